@@ -71,6 +71,23 @@ final class Bank<C extends Bank.Change> extends TypedStateMachine<C, String, Lon
         record Deposit(long delta) implements RenamedComponent {}
     }
 
+    sealed interface Before extends Change {
+        record Add(long delta) implements Before {}
+
+        record Book(long delta, List<Noted> items) implements Before {}
+    }
+
+    sealed interface After extends Change {
+        record Add(long delta) implements After {}
+
+        record Book(long delta, List<Plain> items) implements After {}
+    }
+
+    record Noted(long delta, String note) implements Change {}
+
+    @Removed("note")
+    record Plain(long delta) implements Change {}
+
     Bank(Protocol<C, String, Long> protocol) {
         super(protocol, Long.class, 0L);
     }

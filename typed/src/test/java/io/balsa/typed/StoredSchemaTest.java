@@ -11,10 +11,13 @@ import io.balsa.simulator.Operation;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
+import io.balsa.typed.Bank.After;
+import io.balsa.typed.Bank.Before;
 import io.balsa.typed.Bank.First;
+import io.balsa.typed.Bank.Noted;
+import io.balsa.typed.Bank.Plain;
 import io.balsa.typed.Bank.Second;
 import io.balsa.typed.annotation.Alias;
-import io.balsa.typed.annotation.Removed;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -255,23 +258,6 @@ class StoredSchemaTest {
         assertThatThrownBy(submit(wide, new Wide(1L << 40))::result).hasMessageContaining("member 1 is not upgraded");
         assertThat(submit(wide, new Wide(1)).result()).isEqualTo(1);
     }
-
-    sealed interface Before extends Bank.Change {
-        record Add(long delta) implements Before {}
-
-        record Book(long delta, List<Noted> items) implements Before {}
-    }
-
-    sealed interface After extends Bank.Change {
-        record Add(long delta) implements After {}
-
-        record Book(long delta, List<Plain> items) implements After {}
-    }
-
-    record Noted(long delta, String note) implements Bank.Change {}
-
-    @Removed("note")
-    record Plain(long delta) implements Bank.Change {}
 
     @Test
     void aCommandThatLosesARequiredComponentWaitsForTheUpgrade() {

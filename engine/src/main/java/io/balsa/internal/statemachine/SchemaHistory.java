@@ -1,6 +1,7 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.internal.membership.Notes;
+import io.balsa.internal.wire.SchemaLines;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,13 +32,13 @@ public record SchemaHistory(List<Version> versions) {
 
     static SchemaHistory ofLines(Map<String, String> lines) {
         return new SchemaHistory(lines.entrySet().stream()
-                .map(line -> new Version(Long.parseLong(line.getKey()), fromLine(line.getValue())))
+                .map(line -> new Version(Long.parseLong(line.getKey()), SchemaLines.fromLine(line.getValue())))
                 .toList());
     }
 
     Map<String, String> toLines() {
         Map<String, String> lines = new LinkedHashMap<>();
-        versions.forEach(version -> lines.put(Long.toString(version.index), toLine(version.text)));
+        versions.forEach(version -> lines.put(Long.toString(version.index), SchemaLines.toLine(version.text)));
         return lines;
     }
 
@@ -47,15 +48,6 @@ public record SchemaHistory(List<Version> versions) {
         return note.length <= maxLength
                 ? note
                 : new SchemaHistory(versions.subList(1, versions.size())).toNote(maxLength);
-    }
-
-    static String toLine(String text) {
-        return text.replace('\n', '|');
-    }
-
-    /** Interned, because the groups of a host mostly have the same schema. */
-    static String fromLine(String line) {
-        return line.replace('|', '\n').intern();
     }
 
     SchemaHistory with(long index, String text) {

@@ -5,6 +5,7 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.membership.Notes;
+import io.balsa.internal.wire.SchemaLines;
 import io.balsa.node.StateMachineException;
 import io.balsa.spi.BackupSessions;
 import io.balsa.spi.CommandBatch;
@@ -35,7 +36,6 @@ public final class StoredSchemas {
     /** A host stores a note in one record, which holds the longest command and never less than this. */
     private static final int MIN_NOTE_LENGTH = 3072;
 
-    private static final String WRITER = "writer";
     private static final String AT_HOLD = "at-hold";
     private static final String PARTS = "parts";
 
@@ -300,12 +300,12 @@ public final class StoredSchemas {
         Map<String, String> lines = history.toLines();
         version.addTo(lines);
         if (atHold != null) {
-            lines.put(AT_HOLD, SchemaHistory.toLine(atHold));
+            lines.put(AT_HOLD, SchemaLines.toLine(atHold));
         }
-        lines.put(PARTS, SchemaHistory.toLine(parts));
+        lines.put(PARTS, SchemaLines.toLine(parts));
         if (own != null) {
             // The state has the types of this node, which differ from those in force during an upgrade.
-            lines.put(WRITER, SchemaHistory.toLine(own.text()));
+            lines.put(SchemaLines.WRITER, SchemaLines.toLine(own.text()));
         }
         return BackupSessions.withSchemas(Notes.write(lines), sessions);
     }
@@ -332,21 +332,13 @@ public final class StoredSchemas {
     }
 
     private void checkWriter(SnapshotStore.Content content, Consumer<String> check) throws IOException {
-        if (writerOf(content) instanceof String writer) {
+        if (SchemaLines.writerOf(content) instanceof String writer) {
             try {
                 check.accept(writer);
             } catch (RuntimeException e) {
                 throw refuseSnapshot(e);
             }
         }
-    }
-
-    /** The schema of the node that wrote a snapshot; null for none. The state cannot be read afterwards. */
-    public static @Nullable String writerOf(SnapshotStore.Content content) throws IOException {
-        byte[] section = BackupSessions.schemasIn(content.sessions());
-        return section.length > 0 && Notes.read(SchemaHistory.NOTE, section).get(WRITER) instanceof String line
-                ? SchemaHistory.fromLine(line)
-                : null;
     }
 
     /** Rule 73: a running replica becomes outdated, instead of fetching the snapshot again and again. */
@@ -387,12 +379,12 @@ public final class StoredSchemas {
                 section.length == 0 ? new LinkedHashMap<>() : Notes.read(SchemaHistory.NOTE, section);
         Runnable restoredVersion = version.restore(lines);
         String held = lines.remove(AT_HOLD);
-        String writer = lines.remove(WRITER);
-        String restoredParts = SchemaHistory.fromLine(Objects.requireNonNullElse(lines.remove(PARTS), ""));
+        String writer = lines.remove(SchemaLines.WRITER);
+        String restoredParts = SchemaLines.fromLine(Objects.requireNonNullElse(lines.remove(PARTS), ""));
         SchemaHistory restored = SchemaHistory.ofLines(lines);
         try {
             if (own != null && writer != null) {
-                own.checkSnapshot(SchemaHistory.fromLine(writer), restored.contains(own.text()));
+                own.checkSnapshot(SchemaLines.fromLine(writer), restored.contains(own.text()));
             }
             if (own != null && restored.lastIndex() > 0) {
                 own.checkLog(restored.versions().getLast().text(), true);
@@ -406,7 +398,7 @@ public final class StoredSchemas {
         }
         return () -> {
             restoredVersion.run();
-            atHold = held == null ? null : SchemaHistory.fromLine(held);
+            atHold = held == null ? null : SchemaLines.fromLine(held);
             parts = restoredParts;
             advanceTo(restored);
         };

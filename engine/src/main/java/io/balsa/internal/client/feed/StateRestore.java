@@ -4,7 +4,7 @@ import io.balsa.api.CommandFeed.SnapshotReader;
 import io.balsa.api.StateMachineSchema.CheckedReader;
 import io.balsa.api.StateMachineSchema.DecodedState;
 import io.balsa.codec.FeedMode;
-import io.balsa.internal.statemachine.StoredSchemas;
+import io.balsa.internal.wire.SchemaLines;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.Objects;
@@ -32,7 +32,7 @@ final class StateRestore {
 
     private static void read(CheckedReader reader, SnapshotStore.Content content) throws IOException {
         DecodedState state = reader.decode(content.state());
-        if (StoredSchemas.writerOf(content) instanceof String writer) {
+        if (SchemaLines.writerOf(content) instanceof String writer) {
             try {
                 state.checkWriter().accept(writer);
             } catch (IllegalStateException misread) {
