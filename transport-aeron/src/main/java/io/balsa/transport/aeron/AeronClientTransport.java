@@ -230,7 +230,7 @@ public final class AeronClientTransport implements ClientTransport {
         boolean hasMoved = !Objects.equals(to.resolved(), node);
         return publishing
                 && !connected
-                && (hasMoved || (nowNs - changedAtNs > config.links().livenessNs() && !uplink.isHandshaking()));
+                && (hasMoved || (nowNs - changedAtNs > config.links().livenessNs() && !uplink.isConnecting(nowNs)));
     }
 
     /** One step on the way: look up the host, listen, publish. */

@@ -36,7 +36,7 @@ abstract class Handshake implements FragmentHandler {
 
     private @Nullable Image image;
     private @Nullable TlsSession session;
-    private @Nullable LinkEnd end;
+    private volatile @Nullable LinkEnd end;
     private volatile boolean isComputing;
     private boolean hasInput;
     private boolean isEstablished;
@@ -145,7 +145,10 @@ abstract class Handshake implements FragmentHandler {
         hasInput = false;
         isComputing = true;
         boolean isStarted = security.compute(isBetweenMembers, () -> {
-            tls.handshake();
+            // One that has ended in the queue would delay those behind it until they time out too.
+            if (end == null) {
+                tls.handshake();
+            }
             isComputing = false;
         });
         if (!isStarted) {

@@ -48,7 +48,7 @@ final class MemberLink {
         boolean hasMoved = (present == null || !(connected && address.means(present))) && retarget();
         if (connected) {
             resetRenewal(nowNs);
-        } else if (nowNs - disconnectedSinceNs > renewIntervalNs && !uplink.isHandshaking()) {
+        } else if (nowNs - disconnectedSinceNs > renewIntervalNs && !uplink.isConnecting(nowNs)) {
             renew(nowNs);
         }
         if (!uplink.maintain(nowNs)) {

@@ -117,6 +117,13 @@ final class Uplink {
         }
     }
 
+    /** As {@link #isHandshaking}, and for one liveness timeout afterwards: the data streams begin only then, however long it took. */
+    boolean isConnecting(long nowNs) {
+        return isHandshaking()
+                || (session != null
+                        && nowNs - establishedAtNs <= security.config.links().livenessNs());
+    }
+
     /** Whether the peer has answered a handshake that is still in progress. */
     boolean isHandshaking() {
         return dial != null && dial.wasConnected();

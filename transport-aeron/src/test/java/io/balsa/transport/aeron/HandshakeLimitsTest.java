@@ -2,6 +2,7 @@ package io.balsa.transport.aeron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
@@ -9,12 +10,14 @@ import io.balsa.transport.aeron.TlsNetwork.Client;
 import io.balsa.transport.aeron.TlsNetwork.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +64,61 @@ class HandshakeLimitsTest {
             begin(stranger, network, Channels.CLIENT_DIAL_STREAM, 1, Channels.HANDSHAKE_TERM_LENGTH);
             network.until(() -> one.security().gate.unauthenticatedStreams() == 1);
             network.untilFlowing(network.client("require").echoes);
+        }
+    }
+
+    /** Otherwise a worker that has fallen behind stays busy with handshakes that nobody waits for, and new ones time out too. */
+    @Test
+    @Tag("thorough")
+    void aHandshakeThatTimedOutInTheQueueIsNotComputed() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        CompletableFuture<Long> before = new CompletableFuture<>();
+        CompletableFuture<Long> after = new CompletableFuture<>();
+        try (TlsNetwork network = new TlsNetwork(directory, "balsa.transport.handshakes.timeout = 2s")) {
+            LinkSecurity node = network.node(1, "require").security();
+            node.compute(false, resumed::join);
+            node.compute(false, () -> before.complete(threads.getCurrentThreadAllocatedBytes()));
+            Client client = network.client("require");
+            network.until(() -> network.hasLogged("", "balsa.transport.handshakes.timeout"));
+            node.compute(false, () -> after.complete(threads.getCurrentThreadAllocatedBytes()));
+            client.close();
+            network.until(() -> node.gate.unauthenticatedStreams() == 0);
+
+            resumed.complete(true);
+
+            assertThat(after.join() - before.join())
+                    .as("bytes that the worker allocated")
+                    .isLessThan(2048);
+        } finally {
+            resumed.complete(true);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aHandshakeThatOutlastsTheLivenessTimeoutIsNotRepeated() {
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        String settings = "balsa.transport { handshakes.timeout = 1m, links.liveness-timeout = 5s }";
+        try (TlsNetwork network = new TlsNetwork(directory, settings)) {
+            Node one = network.node(1, "require");
+            one.security().compute(false, resumed::join);
+            one.security().compute(true, resumed::join);
+            Node two = network.node(2, "require");
+            Client client = network.client("require");
+            network.until(client.transport::isHandshaking);
+            // A member waits twice as long as a client.
+            long overdueNs =
+                    System.nanoTime() + 2 * one.security().config.links().livenessNs();
+            network.until(() -> System.nanoTime() - overdueNs > 0);
+
+            resumed.complete(true);
+            network.untilFlowing(client.echoes, one.from(2), two.from(1));
+
+            assertThat(new long[] {client.security().sessionsEstablished, two.security().sessionsEstablished})
+                    .containsExactly(1, 2);
+        } finally {
+            resumed.complete(true);
         }
     }
 
