@@ -327,6 +327,7 @@
         <field name="session" id="3" type="int64" sinceVersion="3" description="As the log knows it, of a client that wants its Messages; 0: none"/>
         <field name="heard" id="4" type="int64" sinceVersion="3" description="Number of the newest message to that session that it heard of"/>
         <field name="ordered" id="5" type="BooleanType" sinceVersion="14" description="Whether it wants Messages with an appliedIndex after its replies, and after each hello"/>
+        <field name="subscribes" id="6" type="BooleanType" sinceVersion="14" description="Whether it stops saying hello while idle, and so wants a Welcome when the members change or the leader is lost"/>
     </sbe:message>
 
     <sbe:message name="Welcome" id="13">

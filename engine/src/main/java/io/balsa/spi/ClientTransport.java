@@ -1,6 +1,7 @@
 package io.balsa.spi;
 
 import io.balsa.api.Reason;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,25 @@ public interface ClientTransport extends Arrivals, AutoCloseable {
 
     /** Whether the link is up, so that frames may pass both ways. */
     boolean isConnected();
+
+    /**
+     * Whether the transport keeps the link alive, detects its loss, and ends {@link #await} for its own timers. An idle client then stops its
+     * keep-alives and sleeps.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default boolean monitorsLink() {
+        return false;
+    }
+
+    /**
+     * As {@link #await}, for all transports of one loop. This one is among them, and its {@link #wake} ends the wait.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default boolean awaitAny(List<ClientTransport> all, long ns) {
+        return all.size() == 1 && await(ns);
+    }
 
     /** Whether the node has answered, and TLS is being set up. The client then waits longer for the link. */
     default boolean isHandshaking() {

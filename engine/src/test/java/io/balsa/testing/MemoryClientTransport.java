@@ -17,6 +17,8 @@ public final class MemoryClientTransport implements ClientTransport {
     private @Nullable CertificateName certificate;
     private long link;
     private boolean closed;
+    private boolean monitorsLink;
+    private long framesSent;
     private int capacity = Integer.MAX_VALUE;
 
     MemoryClientTransport(MemoryNetwork network) {
@@ -32,6 +34,21 @@ public final class MemoryClientTransport implements ClientTransport {
     @Override
     public boolean isConnected() {
         return node != null;
+    }
+
+    /** Lets an idle client rest, as over a real network. */
+    public MemoryClientTransport monitored() {
+        monitorsLink = true;
+        return this;
+    }
+
+    @Override
+    public boolean monitorsLink() {
+        return monitorsLink;
+    }
+
+    public long framesSent() {
+        return framesSent;
     }
 
     /** Ends the present link. Later ones are authenticated with that certificate, or are plain text if it is null. */
@@ -59,7 +76,7 @@ public final class MemoryClientTransport implements ClientTransport {
         return node != null && node.nodeId() == nodeId;
     }
 
-    boolean isQuiet() {
+    public boolean isQuiet() {
         return frames.isEmpty();
     }
 
@@ -85,6 +102,7 @@ public final class MemoryClientTransport implements ClientTransport {
         if (node == null) {
             return false;
         }
+        framesSent++;
         node.receiveFromClient(link, certificate, MemoryNetwork.copy(frame, offset, length));
         return true;
     }

@@ -77,6 +77,14 @@ final class KeptSession implements OutcomeHandler {
         }
     }
 
+    long untilKeepAliveNs() {
+        return refusal == Reason.FENCED ? Long.MAX_VALUE : askedAtNs + pauseNs - nowNs;
+    }
+
+    long intervalNs() {
+        return intervalNs;
+    }
+
     /** Skips the pause before the next request, for instance to learn whether a lost session has ended or was resumed. */
     void askAtOnce() {
         pauseNs = 0;

@@ -163,6 +163,15 @@ public final class OwnSession {
         return kept == null ? 0 : kept.heardBefore();
     }
 
+    /** From the last turn on. */
+    public long untilKeepAliveNs() {
+        return kept == null ? Long.MAX_VALUE : kept.untilKeepAliveNs();
+    }
+
+    public long keepAliveIntervalNs() {
+        return kept == null ? Long.MAX_VALUE : kept.intervalNs();
+    }
+
     public boolean isKeptAlive() {
         return kept != null;
     }

@@ -582,6 +582,12 @@ public final class PendingCalls {
         return queue.isWaiting();
     }
 
+    /** Until the next deadline; 0 or less if a call waits for anything but its answer. */
+    public long idleNs(long nowNs) {
+        boolean hasWork = queue.isWaiting() || !delivery.isEmpty() || !completions.isEmpty() || isClosed();
+        return hasWork ? 0 : requests == 0 ? Long.MAX_VALUE : sweepAtNs - nowNs;
+    }
+
     /** Whether no call waits for anything. */
     public boolean isQuiet() {
         return requests == 0 && !queue.isWaiting() && delivery.isEmpty();

@@ -21,6 +21,11 @@ public interface Loop {
         return true;
     }
 
+    /** For how long after its last turn only an arrival or a wake-up can give it work; 0 if it does not know. */
+    default long idleNs() {
+        return 0;
+    }
+
     /** Refuses later calls. A leader does so only after it has handed over. Any thread. */
     void refuseCalls();
 

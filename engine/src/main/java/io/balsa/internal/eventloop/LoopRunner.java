@@ -183,7 +183,7 @@ public final class LoopRunner implements LoopControl {
     }
 
     private void sleep() {
-        if (!isAsleep.get() || loop.arrivals().await(sleepNs)) {
+        if (!isAsleep.get() || loop.arrivals().await(Math.max(sleepNs, loop.idleNs()))) {
             return;
         }
         // This transport cannot signal arrivals, so the loop polls for them.

@@ -61,7 +61,7 @@ public final class PolledLoop implements Wakeup {
             isAsleep.set(true);
             work = poll();
             // Its timers go on meanwhile.
-            long sliceNs = loop.isLively() ? LIVELY_SLEEP_NS : QUIET_SLEEP_NS;
+            long sliceNs = loop.isLively() ? LIVELY_SLEEP_NS : Math.max(QUIET_SLEEP_NS, loop.idleNs());
             boolean slept =
                     work > 0 || ended || !isAsleep.get() || loop.arrivals().await(Math.min(leftNs, sliceNs));
             isAsleep.set(false);

@@ -104,6 +104,11 @@ public final class SingleLoopShard implements Loop {
     }
 
     @Override
+    public long idleNs() {
+        return loop.idleNs();
+    }
+
+    @Override
     public Arrivals arrivals() {
         return loop.arrivals();
     }

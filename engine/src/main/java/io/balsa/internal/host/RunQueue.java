@@ -222,6 +222,14 @@ public final class RunQueue<T extends RunQueue.Item> {
         return waitNs;
     }
 
+    /** From the beginning of this round until a group is due, unless one is signalled. */
+    public long idleNs() {
+        if (!ready.isEmpty() || hasPaced()) {
+            return 0;
+        }
+        return timers == 0 ? Long.MAX_VALUE : Math.max(0, at(0).dueNs - roundNs);
+    }
+
     /** Whether the group waits for a turn. */
     public boolean isReady(Item item) {
         return item.isReady;

@@ -2,6 +2,7 @@ package io.balsa.internal.request;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.codec.BooleanType;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ElsewhereEncoder;
 import io.balsa.codec.GoodbyeEncoder;
@@ -12,7 +13,9 @@ import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -24,6 +27,8 @@ public final class Clients implements LoopPart {
     private static final long RETRY_NS = 1_000_000;
     /** Least time between two replies to clients of other clusters. */
     private static final long STRANGER_INTERVAL_NS = 5_000_000;
+    /** Up to so many clients are scanned, which saves each of a host's groups a queue. */
+    private static final int FEW = 16;
 
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
     // By link as well, but kept behind a goodbye: frames may come once more until the link is gone.
@@ -31,7 +36,6 @@ public final class Clients implements LoopPart {
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final WelcomeEncoder welcome = new WelcomeEncoder();
     private final GoodbyeEncoder goodbye = new GoodbyeEncoder();
-    private final ElsewhereEncoder elsewhere = new ElsewhereEncoder();
     private final LoopContext context;
     private final Service service;
     private long nextStrangerAtNs;
@@ -40,6 +44,13 @@ public final class Clients implements LoopPart {
     private int toldBatchLength;
     private int owed;
     private long triedNs;
+    /** The clients that are owed a welcome; null until there have been more than {@link #FEW} clients. */
+    private @Nullable ArrayDeque<Client> owedQueue;
+    /** As subscribers know them; null until there is one. */
+    private @Nullable Membership reportedMembers;
+
+    private int reportedLeader;
+    private boolean mayHoldBuffers;
 
     public Clients(LoopContext context, Service service) {
         this.service = service;
@@ -58,7 +69,7 @@ public final class Clients implements LoopPart {
         }
         Envelope envelope = context.raft().envelope();
         envelope.write(frame, Requester.NONE, ElsewhereEncoder.TEMPLATE_ID, ElsewhereEncoder.BLOCK_LENGTH);
-        int length = elsewhere
+        int length = new ElsewhereEncoder()
                 .wrap(frame, Envelope.LENGTH)
                 .cluster(envelope.clusterName())
                 .limit();
@@ -70,6 +81,7 @@ public final class Clients implements LoopPart {
     /** The batch for a client, or null when it never said hello. */
     @Nullable
     public ReplyBatch find(long link) {
+        mayHoldBuffers = true;
         Client client = clients.get(link);
         if (client != null && client.replies == null) {
             client.replies = new ReplyBatch(context, Requester.CLIENT, link);
@@ -80,6 +92,11 @@ public final class Clients implements LoopPart {
     /** Between turns: gives up the batches that have nothing to send, and what the filters need no more. */
     @Override
     public void releaseBuffers() {
+        // A sleeping group calls this after each hello.
+        if (!mayHoldBuffers && clients.size() > FEW) {
+            return;
+        }
+        mayHoldBuffers = false;
         if (!seen.isEmpty()) {
             seen.forEachLong((link, filter) -> filter.shrink(service::hasReleased));
         }
@@ -91,11 +108,12 @@ public final class Clients implements LoopPart {
                 client.replies.close();
                 client.replies = null;
             }
+            mayHoldBuffers |= client.replies != null;
         }
     }
 
-    /** A client says hello, or that it is still there. */
-    public void onHello(long link, ClientHelloDecoder hello) {
+    /** A client says hello, or that it is still there. @return false if there are too many */
+    public boolean onHello(long link, ClientHelloDecoder hello, int blockLength) {
         Client client = clients.get(link);
         if (client == null) {
             if (clients.size() >= context.limits().maxClients()) {
@@ -103,16 +121,26 @@ public final class Clients implements LoopPart {
                 sayGoodbye(link, hello.nonce());
                 context.transport().disconnect(link);
                 onGone(link);
-                return;
+                return false;
             }
             client = new Client(link);
             clients.put(link, client);
+            if (owedQueue == null && clients.size() > FEW) {
+                owedQueue = new ArrayDeque<>(
+                        clients.values().stream().filter(other -> other.isOwed).toList());
+            }
             context.counters().set(Counter.CLIENTS, clients.size());
+        }
+        client.isSubscriber =
+                blockLength >= ClientHelloDecoder.BLOCK_LENGTH && hello.subscribesRaw() == BooleanType.TRUE.value();
+        if (client.isSubscriber && reportedMembers == null) {
+            reportedMembers = context.raft().membership();
         }
         client.nonce = hello.nonce();
         client.answeredAtNs = context.clock().nowNs();
         owe(client);
         triedNs = context.clock().nowNs() - RETRY_NS;
+        return true;
     }
 
     /** A long frame is arriving from a client. Its hellos wait behind that, so the last one is answered again: else it would give this node up. */
@@ -127,6 +155,9 @@ public final class Clients implements LoopPart {
     }
 
     private void owe(Client client) {
+        if (owedQueue != null && !client.isOwed) {
+            owedQueue.addLast(client);
+        }
         owed += client.isOwed ? 0 : 1;
         client.isOwed = true;
     }
@@ -147,10 +178,26 @@ public final class Clients implements LoopPart {
             }
             triedNs = context.clock().nowNs() - RETRY_NS;
         }
+        if (reportedMembers != null) {
+            reportChanges(leader);
+        }
         if (owed > 0 && context.clock().nowNs() - triedNs >= RETRY_NS) {
             triedNs = context.clock().nowNs();
             sayWelcomeToOwed();
         }
+    }
+
+    private void reportChanges(int leader) {
+        Membership members = context.raft().membership();
+        if (leader != reportedLeader || !Objects.equals(members, reportedMembers)) {
+            for (Client client : clients.values()) {
+                if (client.isSubscriber) {
+                    owe(client);
+                }
+            }
+        }
+        reportedLeader = leader;
+        reportedMembers = members;
     }
 
     /** Whether every hello is answered. */
@@ -171,22 +218,38 @@ public final class Clients implements LoopPart {
 
     private void sayWelcomeToOwed() {
         encodeWelcome();
-        for (Client client : clients.values()) {
-            if (client.isOwed
-                    && context.transport()
-                            .reply(
-                                    client.link,
-                                    frame,
-                                    0,
-                                    welcome.nonce(client.nonce).limit())) {
-                client.isOwed = false;
-                owed--;
+        ArrayDeque<Client> queue = owedQueue;
+        if (queue == null) {
+            for (Client client : clients.values()) {
+                welcomeIfOwed(client);
             }
+            return;
+        }
+        for (int left = queue.size(); left > 0; left--) {
+            Client client = queue.removeFirst();
+            welcomeIfOwed(client);
+            if (client.isOwed) {
+                queue.addLast(client);
+            }
+        }
+    }
+
+    private void welcomeIfOwed(Client client) {
+        if (client.isOwed
+                && context.transport()
+                        .reply(
+                                client.link,
+                                frame,
+                                0,
+                                welcome.nonce(client.nonce).limit())) {
+            client.isOwed = false;
+            owed--;
         }
     }
 
     /** What came over a client's link. */
     public DuplicateFilter seenFrom(long link) {
+        mayHoldBuffers = true;
         DuplicateFilter fromClient = seen.get(link);
         if (fromClient == null) {
             fromClient = new DuplicateFilter();
@@ -209,6 +272,7 @@ public final class Clients implements LoopPart {
                 client.replies.close();
             }
             owed -= client.isOwed ? 1 : 0;
+            client.isOwed = false;
         }
         context.counters().set(Counter.CLIENTS, clients.size());
     }
@@ -261,6 +325,7 @@ public final class Clients implements LoopPart {
         private long nonce;
         private long answeredAtNs;
         private boolean isOwed;
+        private boolean isSubscriber;
 
         Client(long link) {
             this.link = link;

@@ -30,6 +30,7 @@ public final class SessionMessages implements Outbox, LoopPart {
     private final OwnSession own;
     private final LongSupplier appliedIndex;
     private boolean haveSessionsChanged;
+    private boolean mayHoldBuffers;
     private boolean hasOrderedClients;
 
     /** Null until a message is kept. */
@@ -110,8 +111,8 @@ public final class SessionMessages implements Outbox, LoopPart {
         if (session > 0) {
             MessageBatch present = batch == null ? add(link, session) : batch;
             present.heard(hello.heard());
-            present.isOrdered =
-                    blockLength >= ClientHelloDecoder.BLOCK_LENGTH && hello.orderedRaw() == BooleanType.TRUE.value();
+            present.isOrdered = blockLength >= ClientHelloDecoder.subscribesEncodingOffset()
+                    && hello.orderedRaw() == BooleanType.TRUE.value();
             hasOrderedClients |= present.isOrdered;
             compare(present);
         }
@@ -180,6 +181,7 @@ public final class SessionMessages implements Outbox, LoopPart {
     }
 
     private void list(MessageBatch batch) {
+        mayHoldBuffers = true;
         if (!batch.isListed()) {
             batch.listed(true);
             unsent.add(batch);
@@ -217,7 +219,8 @@ public final class SessionMessages implements Outbox, LoopPart {
     /** Between turns: gives up memory that is not in use. */
     @Override
     public void releaseBuffers() {
-        if (!byLink.isEmpty()) {
+        if (mayHoldBuffers) {
+            mayHoldBuffers = !unsent.isEmpty();
             byLink.values().forEach(MessageBatch::releaseBuffers);
         }
     }

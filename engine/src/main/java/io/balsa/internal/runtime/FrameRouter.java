@@ -252,8 +252,7 @@ final class FrameRouter implements FrameReceiver {
 
     private void onHello(long clientLink, DirectBuffer frame) {
         hello.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-        clients.onHello(clientLink, hello);
-        if (clients.find(clientLink) != null) {
+        if (clients.onHello(clientLink, hello, received.blockLength())) {
             messages.onHello(clientLink, hello, received.blockLength());
         }
     }

@@ -91,5 +91,8 @@ public final class Features {
     /** {@code Messages} says up to which index they are complete. */
     public static final int ORDERED_DELIVERY = 14;
 
+    /** A node reports changes of its members and leader to clients that subscribe in their hello. */
+    public static final int IDLE_CLIENTS = 14;
+
     private Features() {}
 }

@@ -174,6 +174,11 @@ public final class AeronClientTransport implements ClientTransport {
             begin(to);
         }
         proceed(to, nowNs);
+        if (inbound.size() == 1) {
+            outbound.schedule(inbound.getFirst().image, () -> {});
+        } else {
+            outbound.unschedule();
+        }
         if (uplink.takeTurnedAway()) {
             fullNode = node;
             fullAtNs = nowNs;
@@ -204,6 +209,7 @@ public final class AeronClientTransport implements ClientTransport {
             Inbound stream = inbound.get(i);
             LinkEnd end = stream.image.isClosed() ? LinkEnd.CLOSED : stream.check(nowNs, false);
             if (end != null) {
+                outbound.unschedule();
                 inbound.remove(i);
                 security.abandoned.add(stream.image);
                 if (stream.session() != null) {
@@ -284,6 +290,35 @@ public final class AeronClientTransport implements ClientTransport {
     @Override
     public boolean await(long ns) {
         return !closed && media.await(ns);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public boolean awaitAny(List<ClientTransport> all, long ns) {
+        Sockets own = media.socketsToAwait();
+        if (own == null) {
+            return false;
+        }
+        long sleepNs = ns;
+        for (int i = 0; i < all.size() && sleepNs >= 0; i++) {
+            if (!(all.get(i) instanceof AeronClientTransport other
+                    && other.media.socketsToAwait() instanceof Sockets sockets)) {
+                return false;
+            }
+            own.watch(sockets);
+            sleepNs = other.media.prepareToSleep(sleepNs);
+        }
+        if (sleepNs >= 0) {
+            own.await(sleepNs);
+        }
+        return true;
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public boolean monitorsLink() {
+        // A second stream comes from a node that has restarted, and does not know this client.
+        return inbound.size() == 1;
     }
 
     @Override

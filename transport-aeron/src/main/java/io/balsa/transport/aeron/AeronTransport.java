@@ -26,7 +26,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +45,7 @@ public final class AeronTransport implements Transport {
     private final NodeIdentity identity;
     final ClientHeap clientHeap;
     private final ClientAdmission admission;
-    private final UnreachableClients unreachable;
+    final ClientTable clients;
     private final AeronConfig config;
     private final Media media;
     private final Channels channels;
@@ -63,14 +62,6 @@ public final class AeronTransport implements Transport {
     private int firstMemberToPoll;
     /** Until then a pause is not worth reporting, because no link existed. */
     private boolean hasHeardMember;
-
-    private final Long2ObjectHashMap<ClientLink> clientsById = new Long2ObjectHashMap<>();
-    private final List<ClientLink> clients = new ArrayList<>();
-    /** The handler learns of these in the next poll. */
-    private final List<ClientLink> goneClients = new ArrayList<>();
-
-    private int firstClientToPoll;
-    private long lastClientId;
 
     private @Nullable TransportHandler handler;
     private boolean closed;
@@ -90,8 +81,9 @@ public final class AeronTransport implements Transport {
         channels = security.channels;
         log = security.log;
         admission = Objects.requireNonNull(media.admission);
-        unreachable = new UnreachableClients(log);
+
         clientHeap = new ClientHeap(clientHeapBytes, config.links().maxFrameLength(), log);
+        clients = new ClientTable(security, clientHeap);
         acceptor = new TlsAcceptor(security, identity.clusterName(), addresses, membersById::get);
         addresses.forEach(this::subscribe);
     }
@@ -231,17 +223,11 @@ public final class AeronTransport implements Transport {
         }
         handler = to;
         int work = pollDriver() + pollHandshakes();
-        int frames = pollStreams(memberStreams, firstMemberToPoll, limit);
+        int frames = pollMembers(limit);
         firstMemberToPoll = next(firstMemberToPoll, memberStreams.size());
         hasHeardMember |= frames > 0;
 
-        for (int i = 0; i < goneClients.size(); i++) {
-            to.onClientGone(goneClients.get(i).id);
-        }
-        goneClients.clear();
-        frames += pollStreams(clients, firstClientToPoll, limit - frames);
-        firstClientToPoll = next(firstClientToPoll, clients.size());
-        return work + frames;
+        return work + frames + clients.poll(to, limit - frames);
     }
 
     private int pollDriver() {
@@ -264,14 +250,15 @@ public final class AeronTransport implements Transport {
     }
 
     /** Round robin, so that a busy stream cannot starve the others. Returns the number of frames. */
-    private int pollStreams(List<? extends FrameAssembler> streams, int first, int limit) {
-        int size = streams.size();
+    private int pollMembers(int limit) {
+        int size = memberStreams.size();
         int frames = 0;
         for (int i = 0; i < size && frames < limit; i++) {
-            frames +=
-                    streams.get((first + i) % size).poll(Math.min(config.links().fragmentsPerPoll(), limit - frames));
+            frames += memberStreams
+                    .get((firstMemberToPoll + i) % size)
+                    .poll(Math.min(config.links().fragmentsPerPoll(), limit - frames));
             // The handler may have removed streams.
-            size = Math.min(size, streams.size());
+            size = Math.min(size, memberStreams.size());
         }
         return frames;
     }
@@ -301,19 +288,18 @@ public final class AeronTransport implements Transport {
 
     @Override
     public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
-        ClientLink link = clientsById.get(clientLink);
-        return link != null && clientHeap.reply(link, frame, offset, length);
+        return clients.reply(clientLink, frame, offset, length);
     }
 
     @Override
     public @Nullable Identity identityOf(long clientLink) {
-        ClientLink link = clientsById.get(clientLink);
+        ClientLink link = clients.find(clientLink);
         return link == null ? null : link.identity;
     }
 
     @Override
     public int memberOf(long clientLink) {
-        ClientLink link = clientsById.get(clientLink);
+        ClientLink link = clients.find(clientLink);
         return link == null ? 0 : link.memberId;
     }
 
@@ -333,7 +319,7 @@ public final class AeronTransport implements Transport {
         return new NodeStatus.Security(
                 security.view().mode().toString(),
                 lists ? plainTextMembers() : List.of(),
-                lists ? plainTextClients() : List.of(),
+                lists ? clients.inPlainText() : List.of(),
                 security.mismatchedFrames,
                 security.plainTextFrames + security.gate.plainTextRefusals(),
                 security.failedHandshakes());
@@ -358,13 +344,6 @@ public final class AeronTransport implements Transport {
             }
         }
         return List.copyOf(ids);
-    }
-
-    private List<String> plainTextClients() {
-        return clients.stream()
-                .filter(FrameAssembler::isPlainText)
-                .map(link -> Channels.endpoint(Channels.replyAddress(link.image)))
-                .toList();
     }
 
     @Override
@@ -420,18 +399,9 @@ public final class AeronTransport implements Transport {
                 addMember(member);
             }
         }
-        makeRoomForMembers();
+        clients.makeRoom(admission.onMembers(members.size(), countMemberStreams(), media.nowNs()));
         maintainMembers(media.nowNs());
         publishMemberHosts();
-    }
-
-    /** Drops the newest clients if they have the space that added members need. */
-    private void makeRoomForMembers() {
-        long lacking = admission.onMembers(members.size(), countMemberStreams(), media.nowNs());
-        for (int i = clients.size() - 1; i >= 0 && lacking > 0; i--) {
-            lacking -= admission.bytesOf(clients.get(i).setup);
-            clients.get(i).end(LinkEnd.of("it is disconnected, because a new member needs the space of its buffers"));
-        }
     }
 
     private int countMemberStreams() {
@@ -484,34 +454,14 @@ public final class AeronTransport implements Transport {
 
     /** Called from inside Aeron, so it must not call Aeron. */
     private void onClientImage(Image image) {
-        if (!isAdmitted(image)) {
-            return;
+        if (isAdmitted(image)) {
+            clients.add(image, acceptor, this::handler);
         }
-        if (!admission.tryLink(StreamGate.Setup.of(image))) {
-            security.abandoned.reject(image, Rejection.TOO_MANY_CLIENTS, media.nowNs());
-            return;
-        }
-        ClientLink link = new ClientLink(++lastClientId, image, security, acceptor, this::handler);
-        clientsById.put(link.id, link);
-        clients.add(link);
     }
 
     @Override
     public void disconnect(long clientLink) {
-        ClientLink link = clientsById.get(clientLink);
-        if (link != null) {
-            remove(link);
-            security.abandoned.add(link.image);
-        }
-    }
-
-    private void remove(ClientLink link) {
-        clientsById.remove(link.id);
-        clients.remove(link);
-        admission.onUnlinked(link.setup);
-        link.outbound.close();
-        // The rest of its frames would have no identity.
-        link.end(LinkEnd.CLOSED);
+        clients.disconnect(clientLink);
     }
 
     private void maintain() {
@@ -533,8 +483,7 @@ public final class AeronTransport implements Transport {
         maintainMembers(nowNs);
         maintainMemberStreams(nowNs);
         admission.onMemberStreams(countMemberStreams(), nowNs);
-        clientHeap.maintain(clients);
-        maintainClients(nowNs);
+        clients.maintain(nowNs);
         acceptor.maintain(nowNs);
     }
 
@@ -557,28 +506,6 @@ public final class AeronTransport implements Transport {
                 memberStreams.remove(i);
                 security.report(stream.peer(), end.failure());
                 security.abandoned.reject(stream.image, end.rejection(), nowNs);
-            }
-        }
-    }
-
-    private void maintainClients(long nowNs) {
-        for (int i = clients.size() - 1; i >= 0; i--) {
-            ClientLink link = clients.get(i);
-            LinkEnd end = link.check(nowNs, false);
-            if (end != null) {
-                security.report(
-                        "a client at "
-                                + Channels.replyAddress(link.image).getAddress().getHostAddress(),
-                        end.failure());
-                remove(link);
-                security.abandoned.reject(link.image, end.rejection(), nowNs);
-                goneClients.add(link);
-            } else if (link.isGone(nowNs, admission)) {
-                unreachable.onGone(link);
-                disconnect(link.id);
-                goneClients.add(link);
-            } else {
-                link.maintain(nowNs);
             }
         }
     }

@@ -27,34 +27,47 @@ final class ClientHeap {
         if (length <= LONG_FRAME) {
             return link.outbound.send(frame, offset, length);
         }
-        long before = link.heapBytes();
+
         boolean isSent = bytes <= limit / 2 && link.outbound.send(frame, offset, length);
-        bytes += link.heapBytes() - before;
+        count(link);
         return isSent;
     }
 
-    /** Counts anew, and ends the links that are to be dropped. The oldest link is the first. */
-    void maintain(List<ClientLink> links) {
-        bytes = 0;
-        for (int i = 0; i < links.size(); i++) {
-            bytes += links.get(i).heapBytes();
-        }
+    /** The link's buffers may have changed. */
+    void count(ClientLink link) {
+        long present = link.heapBytes();
+        bytes += present - link.countedBytes;
+        link.countedBytes = present;
+    }
+
+    void remove(ClientLink link) {
+        bytes -= link.countedBytes;
+        link.countedBytes = 0;
+    }
+
+    /**
+     * @param links oldest first
+     * @return whether it has ended any
+     */
+    boolean enforceLimit(List<ClientLink> links) {
+        boolean hasEnded = false;
         for (int i = links.size() - 1; i >= 0 && bytes > limit / 2; i--) {
             ClientLink link = links.get(i);
-            bytes -= link.heapBytes();
             link.releaseIdleBuffers();
-            bytes += link.heapBytes();
+            count(link);
         }
         for (int i = links.size() - 1; i >= 0 && bytes > limit; i--) {
             ClientLink link = links.get(i);
             if (link.heapBytes() >= LARGE_BUFFERS) {
-                bytes -= link.heapBytes();
+                remove(link);
+                hasEnded = true;
                 link.end(LinkEnd.CLOSED);
                 log.warn("a client at " + link.setup.host().getHostAddress()
                         + " must reconnect: too many long frames are in transit; raise"
                         + " balsa.limits.max-client-buffer-bytes");
             }
         }
+        return hasEnded;
     }
 
     long bytes() {

@@ -4,6 +4,8 @@ import io.aeron.Image;
 import io.balsa.api.Identity;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.spi.TransportHandler;
+import java.net.InetSocketAddress;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,14 @@ final class ClientLink extends FrameAssembler {
     final long id;
     final StreamGate.Setup setup;
     final Outbound outbound;
+    /** Whether replies take the path on which the client has answered the node's challenge. */
+    final boolean isPathProven;
+
     boolean wasConnected;
+    boolean isAwake;
+    boolean mayHaveData;
+    /** As {@link ClientHeap} last counted them. */
+    long countedBytes;
     /** Null while the link is in plain text. Once set, it never changes. */
     @Nullable
     Identity identity;
@@ -28,11 +37,18 @@ final class ClientLink extends FrameAssembler {
 
     private final TlsAcceptor acceptor;
     private final Supplier<TransportHandler> handler;
+    private final Runnable onArrival;
     private final long unreachedAtNs;
     private boolean hasAskedForRenewal;
 
     /** @param handler of the poll in progress */
-    ClientLink(long id, Image image, LinkSecurity security, TlsAcceptor acceptor, Supplier<TransportHandler> handler) {
+    ClientLink(
+            long id,
+            Image image,
+            LinkSecurity security,
+            TlsAcceptor acceptor,
+            Supplier<TransportHandler> handler,
+            Consumer<ClientLink> arrivals) {
         super(image, security);
         this.id = id;
         setup = StreamGate.Setup.of(image);
@@ -40,7 +56,24 @@ final class ClientLink extends FrameAssembler {
         this.handler = handler;
         unreachedAtNs = security.media.nowNs() + security.config.links().livenessNs();
         outbound = new Outbound(security.media, Channels.REPLY_STREAM, security.config.links(), security.log);
-        outbound.target(security.channels.toClient(security.media.shared.replyAddress(image)));
+        InetSocketAddress replyAddress = security.media.shared.replyAddress(image);
+        outbound.target(security.channels.toClient(replyAddress));
+        isPathProven = security.media.shared.socketToward(replyAddress) != null;
+        onArrival = () -> arrivals.accept(this);
+    }
+
+    boolean maySleep() {
+        return !mayHaveData && outbound.scheduled() != null;
+    }
+
+    int pollIfReadable(int limit) {
+        if (maySleep()) {
+            return 0;
+        }
+        long before = image.position();
+        int frames = poll(limit);
+        mayHaveData = frames > 0 || image.position() != before || outbound.scheduled() == null;
+        return frames;
     }
 
     boolean isGone(long nowNs, ClientAdmission admission) {
@@ -66,6 +99,7 @@ final class ClientLink extends FrameAssembler {
 
     void maintain(long nowNs) {
         outbound.maintain(nowNs);
+        outbound.schedule(image, onArrival);
         TlsSession tls = session();
         if (tls != null && tls.isRenewalRequested() && !hasAskedForRenewal) {
             hasAskedForRenewal = outbound.signal(tls, TlsSession.RENEW);

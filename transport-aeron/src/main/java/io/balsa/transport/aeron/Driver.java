@@ -25,9 +25,6 @@ interface Driver extends AutoCloseable {
     /** Whether it is time to call {@link #transmit} although nothing was published: for heartbeats and what receivers say. */
     boolean isTransmitDue();
 
-    /** As {@link io.balsa.spi.Arrivals#await}. */
-    boolean await(long ns);
-
     /** As {@link io.balsa.spi.Arrivals#wake}. Any thread. */
     void wake();
 

@@ -135,6 +135,7 @@ record DriverStarter(
                 .receiverIdleStrategy(idle())
                 // Names of hosts are looked up by us: the thread would have nothing to do.
                 .asyncExecutorEnabled(false)
+                .reResolutionCheckIntervalNs(0)
                 .timerIntervalNs(TIMER_NS)
                 .imageLivenessTimeoutNs(links.livenessNs())
                 .publicationConnectionTimeoutNs(links.livenessNs())

@@ -17,6 +17,9 @@ final class EndpointFactory {
     final FeedbackRouter feedback;
     final @Nullable ClientAdmission admission;
     final SendEndpoint.Linger linger = new SendEndpoint.Linger();
+    /** Null for a driver with threads. */
+    @Nullable
+    LinkScheduler scheduler;
 
     private final Map<UdpChannel, Long2ObjectHashMap<CongestionWindow>> bySocket = new IdentityHashMap<>();
 
@@ -65,6 +68,10 @@ final class EndpointFactory {
             add(channel, key, window);
             return window;
         });
+    }
+
+    LinkScheduler.@Nullable Link findLink(int sessionId, int streamId) {
+        return scheduler == null ? null : scheduler.find(sessionId, streamId);
     }
 
     synchronized @Nullable CongestionWindow findWindow(UdpChannel socket, int sessionId, int streamId) {

@@ -214,9 +214,13 @@ abstract class Handshake implements FragmentHandler {
     }
 
     private String timeoutMessage() {
+        // Both directions of a client's link share the path on which it has answered the node's challenge.
+        boolean hasTwoPaths = isBetweenMembers || security.config.driver().mode() == AeronConfig.DriverMode.EXTERNAL;
         boolean isOneWay = image == null || (session != null && !wasConnected);
         return "the TLS handshake did not finish within balsa.transport.handshakes.timeout"
-                + (isOneWay ? "; datagrams pass in one direction only, so check firewalls and addresses" : "");
+                + (isOneWay && hasTwoPaths
+                        ? "; datagrams pass in one direction only, so check firewalls and addresses"
+                        : "");
     }
 
     void onRejected(Rejection rejection, long nowNs) {

@@ -196,9 +196,33 @@ final class Media implements AutoCloseable {
      * wait for long: the driver finds more than they say.
      */
     boolean await(long ns) {
-        Driver present = driver;
-        boolean isBlocked = limited || !unsent.isEmpty();
-        return present != null && !urgent && present.await(isBlocked ? 0 : ns);
+        Sockets sockets = socketsToAwait();
+        if (sockets == null) {
+            return false;
+        }
+        long sleepNs = prepareToSleep(ns);
+        if (sleepNs >= 0) {
+            sockets.await(sleepNs);
+        }
+        return true;
+    }
+
+    /** Null if the driver has threads, or its answer is due. */
+    @Nullable
+    Sockets socketsToAwait() {
+        return !urgent && driver instanceof TurnedDriver embedded ? embedded.sockets : null;
+    }
+
+    /** How much of that time a wait may last; negative if there is work. */
+    long prepareToSleep(long ns) {
+        long wantedNs = limited || !unsent.isEmpty() ? 0 : ns;
+        return driver instanceof TurnedDriver embedded ? Math.min(wantedNs, embedded.prepareToSleep()) : -1;
+    }
+
+    /** Null unless the driver is embedded. */
+    @Nullable
+    LinkScheduler scheduler() {
+        return driver instanceof TurnedDriver embedded ? embedded.scheduler : null;
     }
 
     /** Any thread. */
@@ -227,11 +251,24 @@ final class Media implements AutoCloseable {
         int sent;
         int rounds = 0;
         do {
-            sent = present.transmit();
+            sent = transmit(present);
             total += sent;
             dropSent();
         } while (sent > 0 && !unsent.isEmpty() && ++rounds < ROUNDS_PER_FLUSH);
         return total;
+    }
+
+    private int transmit(Driver present) {
+        int sent = 0;
+        boolean needsSender = present.isTransmitDue();
+        for (int i = 0; i < unsent.size(); i++) {
+            LinkScheduler.Link link = unsent.get(i).scheduled();
+            int bytes = link == null ? 0 : link.transmit();
+            // A blocked link may wait for a status message on the sender's sockets.
+            needsSender |= bytes == 0;
+            sent += bytes;
+        }
+        return needsSender ? sent + present.transmit() : sent;
     }
 
     private void dropSent() {

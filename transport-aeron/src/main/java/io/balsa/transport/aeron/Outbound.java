@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import io.aeron.Aeron;
 import io.aeron.AeronCounters;
 import io.aeron.ExclusivePublication;
+import io.aeron.Image;
 import io.aeron.Publication;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.BufferClaim;
@@ -37,6 +38,7 @@ final class Outbound {
     private final BufferClaim claim = new BufferClaim();
     private @Nullable String channel;
     private @Nullable ExclusivePublication publication;
+    private LinkScheduler.@Nullable Link scheduled;
     private long askedFor = NOT_ASKED;
     private long life;
     private int sentCounter;
@@ -174,6 +176,25 @@ final class Outbound {
             askedFor = NOT_ASKED;
             backoff.failed(nowNs);
             log.warn("cannot send to " + where + ": " + e.getMessage());
+        }
+    }
+
+    /** Hands this stream and its opposite to the {@link LinkScheduler}, if there is one and they are established. */
+    void schedule(Image opposite, Runnable listener) {
+        if (scheduled() == null && publication != null && media.scheduler() instanceof LinkScheduler scheduler) {
+            scheduled = scheduler.adopt(opposite, publication, listener);
+        }
+    }
+
+    /** Null while Aeron's agents serve this stream. */
+    LinkScheduler.@Nullable Link scheduled() {
+        return scheduled == null || scheduled.isReleased() ? null : scheduled;
+    }
+
+    void unschedule() {
+        if (scheduled != null) {
+            scheduled.release();
+            scheduled = null;
         }
     }
 
@@ -461,6 +482,7 @@ final class Outbound {
 
     /** Drops the publication; {@link #maintain} makes another. */
     void close() {
+        unschedule();
         Aeron aeron = media.aeron();
         if (life == media.life() && aeron != null && !aeron.isClosed()) {
             if (publication != null) {
@@ -473,6 +495,7 @@ final class Outbound {
     }
 
     private void forget() {
+        unschedule();
         if (publication != null) {
             media.rejections.unwatch(publication.sessionId(), streamId, rejection);
         }

@@ -7,6 +7,7 @@ import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
@@ -44,6 +45,15 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         this.sockets = sockets;
         this.clock = context.receiverCachedNanoClock();
         this.validation = factory.shared.isNode ? new AddressValidation(factory.shared.maxSetups) : null;
+    }
+
+    @Override
+    public int onDataPacket(
+            DataHeaderFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress source, int transportIndex) {
+        if (factory.findLink(header.sessionId(), header.streamId()) instanceof LinkScheduler.Link link) {
+            link.onPacket(!DataHeaderFlyweight.isHeartbeat(buffer, length));
+        }
+        return super.onDataPacket(header, buffer, length, source, transportIndex);
     }
 
     @Override

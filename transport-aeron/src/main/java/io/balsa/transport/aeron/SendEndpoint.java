@@ -11,6 +11,7 @@ import io.aeron.protocol.ErrorFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -36,6 +37,7 @@ final class SendEndpoint extends SendChannelEndpoint {
     private final ByteBuffer probeBytes = ByteBuffer.allocateDirect(RttMeasurementFlyweight.HEADER_LENGTH);
     private final RttMeasurementFlyweight probe = new RttMeasurementFlyweight(probeBytes);
     private final RoundTrips roundTrips = new RoundTrips();
+    private final EndpointFactory factory;
     private final Linger linger;
     private final Rejections rejections;
     private final @Nullable Sockets sockets;
@@ -68,6 +70,7 @@ final class SendEndpoint extends SendChannelEndpoint {
             EndpointFactory factory,
             @Nullable Sockets sockets) {
         super(udpChannel, statusIndicator, context);
+        this.factory = factory;
         this.linger = factory.linger;
         this.rejections = factory.rejections;
         this.shared = factory.shared;
@@ -95,7 +98,17 @@ final class SendEndpoint extends SendChannelEndpoint {
     @Override
     public int send(ByteBuffer frame) {
         ReceiveEndpoint socket = shared.isNode ? replySocket : prepareOnClient(frame);
-        return socket == null ? super.send(frame) : socket.sendTo(frame, destination);
+        if (socket != null) {
+            return socket.sendTo(frame, destination);
+        }
+        return !shared.isNode && isAbandonedSetup(frame) ? frame.remaining() : super.send(frame);
+    }
+
+    /** Aeron repeats it while a closed stream lingers. The node would open a link to a port where nobody listens. */
+    private boolean isAbandonedSetup(ByteBuffer frame) {
+        int at = frame.position();
+        return frame.getShort(at + HeaderFlyweight.TYPE_FIELD_OFFSET) == HeaderFlyweight.HDR_TYPE_SETUP
+                && shared.isAbandoned(frame.getInt(at + DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET));
     }
 
     /** Returns the socket of the frame's link, and marks a setup frame that leaves from it. */
@@ -115,6 +128,19 @@ final class SendEndpoint extends SendChannelEndpoint {
     }
 
     @Override
+    public void onStatusMessage(
+            StatusMessageFlyweight status,
+            UnsafeBuffer buffer,
+            int length,
+            InetSocketAddress source,
+            DriverConductorProxy conductor) {
+        if (factory.findLink(status.sessionId(), status.streamId()) instanceof LinkScheduler.Link link) {
+            link.activate();
+        }
+        super.onStatusMessage(status, buffer, length, source, conductor);
+    }
+
+    @Override
     public void onNakMessage(NakFlyweight nak, UnsafeBuffer buffer, int length, InetSocketAddress source) {
         long nowNs = clock.nanoTime();
         if (nowNs - probedAtNs >= PROBE_INTERVAL_NS) {
@@ -122,6 +148,9 @@ final class SendEndpoint extends SendChannelEndpoint {
             probedAtNs = nowNs;
             probe.sessionId(nak.sessionId()).streamId(nak.streamId()).echoTimestampNs(nowNs);
             send(probeBytes.clear());
+        }
+        if (factory.findLink(nak.sessionId(), nak.streamId()) instanceof LinkScheduler.Link link) {
+            link.onNak();
         }
         linger.ns = shortestNs;
         super.onNakMessage(nak, buffer, length, source);
@@ -154,6 +183,9 @@ final class SendEndpoint extends SendChannelEndpoint {
         int messageLength = room < 0 ? -1 : error.getInt(ErrorFlyweight.ERROR_STRING_FIELD_OFFSET);
         if (messageLength >= 0 && messageLength <= room) {
             rejections.onErrorFrame(error.sessionId(), error.streamId(), error.errorMessage());
+            if (factory.findLink(error.sessionId(), error.streamId()) instanceof LinkScheduler.Link link) {
+                link.activate();
+            }
             super.onError(error, buffer, length, source, conductor);
         }
     }

@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import io.aeron.Image;
 import io.aeron.protocol.SetupFlyweight;
 import java.net.InetSocketAddress;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,8 @@ final class SharedSockets {
 
     /** On a client: the socket of the current link. */
     private volatile @Nullable ReceiveEndpoint listener;
+    /** On a client: the ports of all its links so far. */
+    private final BitSet usedPorts = new BitSet();
 
     private SharedSockets(boolean isNode, int maxSetups) {
         this.isNode = isNode;
@@ -50,6 +53,7 @@ final class SharedSockets {
     synchronized void onOpened(ReceiveEndpoint socket) {
         if (!isNode) {
             listener = socket;
+            usedPorts.set(socket.port());
         }
     }
 
@@ -81,6 +85,11 @@ final class SharedSockets {
     /** The socket from which a node replies to that address; null if it did not send the mark. */
     synchronized @Nullable ReceiveEndpoint socketToward(InetSocketAddress client) {
         return clients.get(client);
+    }
+
+    /** Whether that session belongs to a link that this client has closed. */
+    synchronized boolean isAbandoned(int sessionId) {
+        return socketOf(sessionId) == null && usedPorts.get(Channels.replyPort(sessionId));
     }
 
     /** The socket from which a client sends that session; null once its link is closed, and on a node. */

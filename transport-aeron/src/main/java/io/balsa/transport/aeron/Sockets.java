@@ -6,6 +6,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** All sockets of an embedded driver, to wait for a datagram on any of them. Loop thread, but for {@link #wake}. */
 final class Sockets implements AutoCloseable {
@@ -14,6 +15,8 @@ final class Sockets implements AutoCloseable {
     private static final Consumer<SelectionKey> ANY = ready -> {};
 
     private final Selector selector;
+    /** Of another driver on the same loop, which waits on these sockets too. */
+    private @Nullable Sockets watcher;
 
     Sockets() {
         try {
@@ -25,6 +28,9 @@ final class Sockets implements AutoCloseable {
 
     /** Waits on that one too from now on; it is non-blocking. */
     void add(DatagramChannel channel) {
+        if (watcher != null && watcher.selector.isOpen()) {
+            watcher.add(channel);
+        }
         try {
             channel.register(selector, SelectionKey.OP_READ);
         } catch (IOException e) {
@@ -32,8 +38,24 @@ final class Sockets implements AutoCloseable {
         }
     }
 
+    /** Also waits on the present and future sockets of another driver. */
+    void watch(Sockets other) {
+        watcher = null;
+        if (other != this && other.watcher != this) {
+            other.watcher = this;
+            for (SelectionKey key : other.selector.keys()) {
+                if (key.isValid()) {
+                    add((DatagramChannel) key.channel());
+                }
+            }
+        }
+    }
+
     /** Gives up sockets that were closed: until then their ports are taken. */
     void dropClosed() {
+        if (watcher != null) {
+            watcher.dropClosed();
+        }
         if (selector.isOpen()) {
             try {
                 selector.selectNow(ANY);

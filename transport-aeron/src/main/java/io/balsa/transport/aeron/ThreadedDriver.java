@@ -74,11 +74,6 @@ final class ThreadedDriver implements Driver {
     }
 
     @Override
-    public boolean await(long ns) {
-        return false;
-    }
-
-    @Override
     public void wake() {
         // Nothing waits here.
     }

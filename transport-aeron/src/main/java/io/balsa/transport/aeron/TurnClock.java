@@ -15,18 +15,29 @@ final class TurnClock implements NanoClock {
     private long readAtNs = System.nanoTime();
     private long nowNs = readAtNs;
     private long pausedNs;
+    private long sleepsUntilNs = nowNs;
 
     /** Reads the system's clock. */
     long advance() {
         long readNs = System.nanoTime();
         long stepNs = readNs - readAtNs;
         readAtNs = readNs;
-        if (stepNs > MAX_STEP_NS) {
-            pausedNs += stepNs - MAX_STEP_NS;
-            stepNs = MAX_STEP_NS;
+        long maxNs = MAX_STEP_NS + allowedSleepNs();
+        if (stepNs > maxNs) {
+            pausedNs += stepNs - maxNs;
+            stepNs = maxNs;
         }
         nowNs += stepNs;
         return nowNs;
+    }
+
+    /** No timer is due before that time, so a step up to it is no pause. */
+    void allowSleepUntil(long atNs) {
+        sleepsUntilNs = atNs;
+    }
+
+    long allowedSleepNs() {
+        return Math.max(0, sleepsUntilNs - nowNs);
     }
 
     /** Lets time pass that has not passed. */

@@ -14,6 +14,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.NoOpLock;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -24,7 +25,8 @@ import org.agrona.concurrent.status.AtomicCounter;
  * <p>Aeron's own invoker mode offers sender, receiver and conductor only as one, and one turn of all three costs about three
  * times what the receiver alone costs, because each asks the kernel for datagrams on its own sockets. So the driver is
  * started as if each had a thread, with a thread factory that hands over the agent and never starts the thread. The receiver
- * then takes its turn with every poll; the sender when something was published, the conductor when it is due.
+ * then takes its turn with every poll; the sender when something was published, the conductor when it is due. Established links
+ * of clients are left to the {@link LinkScheduler}.
  */
 final class TurnedDriver implements Driver {
     /** Heartbeats are due every 100 ms, and lost datagrams are asked for on the sender's sockets. */
@@ -41,8 +43,15 @@ final class TurnedDriver implements Driver {
     /** Longer than the driver's timer, and twice it is longer than the pause between heartbeats. */
     private static final long FAREWELL_STEP_NS = 60_000_000;
 
+    /** The longest sleep of a client whose link is opening, closing or repairing a loss. */
+    private static final long BUSY_SLEEP_NS = 12_000_000;
+
+    final Sockets sockets = new Sockets();
+    final LinkScheduler scheduler;
+
     private final TurnClock clock = new TurnClock();
-    private final Sockets sockets = new Sockets();
+    private final CachedNanoClock senderClock;
+    private final boolean isNode;
     private final List<Agent> agents = new ArrayList<>();
     private final long conductEveryNs;
     private final int receivesPerPoll;
@@ -55,6 +64,7 @@ final class TurnedDriver implements Driver {
     private final AgentInvoker conductor;
     private final AgentInvoker all;
     private long conductedAtNs;
+    private long visitedAtNs = clock.nanoTime();
     private long transmittedAtNs;
     private long busyAtNs;
     private boolean wasSilent;
@@ -71,6 +81,8 @@ final class TurnedDriver implements Driver {
         receivesPerPoll = config.driver().receivesPerPoll();
         endpoints.install(context, config.udp().congestionControl(), sockets);
         driver = launch(context);
+        senderClock = context.senderCachedNanoClock();
+        isNode = endpoints.shared.isNode;
         try {
             conductor = start("driver-conductor", log);
             sender = start("sender", log);
@@ -78,6 +90,9 @@ final class TurnedDriver implements Driver {
             reader = new SteadyInvoker(log, new Reader(context));
             reader.start();
             receiverCommands = DriverInternals.receiverCommands(context);
+            DriverStreams streams = new DriverStreams(conductor.agent(), sender.agent(), receiver.agent());
+            scheduler = new LinkScheduler(streams, clock, config.links().livenessNs(), isNode, log);
+            endpoints.scheduler = scheduler;
         } catch (RuntimeException e) {
             CloseHelper.quietCloseAll(driver, sockets);
             throw e;
@@ -138,6 +153,12 @@ final class TurnedDriver implements Driver {
     @Override
     public int receive() {
         long nowNs = clock.advance();
+        // Status messages that the receiver passes on are dated by this clock.
+        senderClock.update(nowNs);
+        // Before the sockets are read, so that a request does not wait for the feedback that it causes.
+        if (nowNs - visitedAtNs >= conductEveryNs) {
+            visitLinks();
+        }
         int total = 0;
         int received;
         int rounds = 0;
@@ -168,7 +189,15 @@ final class TurnedDriver implements Driver {
     public void conduct() {
         // Who asks for a turn began something, and what it set going takes a few more.
         busyAtNs = clock.nanoTime();
+        visitLinks();
         turnConductor();
+    }
+
+    private void visitLinks() {
+        visitedAtNs = clock.nanoTime();
+        if (scheduler.visit() > 0) {
+            busyAtNs = visitedAtNs;
+        }
     }
 
     private void turnConductor() {
@@ -188,7 +217,10 @@ final class TurnedDriver implements Driver {
 
     @Override
     public int catchUp() {
-        return sender.invoke() + receiver.invoke() + conductor.invoke();
+        int work = sender.invoke() + receiver.invoke() + conductor.invoke();
+        // The next turn may be as late, and keep-alives cannot wait that long for their answers.
+        visitLinks();
+        return work;
     }
 
     @Override
@@ -200,18 +232,24 @@ final class TurnedDriver implements Driver {
         return clock.nanoTime() - busyAtNs < QUIET_AFTER_NS ? everyNs : QUIET_EVERY_NS;
     }
 
-    /** Before that, what came is acknowledged: its senders may wait for room. */
-    @Override
-    public boolean await(long ns) {
+    /**
+     * Acknowledges what came before the loop waits on the {@link #sockets}, because its senders may wait for room.
+     *
+     * @return how long the wait may last; negative if there is work
+     */
+    long prepareToSleep() {
+        visitLinks();
         turnConductor();
         if (sender.invoke() + receiver.invoke() > 0) {
             busyAtNs = clock.nanoTime();
-            return true;
+            return -1;
         }
-        sockets.await(ns);
-        // What woke it may be for the sender.
+        // What wakes it may be for the sender.
         transmittedAtNs = clock.nanoTime() - QUIET_EVERY_NS;
-        return true;
+        if (isNode) {
+            return Long.MAX_VALUE;
+        }
+        return scheduler.isIdle() && clock.allowedSleepNs() > 0 ? clock.allowedSleepNs() : BUSY_SLEEP_NS;
     }
 
     @Override
@@ -227,6 +265,7 @@ final class TurnedDriver implements Driver {
     /** The driver would take a few of its timers and a heartbeat for this; its clock is ours. */
     @Override
     public void sayFarewell() {
+        scheduler.releaseAll();
         for (int i = 0; i < FAREWELL_ROUNDS; i++) {
             clock.skip(FAREWELL_STEP_NS);
             conductor.invoke();
@@ -238,6 +277,7 @@ final class TurnedDriver implements Driver {
     @Override
     public void close() {
         try (directory) {
+            scheduler.releaseAll();
             driver.close();
         } finally {
             sockets.close();
@@ -257,8 +297,7 @@ final class TurnedDriver implements Driver {
     }
 
     /**
-     * The part of the receiver's turn that reads the sockets. The rest visits every stream, which for each datagram would make the cost of a
-     * command grow with the number of clients.
+     * The part of the receiver's turn that reads the sockets. The rest visits the receiver's streams, which once in a poll is enough.
      */
     private static final class Reader implements Agent {
         private final DataTransportPoller poller;

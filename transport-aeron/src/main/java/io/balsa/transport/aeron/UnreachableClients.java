@@ -22,11 +22,18 @@ final class UnreachableClients {
         }
         unreachedLinks = host.equals(unreachedHost) ? unreachedLinks + 1 : 1;
         unreachedHost = host;
-        if (unreachedLinks >= AeronTransport.UNREACHED_BEFORE_WARNING) {
+        if (unreachedLinks < AeronTransport.UNREACHED_BEFORE_WARNING) {
+            return;
+        }
+        if (link.isPathProven) {
             log.warn("a client at " + host.getHostAddress()
-                    + " reaches this node, but is not reached in return: let nodes send UDP to any port of a"
-                    + " client, without a firewall or address translation in between. A client of 0.3.0 or"
-                    + " later does not need that, unless either end has an external media driver");
+                    + " does not finish connecting in time, although datagrams pass in both directions:"
+                    + " check whether it or this node is short of processor time or memory");
+        } else {
+            log.warn("a client at " + host.getHostAddress()
+                    + " reaches this node, but is not reached in return: it may be short of processor time. If it is"
+                    + " older than 0.3.0, or either end has an external media driver, nodes must also be able to"
+                    + " send UDP to any of its ports, without address translation");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.aeron.protocol.SetupFlyweight;
 import io.balsa.api.Reason;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.ClientTransportContract;
@@ -12,9 +13,13 @@ import io.balsa.spi.TransportFixture;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class AeronClientTransportTest extends ClientTransportContract {
     @Override
@@ -47,6 +52,29 @@ class AeronClientTransportTest extends ClientTransportContract {
             clients.remove(served);
             served.close();
             Turns.until(() -> turn(node, clients, heard) && connected(clients) == AeronFixture.MAX_CLIENTS);
+        }
+    }
+
+    /** Such a frame would leave from another socket. The node would allocate a link for it, and blame a firewall for its silence. */
+    @Test
+    @Timeout(60)
+    void anAbandonedAttemptToConnectSendsNoMoreSetupFrames() throws IOException {
+        try (DatagramChannel node = DatagramChannel.open();
+                ClientTransport client = AeronClientTransport.open(Configs.fast())) {
+            node.bind(new InetSocketAddress("127.0.0.1", 0)).configureBlocking(false);
+            String address = "127.0.0.1:" + node.socket().getLocalPort();
+            ByteBuffer datagram = ByteBuffer.allocateDirect(SetupFlyweight.HEADER_LENGTH);
+            client.connect(address);
+            for (int setups = 0; setups < 6; ) {
+                Turns.turn(client, new RecordedFrames());
+                LockSupport.parkNanos(1_000_000);
+                if (node.receive(datagram.clear()) != null) {
+                    assertThat(new SetupFlyweight(datagram).ttl()).isEqualTo(SharedSockets.MARK);
+                    if (++setups == 1) {
+                        client.connect(address);
+                    }
+                }
+            }
         }
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
+import io.balsa.spi.ClientTransport;
+import io.balsa.spi.RecordedFrames;
 import io.balsa.spi.Transport;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -16,6 +18,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No error of the transport is lost in silence. */
@@ -97,6 +100,27 @@ class ErrorLogTest {
                     () -> Turns.turn(node, client) && written.has("max-frame-length") && written.has("not reached"));
             assertThat(written.lines)
                     .anyMatch(line -> line.startsWith("node 1: a client at 127.0.0.1 reaches this node"));
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aClientThatStallsWhileItConnectsIsNotBlamedOnTheFirewall() {
+        try (Written written = new Written();
+                AeronFixture fixture = new AeronFixture(Configs.fast())) {
+            AeronTransport node = (AeronTransport) fixture.open(1);
+            for (int i = 1; i <= AeronTransport.UNREACHED_BEFORE_WARNING; i++) {
+                long link = i;
+                ClientTransport client = fixture.openClient();
+                client.connect(fixture.membership().voters().getFirst().address());
+                Turns.until(() -> Turns.turn(node, client) && node.clients.find(link) != null);
+            }
+
+            Turns.until(() -> Turns.turn(node, new RecordedFrames()) && written.has("a client at"));
+
+            assertThat(written.lines)
+                    .anyMatch(line -> line.contains("processor time"))
+                    .noneMatch(line -> line.contains("firewall"));
         }
     }
 

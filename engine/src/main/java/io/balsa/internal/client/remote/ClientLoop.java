@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientLoop implements Loop {
     private static final long LIVELY_NS = 20_000_000;
+    /** For so long after a call the client goes on watching its node, because another call is likely. */
+    private static final long WATCH_NS = 1_000_000_000;
+    /** The longest sleep with calls in flight, by which a check for their loss may be late. */
+    private static final long WAITING_NS = 20_000_000;
 
     private final ClientTransport transport;
     private final PendingCalls pendingCalls;
@@ -47,6 +51,8 @@ public final class ClientLoop implements Loop {
     private final @Nullable FollowerReads followerReads;
     private final int maxPayloadLength;
     private final int framesPerTurn;
+    /** Its messages serve only to order its outcomes. */
+    private final boolean isOrderedWithoutListener;
     /** Rises with each check for losses. A connection that is lost loses what was sent in any epoch. */
     private long epoch = 1;
 
@@ -56,6 +62,8 @@ public final class ClientLoop implements Loop {
     private boolean wasCalled;
     private long calledAtNs;
     private long turnedAtNs;
+    /** Of the last call or fetch, other than those about the session. */
+    private long usedAtNs;
 
     /**
      * @param session random and positive: who this client is, on the connection
@@ -96,8 +104,10 @@ public final class ClientLoop implements Loop {
                     wanted == null ? null : wanted.listener(),
                     wanted == null ? 0 : wanted.queueBytes());
         }
+        isOrderedWithoutListener = settings.isOrdered() && settings.messages() == null;
         checkFrames();
-        connection.start(clock.nanoTime());
+        usedAtNs = clock.nanoTime();
+        connection.start(usedAtNs);
     }
 
     /** Who hears the messages of the state machine to the session of this process. Before the first turn. */
@@ -111,6 +121,7 @@ public final class ClientLoop implements Loop {
     }
 
     private void take(Request request) {
+        usedAtNs = request.kind == CallForms.SESSION ? usedAtNs : turnedAtNs;
         followerKinds |= request.kind & CallForms.READ;
         if (followerReads != null && !request.isRead()) {
             followerReads.onLeaderCall(turnedAtNs);
@@ -147,13 +158,9 @@ public final class ClientLoop implements Loop {
         if (!own.isCloseDue() || !connection.isAtLeader() || connection.takesRequests()) {
             own.poll(nowNs, connection.version());
         }
-        turnedAtNs = nowNs;
-        int calls = pendingCalls.take(nowNs, taker);
-        if (calls > 0) {
-            wasCalled = true;
-            calledAtNs = nowNs;
-        }
-        work += calls;
+        work += takeCalls(nowNs);
+        usedAtNs = fetches.isIdle() ? usedAtNs : nowNs;
+        connection.restIf(mayRest(nowNs), nowNs);
         work += send(nowNs);
         work += fetches.send(sink, search.nodeId(), connection.version(), nowNs);
         work += transport.flush();
@@ -166,6 +173,35 @@ public final class ClientLoop implements Loop {
         work += pendingCalls.sweep(nowNs, hasLeader);
         pendingCalls.flush(nowNs);
         return work;
+    }
+
+    private int takeCalls(long nowNs) {
+        turnedAtNs = nowNs;
+        int calls = pendingCalls.take(nowNs, taker);
+        if (calls > 0) {
+            wasCalled = true;
+            calledAtNs = nowNs;
+        }
+        return calls;
+    }
+
+    /** A resting client notices a dead leader an answer timeout later, for which a short session timeout has no room. */
+    private boolean mayRest(long nowNs) {
+        return nowNs - usedAtNs >= WATCH_NS
+                && pendingCalls.isQuiet()
+                && !pendingCalls.isClosed()
+                && !own.hasWork()
+                && (messages.session() == 0 || isOrderedWithoutListener)
+                && own.keepAliveIntervalNs() > 2 * connection.answerNs();
+    }
+
+    @Override
+    public long idleNs() {
+        if (own.hasWork() || !fetches.isIdle()) {
+            return 0;
+        }
+        long callsNs = Math.min(pendingCalls.idleNs(turnedAtNs), pendingCalls.isQuiet() ? Long.MAX_VALUE : WAITING_NS);
+        return Math.max(0, Math.min(callsNs, Math.min(connection.idleNs(), own.untilKeepAliveNs())));
     }
 
     private int refuseAll(long nowNs) {

@@ -27,6 +27,7 @@ final class Greeting {
     private long toldSession;
     private long firstNonce;
     private long nonce;
+    private boolean isSubscribed;
 
     // A node of an earlier release does not say when messages are complete. But it sends them in the turn of their
     // results, and so before it
@@ -45,6 +46,11 @@ final class Greeting {
     /** Whether the node does not know yet for which session this client wants messages, or a barrier is due. */
     boolean hasNews() {
         return messages.session() != toldSession || dueBarrier() != 0;
+    }
+
+    /** Whether the last hello asked the node to report changes. */
+    boolean isSubscribed() {
+        return isSubscribed;
     }
 
     /** The index that the next hello is a barrier for; 0 for none. */
@@ -79,11 +85,13 @@ final class Greeting {
                 .nonce(nonce + 1)
                 .session(messages.session())
                 .heard(messages.heard())
+                .subscribes(transport.monitorsLink() ? BooleanType.TRUE : BooleanType.FALSE)
                 .ordered(messages.ordered() == null ? BooleanType.FALSE : BooleanType.TRUE);
         if (!transport.send(frame, 0, Envelope.LENGTH + HELLO_BLOCK_LENGTH)) {
             return false;
         }
         nonce++;
+        isSubscribed = transport.monitorsLink();
         if (dueBarrier() != 0) {
             barrierIndex = dueBarrier();
             barrierNonce = nonce;

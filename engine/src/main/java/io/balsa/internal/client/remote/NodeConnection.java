@@ -40,6 +40,9 @@ final class NodeConnection implements Sender.Listener {
     /** No restored cluster is there in less time after the one before. */
     private static final long REPLACEMENT_NS = 1_000 * MS;
 
+    /** Between the hellos of a resting connection. They find a replica that has hung behind a healthy link. */
+    private static final long RESTING_HELLO_NS = 30_000 * MS;
+
     private final ClientTransport transport;
     private final ClientSettings.Times times;
     private final LeaderSearch search;
@@ -60,6 +63,9 @@ final class NodeConnection implements Sender.Listener {
     private int detours;
     private boolean asksAgain;
     private boolean isUnsure;
+    private boolean isHelloAnswered;
+    /** Whether the transport watches the node in place of hellos, and the node reports changes. */
+    private boolean isResting;
     /** In this turn. */
     private boolean isWelcomed;
     /** Of the cluster that answered last with a leader. */
@@ -113,6 +119,7 @@ final class NodeConnection implements Sender.Listener {
         }
         isWelcomed = false;
         drivenNs = nowNs;
+        heardNs = isResting ? nowNs : heardNs;
         if (state != State.DOWN && search.hasGoneDown()) {
             return lose(nowNs);
         }
@@ -122,6 +129,37 @@ final class NodeConnection implements Sender.Listener {
             case GREETING -> greeting(nowNs);
             case OPEN -> open(nowNs);
         };
+    }
+
+    /** In each turn, before requests are sent. @param isIdle whether nobody would notice the loss of the node */
+    void restIf(boolean isIdle, long nowNs) {
+        boolean wasResting = isResting;
+        isResting = isIdle
+                && isSettled()
+                && !isUnsure
+                && !asksAgain
+                && isHelloAnswered
+                && version >= Features.IDLE_CLIENTS
+                && greeting.isSubscribed();
+        if (wasResting && !isResting && nowNs - helloNs > REPLACEMENT_NS) {
+            // As after a pause, another cluster may have got the address.
+            isUnsure = true;
+            asksAgain = true;
+        }
+    }
+
+    private boolean isSettled() {
+        return (isAtLeader() || staysWithFollower()) && !isMoving && transport.monitorsLink();
+    }
+
+    /** From the last turn to the next timer. A longer sleep than this would count as a pause. */
+    long idleNs() {
+        if (!isSettled() || greeting.hasNews()) {
+            return 0;
+        }
+        return isResting
+                ? REPLACEMENT_NS
+                : Math.min(helloNs + helloIntervalNs() - drivenNs, heardNs + answerNs() - drivenNs);
     }
 
     /** Whether requests may be sent now. */
@@ -237,6 +275,7 @@ final class NodeConnection implements Sender.Listener {
         asksAgain = false;
         isUnsure = false;
         isWelcomed = true;
+        isHelloAnswered = true;
         if (search.isNewCluster(term)) {
             requests.loseCluster();
         }
@@ -360,8 +399,16 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private int keepAlive(long nowNs) {
-        long intervalNs = asksAgain || !(isAtLeader() || staysWithFollower()) ? retryNs() : times.keepAliveNs();
-        return greeting.hasNews() || nowNs - helloNs >= intervalNs ? sayHello(nowNs) : 0;
+        return greeting.hasNews() || nowNs - helloNs >= helloIntervalNs() ? sayHello(nowNs) : 0;
+    }
+
+    private long helloIntervalNs() {
+        // Many clients that wake at once must not flood a node that is slow to answer them.
+        boolean waitsForAnswer = !isHelloAnswered && isSettled();
+        if ((asksAgain && !waitsForAnswer) || !(isAtLeader() || staysWithFollower())) {
+            return retryNs();
+        }
+        return isResting ? Math.max(RESTING_HELLO_NS, times.keepAliveNs()) : times.keepAliveNs();
     }
 
     /** A node that was elected meanwhile, and did not refuse since, is of use. */
@@ -431,6 +478,8 @@ final class NodeConnection implements Sender.Listener {
             return 0;
         }
         helloNs = nowNs;
+        isHelloAnswered = false;
+        isUnsure |= isResting;
         return 1;
     }
 }

@@ -37,8 +37,8 @@ final class ClientLinks implements Arrivals {
     private final int maxFrameLength;
     /** Opened before any address is known, to learn the longest frame. The first link takes it. */
     private @Nullable ClientTransport spare;
-    /** The one link, while there is exactly one. */
-    private volatile @Nullable ClientTransport only;
+    /** Of the links. The loop waits in the first. */
+    private volatile List<ClientTransport> transports = List.of();
 
     @FunctionalInterface
     interface Receiver {
@@ -209,7 +209,7 @@ final class ClientLinks implements Arrivals {
     }
 
     private void onChanged() {
-        only = links.size() == 1 ? links.getFirst().transport : null;
+        transports = links.stream().map(link -> link.transport).toList();
     }
 
     int poll(long nowNs) {
@@ -247,25 +247,35 @@ final class ClientLinks implements Arrivals {
         return work;
     }
 
-    /** Each link has its own sockets, so with several the loop polls between short sleeps. */
+    /** Whether no link has a timer. */
+    boolean isIdle() {
+        for (int i = 0; i < links.size(); i++) {
+            Link link = links.get(i);
+            if (link.isUnanswered || !link.calls.isEmpty() || !link.transport.monitorsLink()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     @Override
     public boolean await(long ns) {
-        ClientTransport one = only;
-        return one != null && one.await(ns);
+        List<ClientTransport> all = transports;
+        return !all.isEmpty() && all.getFirst().awaitAny(all, ns);
     }
 
     @Override
     public void wake() {
-        ClientTransport one = only;
-        if (one != null) {
-            one.wake();
+        List<ClientTransport> all = transports;
+        if (!all.isEmpty()) {
+            all.getFirst().wake();
         }
     }
 
     void close(ClosingSteps ending, Consumer<CompletableFuture<?>> refuse) {
         links.forEach(
                 link -> ending.step("fail the requests", () -> link.calls.forEach(call -> refuse.accept(call.answer))));
-        only = null;
+        transports = List.of();
         links.forEach(link -> ending.step("close a link", link.transport::close));
         if (spare != null) {
             ending.step("close a link", spare::close);

@@ -355,6 +355,11 @@ public final class ClientShard implements Loop {
     }
 
     @Override
+    public long idleNs() {
+        return isClosed || !links.isIdle() ? 0 : Math.min(queue.idleNs(), TIDY_NS);
+    }
+
+    @Override
     public Arrivals arrivals() {
         return links;
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client of one group within a {@link ClientShard}: an ordinary client loop on the shared links. While it has no calls it gets no turns
- * and sends nothing, and it remembers its leader and its session. With a session timeout or a message listener it sends keep-alives.
+ * and sends nothing, and it remembers its leader and its session. With a session timeout or a message listener it stays connected.
  * So does the client of the catalogue, which would otherwise miss that the hosts are replaced.
  */
 final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
@@ -120,7 +120,8 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         loop.releaseBuffers();
         boolean isConfirming = nowNs - confirmByNs < 0 && !loop.isGroupDeleted();
         if (loop.needsConnection() || isConfirming || groupId == Catalogue.GROUP_ID) {
-            shard.queue.addAt(this, nowNs + (loop.isLively() ? TICK_NS : idleTickNs));
+            long idleNs = loop.idleNs();
+            shard.queue.addAt(this, nowNs + (loop.isLively() ? TICK_NS : idleNs > 0 ? idleNs : idleTickNs));
         } else {
             countSearch(false);
             shard.queue.cancelTimer(this);
@@ -252,6 +253,15 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
             }
             generation = generation < 0 ? link.generation : generation;
             return generation == link.generation;
+        }
+
+        /** A group that gets no turns needs no reports, and a host confirms a deletion only when it is asked. */
+        @Override
+        public boolean monitorsLink() {
+            return (groupId == Catalogue.GROUP_ID || loop.needsConnection())
+                    && link != null
+                    && link.transport.monitorsLink()
+                    && shard.clock.nanoTime() - confirmByNs >= 0;
         }
 
         @Override

@@ -15,8 +15,10 @@ import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.client.ClientShard;
+import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -36,6 +38,8 @@ class HostFailoverTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private TurnedHosts hosts = new TurnedHosts(3, "balsa.host.move-rate = 0");
+
+    private final List<MemoryClientTransport> links = new ArrayList<>();
 
     @Test
     void aClientWaitsForASilentHostOnceAndNotInEachGroup() {
@@ -151,6 +155,27 @@ class HostFailoverTest {
         assertThat((turns() - before) / groups.size()).isLessThan(30);
     }
 
+    @Test
+    void anIdleClientSendsNothing() {
+        List<ClientHandle> groups = openAndUse(create(2));
+        hosts.pass(2_000);
+        long before = framesSent();
+
+        hosts.pass(3_000);
+
+        assertThat(framesSent()).isEqualTo(before);
+        assertEachIsFast(groups);
+    }
+
+    private long framesSent() {
+        return links.stream().mapToLong(MemoryClientTransport::framesSent).sum();
+    }
+
+    private MemoryClientTransport link() {
+        links.add(hosts.network.client().monitored());
+        return links.getLast();
+    }
+
     private long turns() {
         return hosts.up.values().stream()
                 .mapToLong(host -> host.summary().turns())
@@ -178,7 +203,7 @@ class HostFailoverTest {
                 LimitsConfig.builder().build(),
                 LoopConfig.builder().build(),
                 ClientSettings.Times.DEFAULT);
-        ClientShard client = new ClientShard(settings, hosts.network::client, () -> hosts.nowMs() * 1_000_000);
+        ClientShard client = new ClientShard(settings, this::link, () -> hosts.nowMs() * 1_000_000);
         hosts.afterRound = client::turn;
         CallForms catalogue = client.catalogue().pendingCalls().forms();
         hosts.await(new ClusterCalls(catalogue).members(TIMEOUT));

@@ -1,0 +1,239 @@
+package io.balsa.transport.aeron;
+
+import io.aeron.ExclusivePublication;
+import io.aeron.Image;
+import io.aeron.driver.Configuration;
+import io.aeron.protocol.DataHeaderFlyweight;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import org.agrona.collections.Hashing;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does the embedded driver's work for established links between clients and nodes, and visits a link only after a datagram, a send or its timer.
+ * Aeron's agents, which visit all their streams in every turn, keep the members' links and those that are opening or closing.
+ *
+ * <p>A visit sends the heartbeat and the status message that Aeron has due. So each end answers the other's keep-alive, and a link runs at the
+ * pace of the end that needs more: one with a shorter liveness timeout, a driver with threads, or an earlier release. Loop thread only.
+ */
+final class LinkScheduler {
+    private static final long HEARTBEAT_NS = Configuration.PUBLICATION_HEARTBEAT_TIMEOUT_NS;
+    /** Only a heartbeat reveals that the last datagram was lost, so three follow it. */
+    private static final long TAIL_NS = 3 * HEARTBEAT_NS;
+    /** A NAT may forget a UDP mapping after 30 s. */
+    private static final long MAX_KEEP_ALIVE_NS = 10_000_000_000L;
+    /** The keep-alive intervals of links differ by up to this part, so that they do not stay in one burst. */
+    private static final int JITTER_DIVISOR = 16;
+
+    /** By the session and stream id of either direction. */
+    private final Long2ObjectHashMap<Link> byStream = new Long2ObjectHashMap<>();
+
+    private final ArrayDeque<Link> active = new ArrayDeque<>();
+    private final DriverStreams streams;
+    private final TurnClock clock;
+    private final TimerWheel timers;
+    private final ErrorLog log;
+    private final long livenessNs;
+    private final boolean isNode;
+    private long visits;
+
+    LinkScheduler(DriverStreams streams, TurnClock clock, long livenessNs, boolean isNode, ErrorLog log) {
+        this.streams = streams;
+        this.clock = clock;
+        this.livenessNs = livenessNs;
+        this.isNode = isNode;
+        this.log = log;
+        timers = new TimerWheel(clock.nanoTime());
+    }
+
+    /**
+     * Takes a link over from Aeron's agents.
+     *
+     * @param listener runs when data arrives, and when the link is released; must not call Aeron
+     * @return null if the link is not established
+     */
+    @Nullable
+    Link adopt(Image image, ExclusivePublication publication, Runnable listener) {
+        DriverStreams.Pair pair = isOpen(image, publication) ? streams.find(image, publication) : null;
+        if (pair == null || pair.silenceNs(clock.nanoTime()) >= livenessNs) {
+            return null;
+        }
+        Link link = new Link(pair, image, publication, listener);
+        // Clients at different addresses of a node may have the same session id.
+        if (byStream.containsKey(link.inKey) || byStream.containsKey(link.outKey)) {
+            return null;
+        }
+        streams.remove(pair);
+        byStream.put(link.inKey, link);
+        byStream.put(link.outKey, link);
+        link.activate();
+        return link;
+    }
+
+    private static boolean isOpen(Image image, ExclusivePublication publication) {
+        return publication.isConnected() && !image.isClosed() && !image.isEndOfStream();
+    }
+
+    @Nullable
+    Link find(int sessionId, int streamId) {
+        return streamId == Channels.PEER_STREAM ? null : byStream.get(Hashing.compoundKey(sessionId, streamId));
+    }
+
+    /** Visits the links that have work or a due timer. @return how many */
+    int visit() {
+        long nowNs = clock.nanoTime();
+        timers.fire(nowNs);
+        int count = active.size();
+        for (int i = 0; i < count; i++) {
+            Link link = active.removeFirst();
+            link.isActive = false;
+            try {
+                link.visit(nowNs);
+            } catch (RuntimeException e) {
+                link.fail(e);
+            }
+        }
+        visits += count;
+        return count;
+    }
+
+    /** Whether the driver has no work before a datagram arrives or a timer of these links fires. */
+    boolean isIdle() {
+        return active.isEmpty() && streams.size() == 0;
+    }
+
+    /** For tests. */
+    long visits() {
+        return visits;
+    }
+
+    /** For tests. */
+    int visitsPerAgentTurn() {
+        return streams.size();
+    }
+
+    void releaseAll() {
+        new ArrayList<>(byStream.values()).forEach(Link::release);
+    }
+
+    final class Link extends TimerWheel.Timer {
+        private final DriverStreams.Pair pair;
+        private final Image image;
+        private final ExclusivePublication publication;
+        private final Runnable listener;
+        private final long inKey;
+        private final long outKey;
+        private final long keepAliveNs;
+        private long sentAtNs = clock.nanoTime() - HEARTBEAT_NS;
+        private long dataAtNs = clock.nanoTime();
+        private long nakAtNs = clock.nanoTime() - HEARTBEAT_NS;
+        private boolean isActive;
+        private boolean isReleased;
+
+        private Link(DriverStreams.Pair pair, Image image, ExclusivePublication publication, Runnable listener) {
+            this.pair = pair;
+            this.image = image;
+            this.publication = publication;
+            this.listener = listener;
+            inKey = Hashing.compoundKey(image.sessionId(), pair.in().streamId());
+            outKey = Hashing.compoundKey(publication.sessionId(), publication.streamId());
+            // The node asks first, so that the answers of its clients arrive in batches.
+            long ofClientNs = Math.min(livenessNs / 2, MAX_KEEP_ALIVE_NS);
+            long ns = isNode ? ofClientNs / 8 * 7 : ofClientNs;
+            keepAliveNs = ns - ThreadLocalRandom.current().nextLong(ns / JITTER_DIVISOR);
+        }
+
+        void activate() {
+            if (!isActive) {
+                isActive = true;
+                active.addLast(this);
+            }
+        }
+
+        @Override
+        void onDue() {
+            activate();
+        }
+
+        void onPacket(boolean hasData) {
+            activate();
+            if (hasData) {
+                listener.run();
+            }
+        }
+
+        /** Aeron ignores a repeated NAK until a visit has ended the linger of its retransmission. */
+        void onNak() {
+            nakAtNs = clock.nanoTime();
+            dataAtNs = nakAtNs;
+            activate();
+        }
+
+        /** Sends one datagram of what was published. @return its length */
+        int transmit() {
+            dataAtNs = clock.nanoTime();
+            activate();
+            try {
+                return send(dataAtNs);
+            } catch (RuntimeException e) {
+                fail(e);
+                return 0;
+            }
+        }
+
+        private int send(long nowNs) {
+            int bytes = pair.send(nowNs);
+            sentAtNs = bytes > 0 ? nowNs : sentAtNs;
+            return bytes;
+        }
+
+        private void visit(long nowNs) {
+            if (isReleased) {
+                return;
+            }
+            long silenceNs = pair.silenceNs(nowNs);
+            if (silenceNs >= livenessNs || !isOpen(image, publication)) {
+                release();
+                return;
+            }
+            pair.sendFeedback(nowNs);
+            boolean hasMore = send(nowNs) > DataHeaderFlyweight.HEADER_LENGTH;
+            if (pair.updateLimit()) {
+                hasMore |= pair.updateLimit();
+            }
+            hasMore |= !publication.isConnected();
+            if (hasMore || image.position() < pair.highestPosition() || nowNs - nakAtNs < HEARTBEAT_NS) {
+                activate();
+            }
+            // An unanswered keep-alive is repeated as often as Aeron allows.
+            long restNs = sentAtNs - dataAtNs < TAIL_NS ? 0 : keepAliveNs - silenceNs;
+            long firesAtNs = timers.set(this, nowNs + Math.max(restNs, sentAtNs + HEARTBEAT_NS - nowNs));
+            if (!isNode) {
+                clock.allowSleepUntil(firesAtNs);
+            }
+        }
+
+        private void fail(RuntimeException failure) {
+            log.onError(failure);
+            release();
+        }
+
+        boolean isReleased() {
+            return isReleased;
+        }
+
+        /** Returns the link to Aeron's agents. Only they can time out, reject or close its streams. */
+        void release() {
+            if (!isReleased) {
+                isReleased = true;
+                timers.cancel(this);
+                byStream.remove(inKey);
+                byStream.remove(outKey);
+                streams.add(pair);
+                listener.run();
+            }
+        }
+    }
+}
