@@ -14,7 +14,7 @@ class ShardRequestsTest {
     private static final int LIMIT = 100;
 
     private final TurnedHosts hosts =
-            new TurnedHosts(1, "balsa.limits.max-pending-calls = 64, balsa.host.max-groups = " + LIMIT);
+            new TurnedHosts(1, "balsa.limits.max-pending-calls = 64, balsa.host.max-groups = " + LIMIT, true);
     private final Shard shard = hosts.host(1).shard;
 
     @Test
@@ -31,6 +31,7 @@ class ShardRequestsTest {
         assertThat(hosts.await(shard.summary()).replicas()).isZero();
         assertThat(accepted).allMatch(answer -> hosts.await(answer) == 0);
         assertThat(hosts.await(shard.idOf("a"))).isZero();
+        assertThat(hosts.await(SnapshotRound.run(shard, Long.MAX_VALUE))).isEmpty();
     }
 
     @Test
