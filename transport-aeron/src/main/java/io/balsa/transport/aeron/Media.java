@@ -173,6 +173,8 @@ final class Media implements AutoCloseable {
         for (int round = 0; round < CATCH_UP_ROUNDS && work > 0; round++) {
             work = present.catchUp() + SteadyInvoker.turn(client.conductorAgentInvoker(), log);
         }
+        // The next turn may be as late, and the keep-alives that have arrived cannot wait for it.
+        present.conduct();
     }
 
     private void rebuild() {

@@ -217,10 +217,7 @@ final class TurnedDriver implements Driver {
 
     @Override
     public int catchUp() {
-        int work = sender.invoke() + receiver.invoke() + conductor.invoke();
-        // The next turn may be as late, and keep-alives cannot wait that long for their answers.
-        visitLinks();
-        return work;
+        return sender.invoke() + receiver.invoke() + conductor.invoke();
     }
 
     @Override
