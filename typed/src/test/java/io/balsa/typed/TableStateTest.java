@@ -162,6 +162,7 @@ class TableStateTest {
         record Copied(Table<Long, StateSnapshotsTest.Ranking> rows) {}
         record Undeclared(NavigableMap<Long, Long> rows) {}
 
+        assertRefused(format, new Table<Long, Long>(), "Table", "make it a component of a record");
         assertRefused(format, new Lists(new Table<>()), "Lists.rows[].content", "declare it as a List");
         assertRefused(format, new Blobs(new Table<>()), "Blobs.rows", "byte[]", "String");
         assertRefused(format, new Nested(new Table<>()), "Nested.rows[].content", "a record of both keys");

@@ -23,6 +23,12 @@ public final class DeclaredTypes {
 
     /** @throws IllegalArgumentException with the path to the first type that is not supported */
     public static Set<DeclaredType> of(Class<?> root, boolean isState) {
+        if (Container.of(root) != null) {
+            throw refused(
+                    root.getSimpleName(),
+                    root,
+                    "its type arguments are erased to java.lang.Object; make it a component of a record");
+        }
         DeclaredTypes declared = new DeclaredTypes(isState);
         declared.add(DeclaredType.of(root), root.getSimpleName());
         return declared.types;
