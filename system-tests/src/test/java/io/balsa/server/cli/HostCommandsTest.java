@@ -274,7 +274,8 @@ class HostCommandsTest {
                             "balsa_host_leaders 2.0",
                             "balsa_host_stopped 1.0",
                             "balsa_leader 1.0"));
-            assertThat(running.host().metrics().values()).hasSize(metrics);
+            // All groups with the same code share one series of balsa.code.replicas.
+            assertThat(running.host().metrics().values()).hasSize(metrics + 1);
             assertThat(get(http, base, "/readyz").exitCode()).isEqualTo(200);
 
             running.host().node("a").join().close();
