@@ -129,14 +129,12 @@ class PageTest {
         await("the repair").atMost(PATIENCE).until(() -> !browser.text("#facts").contains("bad snapshot"));
 
         // A flipped bit can fall between two records, where it does no damage.
-        await("damage to a record")
-                .atMost(PATIENCE)
-                .pollInterval(Duration.ofSeconds(3))
-                .until(() -> {
-                    press("Corrupt journal");
-                    press("Scrub");
-                    return browser.text("#facts").contains("journal: ");
-                });
+        for (int scrubs = 2; !browser.text("#facts").contains("journal: "); scrubs++) {
+            assertThat(scrubs).as("scrubs without damage to a record").isLessThan(20);
+            press("Corrupt journal");
+            press("Scrub");
+            awaitScrub(scrubs);
+        }
 
         press("Fill");
         awaitText(browser, "#facts", "disk full");
@@ -144,6 +142,17 @@ class PageTest {
 
         press("Diverge");
         awaitText(browser, "#facts", "state: 1 of 1");
+    }
+
+    /** Waits in simulated time, which stands still while the page waits for the result of an action. */
+    private static void awaitScrub(int number) {
+        await("scrub " + number).atMost(PATIENCE).until(() -> browser.address().split("scrub", -1).length > number);
+        double start = simulatedSeconds();
+        await("the end of the scrub").atMost(PATIENCE).until(() -> simulatedSeconds() > start + 2);
+    }
+
+    private static double simulatedSeconds() {
+        return Double.parseDouble(browser.text("#now").replaceFirst("[^0-9.].*", ""));
     }
 
     /** Nodes 3 and 4 are below the line. The address has what was done, also while time passes. */
