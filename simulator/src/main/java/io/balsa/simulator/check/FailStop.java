@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Freshness;
+import io.balsa.api.Outcome;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.frame.SentFrame;
 
@@ -19,13 +20,14 @@ final class FailStop extends Checker {
         }
     }
 
-    /** Of a command a follower only passes on what the leader said. */
+    /** A follower only relays the leader's result of a command, or of a query that it forwarded because its full disk left it behind. */
     @Override
     void onEnded(Operation operation) {
-        if (operation.isApplied() && operation.nodeId() != 0) {
+        if (operation.outcome() instanceof Outcome.Applied applied && operation.nodeId() != 0) {
             NodeView node = cluster.node(operation.nodeId());
-            boolean isOwnWord =
-                    operation.kind() == Operation.Kind.QUERY || node.now().isLeader();
+            boolean isOwnRead = operation.kind() == Operation.Kind.QUERY
+                    && applied.index() <= node.now().applied();
+            boolean isOwnWord = isOwnRead || node.now().isLeader();
             // A turn answers stale reads before it writes.
             boolean hasFailed =
                     operation.freshness().equals(Freshness.LATEST) ? node.hasFailedWrite() : node.hadFailedWrite();
