@@ -113,7 +113,11 @@ public final class PlanOnHosts {
         cluster.after(RETRY_NS, () -> createGroups(host));
     }
 
-    private void awaitReplicas(Stage stage) {
+    /** Returns false if a majority lost its data before the groups were created, which the catalogue then cannot do. */
+    private boolean awaitReplicas(Stage stage) {
+        if (created < groups.size() && 2 * stage.lost().size() >= cluster.hosts.size()) {
+            return false;
+        }
         cluster.await(Check.SETTLES, START_LIMIT_NS, () -> {
             for (SimGroup group : groups) {
                 for (Node node : group.simulation.nodes()) {
@@ -124,5 +128,6 @@ public final class PlanOnHosts {
             }
             return null;
         });
+        return true;
     }
 }

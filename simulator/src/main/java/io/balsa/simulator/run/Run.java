@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One plan, played on a cluster: first faults, while nothing wrong may ever happen; then everything is healed, and what must
@@ -87,10 +88,10 @@ public final class Run {
      * Plays a plan on groups that have the same hosts, and throws what fails. Each group has its own clients and checks.
      *
      * @param judge as for {@link #judgedBy}; empty for all
-     * @param awaitReplicas runs after the healing, until the hosts have started their replicas
+     * @param awaitReplicas runs after the healing, until the hosts have started their replicas; false if they are beyond repair
      */
     public static void onGroups(
-            Plan plan, String judge, List<Simulation> groups, Tally tally, Consumer<Stage> awaitReplicas) {
+            Plan plan, String judge, List<Simulation> groups, Tally tally, Predicate<Stage> awaitReplicas) {
         Run run = new Run(plan, Jury.of(judge), simulation -> {}, simulation -> {});
         run.play(groups, awaitReplicas);
         tally.add(run.tally);
@@ -102,7 +103,7 @@ public final class Run {
             Result.Failure failure = null;
             long mistakeHash = 0;
             try {
-                play(List.of(simulation), stage -> {});
+                play(List.of(simulation), stage -> true);
                 if (plan.parameters().get(Parameter.PROVISIONING) != 0) {
                     mistakeHash = ProvisioningMistakes.play(plan.seed(), plan.parameters(), tell);
                 }
@@ -129,7 +130,7 @@ public final class Run {
         simulation.divergences.begin(Duration.ofMillis(parameters.get(Parameter.CHECK_MS)));
     }
 
-    private void play(List<Simulation> simulations, Consumer<Stage> awaitReplicas) {
+    private void play(List<Simulation> simulations, Predicate<Stage> awaitReplicas) {
         List<Workload> groups = new ArrayList<>();
         for (Simulation simulation : simulations) {
             useFeatures(simulation, plan.parameters());
@@ -147,8 +148,7 @@ public final class Run {
         groups.forEach(Workload::end);
         first.tell(() -> "--- everything is healed");
         groups.forEach(group -> group.stage.heal());
-        awaitReplicas.accept(stage);
-        if (!groups.stream().allMatch(Workload::checkLiveness)) {
+        if (!awaitReplicas.test(stage) || !groups.stream().allMatch(Workload::checkLiveness)) {
             tally.onBeyondRepair();
         }
         for (Workload group : groups) {

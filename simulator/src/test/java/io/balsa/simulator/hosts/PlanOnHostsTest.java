@@ -78,6 +78,13 @@ class PlanOnHostsTest {
         play(HostPlans.applicable(Nemesis.draw(801_000_594)));
     }
 
+    @Test
+    @Tag("thorough")
+    void hostsThatLoseTheirMajorityBeforeAnyGroupExistsAreBeyondRepair() {
+        Result result = play(HostPlans.applicable(Nemesis.draw(830_002_340)));
+        assertThat(result.tally().faults()).containsKey("damage beyond repair");
+    }
+
     private static Result play(Plan plan) {
         Result result = PlanOnHosts.of(plan);
         if (result.failure() != null) {
