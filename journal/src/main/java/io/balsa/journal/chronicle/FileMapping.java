@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
@@ -94,20 +93,8 @@ final class FileMapping {
 
         static final int DONTNEED = 4;
 
-        private static final @Nullable MethodHandle CALL = link();
-
-        @SuppressWarnings("restricted") // native access is granted in jvm.args
-        private static @Nullable MethodHandle link() {
-            if (!System.getProperty("os.name").startsWith("Linux")) {
-                return null;
-            }
-            Linker linker = Linker.nativeLinker();
-            return linker.defaultLookup()
-                    .find("madvise")
-                    .map(symbol -> linker.downcallHandle(
-                            symbol, FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT)))
-                    .orElse(null);
-        }
+        private static final @Nullable MethodHandle CALL =
+                LinuxCalls.link("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
 
         /** A failure costs only speed. If something is wrong with a page, the writer reports it. */
         static void call(long address, long length, int advice) {

@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import io.balsa.journal.JournalConfig;
 import java.io.RandomAccessFile;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -54,7 +53,7 @@ final class Folios {
         }
         long from = offset & -REGION;
         try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "r")) {
-            int descriptor = Holes.number(opened.getFD());
+            int descriptor = LinuxCalls.descriptorOf(opened);
             int _ = (int) fadvise.invokeExact(descriptor, from, (long) REGION, Fadvise.DONTNEED);
             // One call reads no more than the device's readahead.
             for (long at = from; at < from + REGION; at += PreparedFile.SLICE) {
@@ -69,22 +68,7 @@ final class Folios {
     private static final class Fadvise {
         static final int WILLNEED = 3;
         static final int DONTNEED = 4;
-        static final @Nullable MethodHandle HANDLE = link();
-
-        @SuppressWarnings("restricted") // native access is granted in jvm.args; without it this is null
-        private static @Nullable MethodHandle link() {
-            if (!System.getProperty("os.name").startsWith("Linux")
-                    || !Fadvise.class.getModule().isNativeAccessEnabled()) {
-                return null;
-            }
-            try {
-                Linker linker = Linker.nativeLinker();
-                return linker.downcallHandle(
-                        linker.defaultLookup().findOrThrow("posix_fadvise"),
-                        FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
-            } catch (RuntimeException unsupported) {
-                return null;
-            }
-        }
+        static final @Nullable MethodHandle HANDLE = LinuxCalls.linkIfGranted(
+                "posix_fadvise", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
     }
 }

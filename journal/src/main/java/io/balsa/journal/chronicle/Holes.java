@@ -3,7 +3,6 @@ package io.balsa.journal.chronicle;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import java.io.FileDescriptor;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -12,7 +11,6 @@ import java.lang.foreign.MemoryLayout.PathElement;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
 import java.lang.invoke.MethodHandle;
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +24,10 @@ final class Holes {
     private static final int NO_DATA = 6;
 
     private static final StructLayout STATE = Linker.Option.captureStateLayout();
-    private static final @Nullable MethodHandle LSEEK = lseek();
+    private static final @Nullable MethodHandle LSEEK = LinuxCalls.linkIfGranted(
+            "lseek",
+            FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT),
+            Linker.Option.captureCallState("errno"));
 
     private Holes() {}
 
@@ -42,36 +43,13 @@ final class Holes {
         try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "r");
                 Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(STATE);
-            long data = (long) LSEEK.invokeExact(state, number(opened.getFD()), offset, SEEK_DATA);
+            long data = (long) LSEEK.invokeExact(state, LinuxCalls.descriptorOf(opened), offset, SEEK_DATA);
             boolean isLast =
                     data < 0 && state.get(JAVA_INT, STATE.byteOffset(PathElement.groupElement("errno"))) == NO_DATA;
             return Math.max(offset, isLast ? opened.length() : data);
         } catch (Throwable unknown) {
             // The caller reads the bytes then, and reports what is wrong with the file.
             return offset;
-        }
-    }
-
-    static int number(FileDescriptor descriptor) throws ReflectiveOperationException {
-        Field field = FileDescriptor.class.getDeclaredField("fd");
-        field.setAccessible(true);
-        return field.getInt(descriptor);
-    }
-
-    @SuppressWarnings("restricted") // native access is granted in jvm.args; without it this is null
-    private static @Nullable MethodHandle lseek() {
-        if (!System.getProperty("os.name").startsWith("Linux")
-                || !Holes.class.getModule().isNativeAccessEnabled()) {
-            return null;
-        }
-        try {
-            Linker linker = Linker.nativeLinker();
-            return linker.downcallHandle(
-                    linker.defaultLookup().findOrThrow("lseek"),
-                    FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT),
-                    Linker.Option.captureCallState("errno"));
-        } catch (RuntimeException unsupported) {
-            return null;
         }
     }
 }

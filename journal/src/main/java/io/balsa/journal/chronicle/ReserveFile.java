@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
@@ -94,7 +93,7 @@ final class ReserveFile {
 
     private static boolean allocate(MethodHandle fallocate, RandomAccessFile file, long from, long count) {
         try {
-            return (int) fallocate.invokeExact(Holes.number(file.getFD()), 0, from, count) == 0;
+            return (int) fallocate.invokeExact(LinuxCalls.descriptorOf(file), 0, from, count) == 0;
         } catch (Throwable unsupported) {
             return false;
         }
@@ -111,22 +110,7 @@ final class ReserveFile {
 
     /** Allocates blocks without writing them, on Linux. Linked on first use, because that takes tens of milliseconds. */
     private static final class Fallocate {
-        static final @Nullable MethodHandle HANDLE = link();
-
-        @SuppressWarnings("restricted") // native access is granted in jvm.args; without it this is null
-        private static @Nullable MethodHandle link() {
-            if (!System.getProperty("os.name").startsWith("Linux")
-                    || !Fallocate.class.getModule().isNativeAccessEnabled()) {
-                return null;
-            }
-            try {
-                Linker linker = Linker.nativeLinker();
-                return linker.downcallHandle(
-                        linker.defaultLookup().findOrThrow("fallocate"),
-                        FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG));
-            } catch (RuntimeException unsupported) {
-                return null;
-            }
-        }
+        static final @Nullable MethodHandle HANDLE = LinuxCalls.linkIfGranted(
+                "fallocate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG));
     }
 }
