@@ -11,7 +11,6 @@ import io.balsa.internal.client.EncodedCalls;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -47,8 +46,6 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     /** Null unless it writes the binary format to one of Balsa's own nodes, clients or streams. */
     private final @Nullable EncodedCalls<C> inPlace;
 
-    private final Set<Class<?>> inPlaceTypes;
-
     /** Most callers pass the same handler with every command. Immutable, so a race only costs another one. */
     private @Nullable Decoding lastDecoding;
 
@@ -58,8 +55,9 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         this.decode = protocol::decode;
         this.reportsRejections = cluster instanceof CommandStream stream && !stream.breakOnRejection();
         this.inPlace = protocol.commands.writesBinary ? EncodedCalls.of(cluster, new CommandEncoder()) : null;
-        this.inPlaceTypes =
-                inPlace == null ? Set.of() : protocol.commands.binary().plainTypes();
+        if (inPlace != null) {
+            var _ = protocol.commands.binary().plainTypes(); // reads class files, which a call on the loop must not
+        }
     }
 
     /** Opens a stream on the same node or client; see {@link ReplicatedStateMachine#newStream}. */
@@ -202,7 +200,11 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     }
 
     private @Nullable EncodedCalls<C> inPlaceFor(@Nullable C command) {
-        return command != null && inPlaceTypes.contains(command.getClass()) ? inPlace : null;
+        return inPlace != null
+                        && command != null
+                        && protocol.commands.binary().plainTypes().contains(command.getClass())
+                ? inPlace
+                : null;
     }
 
     private CompletableFuture<TypedOutcome<R>> send(C command, @Nullable Duration timeout) {

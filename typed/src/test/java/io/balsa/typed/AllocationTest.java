@@ -12,6 +12,8 @@ import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.statemachine.ResultBuffer;
 import java.lang.management.ManagementFactory;
+import java.util.Collections;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,8 @@ class AllocationTest {
     private static final int ROUNDS = 5;
 
     record Order(long id, String symbol, long price, int quantity) {}
+
+    record Basket(List<Order> orders) {}
 
     record Entry(
             long index,
@@ -57,6 +61,18 @@ class AllocationTest {
     void aFutureCostsTwoSmallObjectsMoreThanWithBytes() {
         long untyped = bytesPer(() -> kept = cluster.submit(bytes, 0, bytes.capacity()));
         assertThat(bytesPer(() -> kept = client.submit(ORDER)) - untyped).isLessThanOrEqualTo(72);
+    }
+
+    @Test
+    void aListAddsOnlyItsIteratorWhetherItIsWrittenInPlaceOrCopied() {
+        var baskets = Protocol.binary(Basket.class, String.class, Boolean.class).client(cluster);
+        TypedHandler<Boolean> handler = (_, outcome) -> kept = outcome;
+        List<Order> orders = List.of(ORDER, ORDER, ORDER);
+        for (Basket basket : List.of(new Basket(orders), new Basket(Collections.synchronizedList(orders)))) {
+            kept = "";
+            assertThat(bytesPer(() -> baskets.submit(basket, 1, handler))).isLessThanOrEqualTo(72);
+            assertThat(kept).isEqualTo(new TypedOutcome.NotAppended<>(Reason.NO_LEADER));
+        }
     }
 
     @Test

@@ -2,15 +2,26 @@ package io.balsa.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.typed.annotation.Default;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.binary.Flyweights;
 import io.balsa.typed.internal.binary.Purpose;
 import io.balsa.typed.internal.schema.Limits;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.DayOfWeek;
+import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -47,6 +58,20 @@ class InPlaceCodingTest {
 
     record Wrapping(Computed inner) implements Call {}
 
+    record Defaulted(@Default List<String> names) implements Call {}
+
+    record Mapped(SequencedMap<String, Optional<BigInteger>> amounts) implements Call {}
+
+    record Unordered(Set<String> names) implements Call {}
+
+    record Sorted(SortedSet<String> names) implements Call {}
+
+    record Box<T>(T content) {}
+
+    record Generic(Box<Optional<Flat>> box) implements Call {}
+
+    record Hiding(Box<List<Optional<Computed>>> box) implements Call {}
+
     record Boxed(Long id, String text, Integer count) {}
 
     private static final List<String> TEXTS =
@@ -59,7 +84,60 @@ class InPlaceCodingTest {
     void typesThatMayRunTheApplicationsCodeAreNotPlain() {
         assertThat(new BinaryCodec<>(Call.class, Purpose.REQUEST).plainTypes())
                 .filteredOn(Call.class::isAssignableFrom)
-                .containsExactlyInAnyOrder(Flat.class, Nested.class);
+                .containsExactlyInAnyOrder(
+                        Flat.class,
+                        Nested.class,
+                        Listed.class,
+                        Big.class,
+                        Defaulted.class,
+                        Mapped.class,
+                        Generic.class);
+    }
+
+    @Test
+    void collectionsOptionalsAndBigNumbersAreWrittenInPlace() {
+        BinaryCodec<Call> calls = new BinaryCodec<>(Call.class, Purpose.REQUEST);
+        for (Call call : List.of(
+                new Listed(TEXTS),
+                new Listed(List.of("a")),
+                new Listed(new ArrayList<>(TEXTS)),
+                new Listed(TEXTS.stream().toList()),
+                new Defaulted(List.of()),
+                new Big(new BigDecimal("10.50")),
+                new Mapped(new LinkedHashMap<>(Map.of("a", Optional.of(BigInteger.TEN)))),
+                new Generic(new Box<>(Optional.empty())))) {
+            byte[] target = new byte[500];
+            int length = calls.tryEncode(call, target, 0, target.length);
+            assertThat(Arrays.copyOf(target, length)).isEqualTo(calls.encode(call));
+            assertThat(calls.plainTypes()).contains(call.getClass());
+        }
+    }
+
+    @Test
+    void aValueThatCouldHoldUpTheLoopIsNotTouchedAndItsTypeIsNotTriedAgain() {
+        List<String> lazy = new AbstractList<>() {
+            @Override
+            public String get(int index) {
+                throw new AssertionError("called under the lock");
+            }
+
+            @Override
+            public int size() {
+                return get(0).length();
+            }
+        };
+        for (Call call : List.of(
+                new Listed(lazy),
+                new Listed(Collections.unmodifiableList(lazy)),
+                new Defaulted(lazy),
+                new Big(new BigDecimal(1) {}),
+                new Big(new BigDecimal(BigInteger.TWO.pow(2000))),
+                new Mapped(new LinkedHashMap<>() {}),
+                new Mapped(new LinkedHashMap<>(Map.of("a", Optional.of(new BigInteger("1") {})))))) {
+            BinaryCodec<Call> calls = new BinaryCodec<>(Call.class, Purpose.REQUEST);
+            assertThat(calls.tryEncode(call, new byte[500], 0, 500)).isEqualTo(-1);
+            assertThat(calls.plainTypes()).contains(Flat.class).doesNotContain(call.getClass());
+        }
     }
 
     @Test

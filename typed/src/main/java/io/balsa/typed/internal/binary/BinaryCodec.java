@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -56,7 +57,7 @@ public final class BinaryCodec<T> {
         return out.toArray();
     }
 
-    /** The classes of the values that are encoded without running the application's code. The first call reads class files. */
+    /** The classes that {@link #tryEncode} takes without running the application's code. The first call reads class files. */
     public Set<Class<?>> plainTypes() {
         Set<Class<?>> types = plainTypes;
         if (types == null) {
@@ -67,15 +68,22 @@ public final class BinaryCodec<T> {
     }
 
     /**
-     * Writes a value in place. May overwrite further bytes before the limit.
+     * Writes a value in place. May overwrite further bytes before the limit. If the value is not {@linkplain PlainData plain}, its class
+     * leaves {@link #plainTypes}, because the next one is probably built in the same way.
      *
-     * @return its length, or -1 if room is short or {@link #encode} would throw
+     * @return its length, or -1 if room is short, the value is not plain, or {@link #encode} would throw
      */
     public int tryEncode(T value, byte[] target, int offset, int limit) {
         Output.Buffered out = new Output.Buffered(purpose, target, offset, limit);
         try {
             write(value, out);
             return out.position() - offset;
+        } catch (PlainData.NotPlainException e) {
+            // A race only costs another attempt.
+            Set<Class<?>> others = new HashSet<>(plainTypes());
+            others.remove(value.getClass());
+            plainTypes = Set.copyOf(others);
+            return -1;
         } catch (RuntimeException e) {
             return -1;
         }

@@ -9,6 +9,7 @@ record CollectionCoder(Container container, KeyOrder order, Coder element) imple
     @Override
     public void write(Object value, Output out) {
         Collection<?> elements = (Collection<?>) value;
+        out.beforeCalling(value);
         out.enter();
         out.putHead(Tags.LIST, elements.size());
         if (order.isKeptBy(elements, out)) {

@@ -10,6 +10,7 @@ record MapCoder(Container container, KeyOrder order, Coder keys, Coder values) i
     @Override
     public void write(Object value, Output out) {
         Map<?, ?> map = (Map<?, ?>) value;
+        out.beforeCalling(value);
         out.enter();
         out.putHead(Tags.LIST, 2L * map.size());
         if (order.isKeptBy(map, out)) {

@@ -32,6 +32,9 @@ abstract sealed class Output {
         return false;
     }
 
+    /** Precedes any call of a collection, map or big number, whose class may be the application's. */
+    void beforeCalling(Object value) {}
+
     /** Refuses what could not be read back, including a collection that contains itself. */
     final void enter() {
         Limits.STORED.checkDepth(++depth);
@@ -155,6 +158,13 @@ abstract sealed class Output {
 
         int position() {
             return length;
+        }
+
+        @Override
+        void beforeCalling(Object value) {
+            if (isBorrowed) {
+                PlainData.require(value);
+            }
         }
 
         @Override

@@ -1,5 +1,7 @@
 package io.balsa.typed.internal.binary;
 
+import io.balsa.typed.internal.model.Container;
+import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.schema.Scalar;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,32 +12,77 @@ import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.LoadInstruction;
 import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.reflect.AccessFlag;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Finds the types that are encoded without running the application's code, which could block, or submit another command: scalars, enums, and
- * arrays, sealed interfaces and records of those. Collections, big numbers and accessors with logic can be the application's.
+ * Finds what is encoded in a time that its room bounds, and without running the application's code, which could block, or submit another
+ * command. That excludes accessors with logic, and sets and maps that need sorting or may have a comparator. Any other collection or big number
+ * may still be of the application's class, which only the value tells.
  */
 final class PlainData {
-    private final Map<Class<?>, Boolean> known = new HashMap<>();
+    /** No views or wrappers, because anything may be behind them. */
+    private static final Set<Class<?>> JDK_CLASSES = Set.copyOf(List.of(
+            BigInteger.class,
+            BigDecimal.class,
+            ArrayList.class,
+            ArrayDeque.class,
+            LinkedHashSet.class,
+            LinkedHashMap.class,
+            List.of().getClass(),
+            List.of(0).getClass(),
+            Arrays.asList(0, 0).getClass(),
+            Collections.emptyList().getClass(),
+            Collections.singletonList(0).getClass()));
+
+    /** A number is converted whole before any of it is written. */
+    private static final int MAX_NUMBER_BITS = 1024;
+
+    private final Map<DeclaredType, Boolean> known = new HashMap<>();
+
+    /** A value of a plain type holds a collection or number that is not plain. */
+    static final class NotPlainException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        NotPlainException() {
+            super(null, null, false, false);
+        }
+    }
 
     private PlainData() {}
 
-    /** Those among a type and its permitted subtypes, and perhaps their parts. Reads class files. */
+    /** The plain ones among a type or its permitted subtypes. Reads class files. */
     static Set<Class<?>> within(Class<?> root) {
-        PlainData types = new PlainData();
-        types.isPlain(root);
-        return types.known.keySet().stream().filter(types.known::get).collect(Collectors.toUnmodifiableSet());
+        DeclaredType type = DeclaredType.of(root);
+        List<DeclaredType> candidates = type.isSealedInterface() ? type.variants() : List.of(type);
+        return candidates.stream()
+                .filter(new PlainData()::isPlain)
+                .map(DeclaredType::raw)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
-    private boolean isPlain(Class<?> type) {
+    /** Checks a collection, map or big number, but not its elements. */
+    static void require(Object value) {
+        if (!JDK_CLASSES.contains(value.getClass())
+                || (value instanceof BigInteger number && number.bitLength() > MAX_NUMBER_BITS)) {
+            throw new NotPlainException();
+        }
+    }
+
+    private boolean isPlain(DeclaredType type) {
         // A type that contains itself finds this false.
         Boolean isPlain = known.putIfAbsent(type, false);
         if (isPlain == null) {
@@ -45,22 +92,24 @@ final class PlainData {
         return isPlain;
     }
 
-    private boolean examine(Class<?> type) {
-        if (type.isArray()) {
-            return isPlain(type.getComponentType());
+    private boolean examine(DeclaredType type) {
+        Class<?> raw = type.raw();
+        if (raw.isArray() || raw == Optional.class) {
+            return isPlain(type.content());
         }
-        if (type.isRecord()) {
-            return Arrays.stream(type.getRecordComponents()).allMatch(component -> isPlain(component.getType()))
-                    && hasPlainAccessors(type);
+        if (Container.of(raw) instanceof Container container) {
+            return !container.kind().isUnordered()
+                    && !container.kind().isSorted()
+                    && type.arguments().stream().allMatch(this::isPlain);
         }
-        if (type.isInterface() && type.isSealed()) {
-            boolean areAllPlain = true;
-            for (Class<?> variant : type.getPermittedSubclasses()) {
-                areAllPlain &= isPlain(variant);
-            }
-            return areAllPlain;
+        if (raw.isRecord()) {
+            return type.components().stream().allMatch(component -> isPlain(component.type()))
+                    && hasPlainAccessors(raw);
         }
-        return type.isEnum() || (Scalar.of(type) != null && Modifier.isFinal(type.getModifiers()));
+        if (type.isSealedInterface()) {
+            return type.variants().stream().allMatch(this::isPlain);
+        }
+        return raw.isEnum() || Scalar.of(raw) != null;
     }
 
     /** Reflection cannot tell a generated accessor from a written one. */

@@ -56,6 +56,9 @@ final class RecordCoder implements Coder {
             Coder coder,
             @Nullable DefaultValue absent) {
         void write(@Nullable Object value, Output out) {
+            if (absent != null && value != null && (coder instanceof CollectionCoder || coder instanceof MapCoder)) {
+                out.beforeCalling(value); // the default asks whether it is empty
+            }
             if (absent == null || value == null || !absent.matches(value)) {
                 out.putInt(key);
                 coder.writeNullable(value, out);

@@ -172,10 +172,12 @@ record ScalarCoder<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) i
     }
 
     private static void writeBig(Output out, BigInteger value) {
+        out.beforeCalling(value);
         out.putBytes(Tags.BYTES, value.toByteArray());
     }
 
     private static void writeDecimal(Output out, BigDecimal value) {
+        out.beforeCalling(value);
         out.putByte(PAIR);
         out.putInteger(value.scale());
         writeBig(out, value.unscaledValue());
