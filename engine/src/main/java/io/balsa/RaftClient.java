@@ -232,7 +232,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
          * @param connect the connection timeout; 500 ms unless set
          * @param keepAlive the keep-alive interval of a client with recent calls or a listener; 100 ms unless set
          * @param answer how long a node may be silent; longer than keepAlive. 0, the default, means four fifths of the node's election
-         *     timeout, and at least twice keepAlive
+         *     timeout, and at least twice keepAlive. It grows for a while if an abandoned node was only slow
          */
         public Builder linkTimeouts(Duration connect, Duration keepAlive, Duration answer) {
             times = new ClientSettings.Times(connect.toNanos(), keepAlive.toNanos(), answer.toNanos());

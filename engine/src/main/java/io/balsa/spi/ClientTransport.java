@@ -35,7 +35,7 @@ public interface ClientTransport extends Arrivals, AutoCloseable {
         return all.size() == 1 && await(ns);
     }
 
-    /** Whether the node has answered, and TLS is being set up. The client then waits longer for the link. */
+    /** Whether the node has answered, and the link or its TLS is being set up. The client then waits longer. */
     default boolean isHandshaking() {
         return false;
     }

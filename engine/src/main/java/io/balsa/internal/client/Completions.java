@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Completions {
     private static final long STUCK_NS = 2_000_000;
+    private static final int MAX_DOUBLINGS = 6;
     private static final int TOLD_AT_ONCE = 64;
     /** For who waits for a result that there is no memory for. */
     private static final Outcome LOST = new Outcome.Unknown(Reason.CLOSED);
@@ -48,7 +49,11 @@ public final class Completions {
     // Of the loop.
     private boolean isFresh;
     private long added;
+    private boolean wasDrained = true;
     private long stuckSinceNs;
+    /** Checks in a row that found no progress. */
+    private byte stuckChecks;
+
     private long lastTaken;
 
     Completions(CallQueue queue) {
@@ -79,13 +84,17 @@ public final class Completions {
             consumer.onReady();
         }
         long present = taken;
-        if (present != lastTaken || present == added) {
+        // The loop may have slept since its last turn, which is no delay of the calls that it resolved now.
+        if (present != lastTaken || present == added || wasDrained) {
+            stuckChecks = 0;
             lastTaken = present;
             stuckSinceNs = nowNs;
         } else if (nowNs - stuckSinceNs >= STUCK_NS) {
             stuckSinceNs = nowNs;
+            stuckChecks = (byte) Math.min(stuckChecks + 1, MAX_DOUBLINGS);
             consumer.onStuck();
         }
+        wasDrained = present == added;
         OutOfMemoryError error = outOfMemory;
         if (error != null) {
             outOfMemory = null;
@@ -99,6 +108,11 @@ public final class Completions {
      */
     public void ranOutOfMemory(OutOfMemoryError error) {
         outOfMemory = error;
+    }
+
+    /** Until {@link #flush} must check again. If even spare threads take nothing, they may lack the processor that this loop uses. Loop thread. */
+    long idleNs() {
+        return isEmpty() ? Long.MAX_VALUE : STUCK_NS << stuckChecks;
     }
 
     /** How many calls were taken to be told. Any thread. */

@@ -582,10 +582,10 @@ public final class PendingCalls {
         return queue.isWaiting();
     }
 
-    /** Until the next deadline; 0 or less if a call waits for anything but its answer. */
+    /** Until the next deadline; 0 or less if a call waits for anything but its answer or its completer. */
     public long idleNs(long nowNs) {
-        boolean hasWork = queue.isWaiting() || !delivery.isEmpty() || !completions.isEmpty() || isClosed();
-        return hasWork ? 0 : requests == 0 ? Long.MAX_VALUE : sweepAtNs - nowNs;
+        boolean hasWork = queue.isWaiting() || !delivery.isEmpty() || isClosed();
+        return hasWork ? 0 : Math.min(completions.idleNs(), requests == 0 ? Long.MAX_VALUE : sweepAtNs - nowNs);
     }
 
     /** Whether no call waits for anything. */

@@ -21,6 +21,7 @@ final class FakeTransport implements ClientTransport {
     int offered;
     int framesTaken = Integer.MAX_VALUE;
     boolean isClosed;
+    boolean isMonitored;
     int maxFrameLength = 1 << 20;
     String address = "";
     private final ArrayDeque<byte[]> toDeliver = new ArrayDeque<>();
@@ -46,6 +47,11 @@ final class FakeTransport implements ClientTransport {
     @Override
     public boolean isConnected() {
         return reachable.contains(address);
+    }
+
+    @Override
+    public boolean monitorsLink() {
+        return isMonitored && isConnected();
     }
 
     @Override

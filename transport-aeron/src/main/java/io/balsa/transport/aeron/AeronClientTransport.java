@@ -136,7 +136,8 @@ public final class AeronClientTransport implements ClientTransport {
 
     @Override
     public boolean isHandshaking() {
-        return (uplink.isHandshaking() || uplink.hasSession()) && !isConnected();
+        boolean isAnswered = publishing && media.shared.wasChallenged() && refusal() == null;
+        return (isAnswered || uplink.isHandshaking() || uplink.hasSession()) && !isConnected();
     }
 
     @Override

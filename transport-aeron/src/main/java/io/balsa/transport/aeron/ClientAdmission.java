@@ -21,6 +21,9 @@ final class ClientAdmission {
     /** Both directions, each with its answer. */
     private static final int HANDSHAKE_STREAMS_PER_MEMBER = 4;
 
+    /** The driver opens links one by one. From a longer queue it would open those whose clients have given up, and are queuing again. */
+    static final int MAX_OPENING = 32;
+
     private record Pending(long bytes, long sinceNs) {}
 
     private final AeronConfig.LinkConfig links;
@@ -28,6 +31,9 @@ final class ClientAdmission {
     private final int maxClients;
     private final String limitName;
     private final Map<Long, Pending> pending = new HashMap<>();
+    /** When the data streams were admitted for which this node has not created the reply stream yet. */
+    private final Map<Long, Long> opening = new HashMap<>();
+
     private final Map<Long, Setup> linked = new HashMap<>();
 
     /** Both are null where space is not accounted for: with an external driver, or sparse buffers. */
@@ -103,6 +109,19 @@ final class ClientAdmission {
         }
     }
 
+    /** Whether to ignore a setup frame, which the client repeats. A slow client delays no other, because only this node's work counts. */
+    synchronized boolean defers(Setup setup, long nowNs) {
+        if (setup.streamId() != Channels.CLIENT_STREAM || !isNew(setup)) {
+            return false;
+        }
+        opening.values().removeIf(sinceNs -> nowNs - sinceNs > PENDING_NS);
+        return opening.size() >= MAX_OPENING;
+    }
+
+    synchronized void onReplyStream(Setup setup) {
+        opening.remove(setup.key());
+    }
+
     /** Why a stream must wait, or null. A handshake waits too if its data stream would, unless it renews the session of a link. */
     synchronized @Nullable Rejection refusal(Setup setup) {
         pending.values().removeIf(stream -> System.nanoTime() - stream.sinceNs() > PENDING_NS);
@@ -173,12 +192,16 @@ final class ClientAdmission {
     synchronized void onAdmitted(Setup setup) {
         if (isNew(setup)) {
             pending.put(setup.key(), new Pending(bytesOf(setup), System.nanoTime()));
+            if (setup.streamId() == Channels.CLIENT_STREAM) {
+                opening.put(setup.key(), System.nanoTime());
+            }
         }
     }
 
     /** A data stream has its image. @return false at the limit, which a burst or an external driver can exceed */
     synchronized boolean tryLink(Setup setup) {
         if (isFull(setup)) {
+            opening.remove(setup.key());
             return false;
         }
         linked.put(setup.key(), setup);
@@ -191,6 +214,7 @@ final class ClientAdmission {
     }
 
     synchronized void onUnlinked(Setup setup) {
+        opening.remove(setup.key());
         linked.remove(setup.key(), setup);
     }
 }

@@ -39,6 +39,7 @@ final class ClientLink extends FrameAssembler {
     private final Supplier<TransportHandler> handler;
     private final Runnable onArrival;
     private final long unreachedAtNs;
+    private boolean hasReplyStream;
     private boolean hasAskedForRenewal;
 
     /** @param handler of the poll in progress */
@@ -77,6 +78,10 @@ final class ClientLink extends FrameAssembler {
     }
 
     boolean isGone(long nowNs, ClientAdmission admission) {
+        if (!hasReplyStream && outbound.hasPublication()) {
+            hasReplyStream = true;
+            admission.onReplyStream(setup);
+        }
         boolean connected = outbound.isConnected();
         if (connected && !wasConnected) {
             admission.onConnected(setup);

@@ -29,6 +29,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     private final NanoClock clock;
     private final @Nullable AddressValidation validation;
     private int port;
+    private volatile boolean wasProbed;
     private final LateBinding direct = new LateBinding(
             work -> Thread.ofPlatform().daemon().name("balsa-receive").start(work));
 
@@ -78,6 +79,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         if (answered != null) {
             admit(answered.setup(), answered.source(), transportIndex);
         } else if (factory.shared.sends(probe.streamId())) {
+            wasProbed = true;
             factory.feedback.onFeedback(buffer, length, source);
         } else {
             super.onRttMeasurement(probe, buffer, length, source, transportIndex);
@@ -110,7 +112,11 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     }
 
     private void admit(SetupFlyweight setup, InetSocketAddress source, int transportIndex) {
-        StreamGate.Verdict verdict = judge(StreamGate.Setup.of(setup, source));
+        StreamGate.Setup stream = StreamGate.Setup.of(setup, source);
+        if (factory.admission != null && factory.admission.defers(stream, System.nanoTime())) {
+            return;
+        }
+        StreamGate.Verdict verdict = judge(stream);
         Rejection rejection = verdict.rejection();
         if (verdict.isAdmitted()) {
             factory.shared.onSetup(setup, source, this);
@@ -156,6 +162,11 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         if (sockets != null) {
             sockets.add(receiveDatagramChannel);
         }
+    }
+
+    /** On a client, the first probe is the challenge of the node's {@link AddressValidation}. Any thread. */
+    boolean wasProbed() {
+        return wasProbed;
     }
 
     int port() {

@@ -87,6 +87,12 @@ final class SharedSockets {
         return clients.get(client);
     }
 
+    /** On a client: whether the node has answered a setup frame of the current link. */
+    boolean wasChallenged() {
+        ReceiveEndpoint socket = listener;
+        return socket != null && socket.wasProbed();
+    }
+
     /** Whether that session belongs to a link that this client has closed. */
     synchronized boolean isAbandoned(int sessionId) {
         return socketOf(sessionId) == null && usedPorts.get(Channels.replyPort(sessionId));

@@ -217,7 +217,13 @@ final class TurnedDriver implements Driver {
 
     @Override
     public int catchUp() {
-        return sender.invoke() + receiver.invoke() + conductor.invoke();
+        int work = sender.invoke() + receiver.invoke();
+        // The agents visit every link that is opening or closing. That costs too much for each datagram.
+        int rounds = 1;
+        while (rounds++ < receivesPerPoll && receiverCommands.isEmpty() && reader.invoke() > 0) {
+            work++;
+        }
+        return work + conductor.invoke();
     }
 
     @Override

@@ -79,6 +79,28 @@ class AeronClientTransportTest extends ClientTransportContract {
     }
 
     @Test
+    void aClientTellsASlowNodeFromASilentOne() {
+        try (AeronFixture fixture = new AeronFixture(Configs.fast())) {
+            AeronTransport node = (AeronTransport) fixture.open(1);
+            ClientTransport client = fixture.openClient();
+            client.connect(fixture.membership().find(1).address());
+
+            // The driver alone answers the setup frame, but opens no reply stream.
+            Turns.until(() -> {
+                LockSupport.parkNanos(1_000_000);
+                node.media().driver().receive();
+                return Turns.turn(client, new RecordedFrames()) && client.isHandshaking();
+            });
+
+            client.connect(fixture.membership().find(1).address());
+            for (int i = 0; i < 100; i++) {
+                Turns.turn(client, new RecordedFrames());
+                assertThat(client.isHandshaking()).isFalse();
+            }
+        }
+    }
+
+    @Test
     void clientsAndMembersSpeakIpv6() {
         assumeTrue(hasIpv6(), "this machine has no IPv6");
         try (AeronFixture fixture = new AeronFixture("[::1]", Configs.fast())) {

@@ -10,14 +10,16 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import org.agrona.concurrent.status.CountersReader;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The embedded driver reads most of a burst without whole turns of Aeron's receiver, which otherwise counts the bytes. */
 class BurstTest {
     private static final int LENGTH = 1024;
 
-    @Test
-    void aPollReadsAndCountsDatagramsUpToItsLimit() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPollReadsAndCountsDatagramsUpToItsLimit(boolean isCatchingUp) throws IOException {
         AeronConfig config = Configs.fast();
         int limit = config.driver().receivesPerPoll();
         try (AeronFixture fixture = new AeronFixture(config)) {
@@ -31,7 +33,12 @@ class BurstTest {
                 Turns.until(() -> {
                     send(socket, datagram, limit + 1);
                     long before = counters.getCounterValue(BYTES_RECEIVED.id());
-                    requireNonNull(media.driver()).receive();
+                    Driver driver = requireNonNull(media.driver());
+                    if (isCatchingUp) {
+                        driver.catchUp();
+                    } else {
+                        driver.receive();
+                    }
                     long read = (counters.getCounterValue(BYTES_RECEIVED.id()) - before) / LENGTH;
                     assertThat(read).isLessThanOrEqualTo(limit);
                     return read == limit;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,29 @@ class ClientAdmissionTest {
 
         admission.onUnlinked(client(0));
         assertThat(admission.refusal(client(admitted))).isNull();
+    }
+
+    @Test
+    void newClientsWaitWhileTheDriverIsOpeningManyLinks() {
+        ClientAdmission admission =
+                new ClientAdmission(2, 100, AeronConfig.defaults().links(), new ErrorLog("test"));
+        long nowNs = System.nanoTime();
+        for (int id = 0; id < ClientAdmission.MAX_OPENING; id++) {
+            assertThat(admission.defers(client(id), nowNs)).isFalse();
+            admission.onAdmitted(client(id));
+        }
+
+        assertThat(admission.defers(client(100), nowNs)).isTrue();
+        assertThat(admission.defers(client(0), nowNs)).isFalse();
+        assertThat(admission.defers(setup(Channels.PEER_STREAM, 100), nowNs)).isFalse();
+
+        admission.onReplyStream(client(0));
+        assertThat(admission.defers(client(100), nowNs)).isFalse();
+        admission.onAdmitted(client(100));
+        assertThat(admission.defers(client(101), nowNs)).isTrue();
+        assertThat(admission.defers(client(101), System.nanoTime() + 3_000_000_000L))
+                .as("streams that never got buffers")
+                .isFalse();
     }
 
     private static Setup client(int id) {

@@ -86,7 +86,7 @@ public final class ClientLoop implements Loop {
         sender = new Sender(pendingCalls, own, envelope, session, settings.limits());
         search = new LeaderSearch(addresses, transport instanceof SharedLinks shared ? shared : SharedLinks.NONE);
         greeting = new Greeting(envelope, session, messages);
-        connection = new NodeConnection(transport, settings.times(), search, greeting, sender);
+        connection = new NodeConnection(transport, settings.times(), search, greeting, sender, own);
         fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope);
         incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);
         taker = this::take;
@@ -197,6 +197,9 @@ public final class ClientLoop implements Loop {
 
     @Override
     public long idleNs() {
+        if (!connection.isOpen() && !(transport instanceof SharedLinks)) {
+            return Math.clamp(Math.min(pendingCalls.idleNs(turnedAtNs), connection.connectingIdleNs()), 0, WAITING_NS);
+        }
         if (own.hasWork() || !fetches.isIdle()) {
             return 0;
         }

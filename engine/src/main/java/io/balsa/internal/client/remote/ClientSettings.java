@@ -90,7 +90,7 @@ public record ClientSettings(
          */
         public static final Times DEFAULT = new Times(500 * MS, 100 * MS, 0);
 
-        /** A link with TLS takes this many times the round trips of one in plain text, and may take as much longer to come up. */
+        /** Once a node has answered, its link may take so many timeouts: TLS needs more round trips, and a busy node opens links in turn. */
         public static final int HANDSHAKE_FACTOR = 4;
 
         /** @throws IllegalArgumentException when one is not positive, or no answer could come in time */

@@ -60,6 +60,11 @@ final class LeaderSearch {
         return leaderId;
     }
 
+    /** The highest that a node has reported. */
+    long term() {
+        return term;
+    }
+
     /** Whether the node at the other end leads: nobody else takes requests. */
     boolean isAtLeader() {
         return nodeId != 0 && leaderId == nodeId;

@@ -1,6 +1,7 @@
 package io.balsa.internal.client.remote;
 
 import io.balsa.api.Reason;
+import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.wire.Features;
@@ -43,11 +44,18 @@ final class NodeConnection implements Sender.Listener {
     /** Between the hellos of a resting connection. They find a replica that has hung behind a healthy link. */
     private static final long RESTING_HELLO_NS = 30_000 * MS;
 
+    /** A client that waits for a node is late by at most this part of the time that it has waited. */
+    private static final int LATENESS_DIVISOR = 8;
+
     private final ClientTransport transport;
     private final ClientSettings.Times times;
     private final LeaderSearch search;
     final Greeting greeting;
     private final Sender requests;
+    private final OwnSession session;
+
+    /** Null until a link that is costly to open has timed out. */
+    private @Nullable AnswerBackoff backoff;
 
     private State state = State.DOWN;
     private long sinceNs;
@@ -89,7 +97,9 @@ final class NodeConnection implements Sender.Listener {
             ClientSettings.Times times,
             LeaderSearch search,
             Greeting greeting,
-            Sender requests) {
+            Sender requests,
+            OwnSession session) {
+        this.session = session;
         this.transport = transport;
         this.times = times;
         this.search = search;
@@ -159,7 +169,18 @@ final class NodeConnection implements Sender.Listener {
         }
         return isResting
                 ? REPLACEMENT_NS
-                : Math.min(helloNs + helloIntervalNs() - drivenNs, heardNs + answerNs() - drivenNs);
+                : Math.min(helloNs + helloIntervalNs() - drivenNs, heardNs + timeoutNs() - drivenNs);
+    }
+
+    /** Whether a node has answered on the present link. */
+    boolean isOpen() {
+        return state == State.OPEN;
+    }
+
+    /** As {@link #idleNs}, until it {@link #isOpen}. Many clients that polled for a slow node would take its processors. */
+    long connectingIdleNs() {
+        long ns = state == State.DOWN ? pausedUntilNs - drivenNs : (drivenNs - sinceNs) / LATENESS_DIVISOR;
+        return Math.min(ns, times.keepAliveNs() / 2);
     }
 
     /** Whether requests may be sent now. */
@@ -281,6 +302,9 @@ final class NodeConnection implements Sender.Listener {
         }
         search.arrived(nodeId, leaderId, term, electionNs);
         if (search.isAtLeader()) {
+            if (backoff != null) {
+                backoff.onLeaderAnswered(term, nowNs);
+            }
             search.end();
             detours = 0;
         } else if (staysWithFollower()) {
@@ -360,20 +384,22 @@ final class NodeConnection implements Sender.Listener {
             return sayHello(nowNs);
         }
         long timeoutNs = times.connectNs() * (transport.isHandshaking() ? ClientSettings.Times.HANDSHAKE_FACTOR : 1);
-        return nowNs - sinceNs >= timeoutNs ? lose(nowNs) : 0;
+        return nowNs - sinceNs >= timeoutNs ? timeOut(nowNs) : 0;
     }
 
     private int greeting(long nowNs) {
-        if (!transport.isConnected() || nowNs - sinceNs >= answerNs()) {
+        if (!transport.isConnected() || nowNs - sinceNs >= timeoutNs()) {
             return lose(nowNs);
         }
         // A node cannot answer before the way back is up, which takes a moment longer.
-        return nowNs - helloNs >= retryNs() ? sayHello(nowNs) : 0;
+        // Over a monitored link it is up, so the node is only slow, and the interval doubles.
+        long backoffNs = transport.monitorsLink() ? Math.min(helloNs - sinceNs, times.keepAliveNs()) : 0;
+        return nowNs - helloNs >= Math.max(retryNs(), backoffNs) ? sayHello(nowNs) : 0;
     }
 
     private int open(long nowNs) {
-        if (!transport.isConnected() || nowNs - heardNs >= answerNs()) {
-            return lose(nowNs);
+        if (!transport.isConnected() || nowNs - heardNs >= timeoutNs()) {
+            return timeOut(nowNs);
         }
         if (staysWithFollower()) {
             isMoving = false;
@@ -430,6 +456,31 @@ final class NodeConnection implements Sender.Listener {
     /** Unless told otherwise a little less patient than followers are, so that this is elsewhere before they elect. */
     long answerNs() {
         return times.answerNs() > 0 ? times.answerNs() : Math.max(search.electionNs() / 5 * 4, 2 * times.keepAliveNs());
+    }
+
+    /** {@link #answerNs} with its back-off, which must leave time to keep the session alive at a new leader. */
+    private long timeoutNs() {
+        long ns = answerNs();
+        return backoff == null
+                ? ns
+                : Math.max(ns, Math.min(ns << backoff.doublings(drivenNs), session.keepAliveIntervalNs()));
+    }
+
+    private void backOff(long nowNs) {
+        if (transport instanceof SharedLinks || !(transport.monitorsLink() || transport.isHandshaking())) {
+            return;
+        }
+        backoff = backoff == null ? new AnswerBackoff() : backoff;
+        if (state == State.CONNECTING) {
+            backoff.onSlowNode(nowNs);
+        } else if (isAtLeader()) {
+            backoff.onLeaderAbandoned(search.term());
+        }
+    }
+
+    private int timeOut(long nowNs) {
+        backOff(nowNs);
+        return lose(nowNs);
     }
 
     private int move(long nowNs) {
