@@ -64,6 +64,36 @@
 
   <profiles>
     <profile>
+      <!-- Thousands of seeds repay the second compiler. Mutants load all classes anew, so they run in JVMs without it. -->
+      <id>thorough</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <groups>mutants</groups>
+                </configuration>
+              </execution>
+              <execution>
+                <id>seeds</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <argLine>@${balsa.jvm.args} -XX:+UseSerialGC -Xmx${balsa.test.heap} -XX:+HeapDumpOnOutOfMemoryError</argLine>
+                  <excludedGroups>mutants</excludedGroups>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- ./balsa mutants: which checker notices which deliberate mistake; writes target/mutants.md. -->
       <id>mutants</id>
       <properties>

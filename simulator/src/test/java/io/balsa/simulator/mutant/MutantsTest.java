@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every checker bites: each deliberate mistake is noticed by the checker whose line it breaks, and each checker notices one. */
+@Tag("mutants")
 class MutantsTest {
     private static final PrintStream SILENCE =
             new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);

@@ -7,6 +7,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The other half of the mutants, as in {@link MutantsTest}. */
 @Tag("thorough")
+@Tag("mutants")
 class OtherMutantsTest {
     static List<Mutant> half() {
         return MutantsTest.half(1);
