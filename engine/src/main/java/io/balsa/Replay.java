@@ -114,7 +114,7 @@ public final class Replay {
         return this;
     }
 
-    /** Takes the limits on results and messages from the cluster's configuration, in place of the defaults. */
+    /** Takes the limits from the cluster's configuration, in place of the defaults. They do not affect the state. */
     public Replay config(BalsaConfig config) {
         limits = Limits.of(config);
         return this;
@@ -193,7 +193,8 @@ public final class Replay {
         /** Before {@link StateMachine#apply}. A retry that the replicas did not apply again is left out. */
         default void onCommand(Command command) {}
 
-        /** After {@link StateMachine#apply}, with the result that its caller got. */
+        /** After {@link StateMachine#apply}, with the result that it wrote, even one that was too long for its caller. A text that says
+         * so replaces one that is also longer than 16 MiB. */
         default void onResult(Command command, DirectBuffer result) {}
 
         /** The state machine sent a message to an open session, while it processed the input at that index. */

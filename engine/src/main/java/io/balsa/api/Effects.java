@@ -36,9 +36,8 @@ public interface Effects {
      * @param session the session of an applied command, usually one with which the client subscribed
      * @param message copied during the call
      * @param offset of the first byte
-     * @param length in bytes, at most {@code balsa.sessions.max-message-length}
+     * @param length in bytes. The listener misses a message that is longer than {@code balsa.sessions.max-message-length}
      * @return false if there is no such session: it has ended, or the command had none
-     * @throws IllegalArgumentException when the message is too long
      * @throws IllegalStateException as {@link #schedule}
      */
     default boolean send(long session, DirectBuffer message, int offset, int length) {

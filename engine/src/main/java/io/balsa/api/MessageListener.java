@@ -30,7 +30,8 @@ public interface MessageListener {
 
     /**
      * Messages were lost after the last one received: the connection or its node failed, this node installed a snapshot, this listener was
-     * too slow, or the session ended. Read the state that you need again. If the state machine keeps a list of subscribed sessions,
+     * too slow, a message was too long, or the session ended.
+     * Read the state that you need again. If the state machine keeps a list of subscribed sessions,
      * subscribe again, because an ended session is replaced by a new one.
      */
     void onMissed();

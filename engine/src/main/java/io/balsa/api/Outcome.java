@@ -17,10 +17,42 @@ public sealed interface Outcome {
      * @param result what the state machine wrote
      */
     record Applied(long index, long term, byte[] result) implements Outcome {
+        /**
+         * What the state machine wrote.
+         *
+         * @throws IllegalStateException if it {@linkplain #isResultTooLong was too long}
+         */
+        @Override
+        public byte[] result() {
+            long length = ResultNotice.lengthIn(index, result);
+            if (length != ResultNotice.NONE) {
+                throw ResultNotice.error(index, length);
+            }
+            return result;
+        }
+
+        /**
+         * Whether the result is missing, because it is longer than the leader's {@code balsa.limits.max-result-length}. The command was applied
+         * like any other, so do not submit it again.
+         */
+        public boolean isResultTooLong() {
+            return ResultNotice.lengthIn(index, result) != ResultNotice.NONE;
+        }
+
+        /**
+         * The length of the result in bytes, also of one that was too long.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        public long resultLength() {
+            return isResultTooLong() ? ResultNotice.lengthIn(index, result) : result.length;
+        }
+
         /** Shows the length of the result, not its bytes. */
         @Override
         public String toString() {
-            return "Applied[index=" + index + ", term=" + term + ", result=" + result.length + " bytes]";
+            return "Applied[index=" + index + ", term=" + term + ", result=" + resultLength()
+                    + (isResultTooLong() ? " bytes, too long]" : " bytes]");
         }
     }
 
@@ -43,6 +75,7 @@ public sealed interface Outcome {
      * The result's first eight bytes, little endian.
      *
      * @throws OutcomeException when not applied
+     * @throws IllegalStateException when applied, but the result {@linkplain Applied#isResultTooLong was too long}
      * @throws java.nio.BufferUnderflowException when the result is shorter
      */
     default long asLong() {
@@ -53,6 +86,7 @@ public sealed interface Outcome {
      * The result.
      *
      * @throws OutcomeException when not applied
+     * @throws IllegalStateException when applied, but the result {@linkplain Applied#isResultTooLong was too long}
      */
     default byte[] asBytes() {
         if (this instanceof Applied applied) {

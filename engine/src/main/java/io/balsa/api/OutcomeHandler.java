@@ -1,6 +1,7 @@
 package io.balsa.api;
 
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Receives an {@link Outcome} without allocation. Exactly one method is called for each accepted command, on the event loop: return
@@ -17,6 +18,17 @@ public interface OutcomeHandler {
      * @param length        in bytes
      */
     void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length);
+
+    /**
+     * Called in place of {@link #onApplied} for a command that was applied, but whose {@linkplain Outcome.Applied#isResultTooLong result is too
+     * long}. By default it calls that method, with an ASCII text that says so as the result.
+     *
+     * @param length of the result that was not sent, in bytes
+     */
+    default void onResultTooLong(long correlationId, long index, long length) {
+        byte[] notice = ResultNotice.of(index, length);
+        onApplied(correlationId, index, new UnsafeBuffer(notice), 0, notice.length);
+    }
 
     /** See {@link Outcome.NotAppended}. */
     void onNotAppended(long correlationId, Reason reason);

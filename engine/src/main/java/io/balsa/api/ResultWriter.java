@@ -4,7 +4,11 @@ import org.agrona.DirectBuffer;
 
 /**
  * Collects the result of one command or query. The instance is reused, and valid only during the call that received it. Every {@code put}
- * appends. A result longer than {@code balsa.limits.max-result-length} fails with {@link IllegalArgumentException}.
+ * appends.
+ *
+ * <p>In a query, a {@code put} beyond {@code balsa.limits.max-result-length} throws {@link IllegalArgumentException}, which refuses the query. In a
+ * command it succeeds, so that the state never depends on the limit, and the caller learns that the
+ * {@linkplain Outcome.Applied#isResultTooLong result was too long}.
  */
 public interface ResultWriter {
     /** Appends eight bytes, little endian; {@link Outcome#asLong()} reads them back. */
@@ -59,6 +63,16 @@ public interface ResultWriter {
      * search for divergence. All replicas must call it for the same commands. Changes nothing in a query.
      */
     default void excludeFromComparison() {}
+
+    /**
+     * Discards what was written so far.
+     *
+     * @return false if this implementation cannot do that
+     * @hidden Internal, not part of the API.
+     */
+    default boolean clear() {
+        return false;
+    }
 
     /** Bytes written so far. */
     int length();

@@ -18,8 +18,8 @@ public interface StateMachine {
      *
      * <p>Must not throw because of a command's content. An exception from this method stops the node, since skipping the command would make
      * the replica diverge. Every other replica applies the same command and stops too, and each restart applies it again. For an invalid or
-     * empty command, change nothing and write a result that reports the error. Reading past the end of the command throws, and so does
-     * writing a result longer than {@code balsa.limits.max-result-length}.
+     * empty command, change nothing and write a result that reports the error. Reading past the end of the command throws. A result
+     * {@linkplain Outcome.Applied#isResultTooLong that is too long} does not.
      *
      * @param command the command; valid only during the call, as are its buffers
      * @param result receives the result for the caller of {@code submit}; empty if nothing is written

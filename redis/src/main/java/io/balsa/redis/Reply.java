@@ -2,7 +2,9 @@ package io.balsa.redis;
 
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
+import io.balsa.redis.store.Result;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +107,12 @@ final class Reply implements OutcomeHandler {
             bytes = length == 1 ? SINGLES[result.getByte(offset) & 0xff] : copy(result, offset, length);
         }
         finish();
+    }
+
+    /** The store keeps its answers within the limit, but a retry may reach a leader with a lower one. */
+    @Override
+    public void onResultTooLong(long correlationId, long index, long length) {
+        onApplied(correlationId, index, new UnsafeBuffer(new byte[] {Result.ANSWER_TOO_LARGE}), 0, 1);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.balsa.simulator;
 
+import io.balsa.api.Outcome;
 import io.balsa.simulator.machine.Message;
 import io.balsa.simulator.trace.Story;
 import java.util.Locale;
@@ -52,7 +53,9 @@ final class Narrator {
         if (operation.outcome() == null) {
             return "never learns of " + operation;
         }
-        String value = operation.isApplied() && operation.result().length == Registers.ANSWER_LENGTH
+        String value = operation.outcome() instanceof Outcome.Applied applied
+                        && !applied.isResultTooLong()
+                        && applied.result().length == Registers.ANSWER_LENGTH
                 ? ", value " + Registers.value(operation.result()) + " of index " + Registers.index(operation.result())
                 : "";
         return "learns " + operation.outcome() + value + " of " + operation;

@@ -94,6 +94,12 @@ final class Tee implements ResultWriter {
     }
 
     @Override
+    public boolean clear() {
+        length = 0;
+        return target == null || target.clear();
+    }
+
+    @Override
     public int length() {
         return length;
     }

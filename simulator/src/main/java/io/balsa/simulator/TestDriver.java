@@ -162,7 +162,7 @@ public final class TestDriver<C, Q, R> {
          * Applies a command, and returns its result.
          *
          * @throws IllegalArgumentException if it is too long, or a typed state machine rejects it
-         * @throws IllegalStateException if the session has ended
+         * @throws IllegalStateException if the session has ended, or the command was applied and its result is too long
          */
         public R submit(C command) {
             return protocol.resultOf(replica.submit(client, protocol.encodeCommand(command)));
@@ -176,6 +176,11 @@ public final class TestDriver<C, Q, R> {
         /** All messages that this session has received, in order. */
         public List<R> messages() {
             return client.messages.stream().map(protocol::decodeMessage).toList();
+        }
+
+        /** How many messages to this session were longer than their limit. A listener is told of a gap in place of each. */
+        public int missedMessages() {
+            return client.missed;
         }
 
         /** Ends the session with the reason {@code CLOSED}. */

@@ -52,7 +52,8 @@ final class TraceHash {
             case Outcome.Unknown(var reason) -> hash.add(UNKNOWN + reason.ordinal());
             case Outcome.Applied applied -> {
                 hash.add(applied.index());
-                hash.add(new UnsafeBuffer(applied.result()), 0, applied.result().length);
+                byte[] result = applied.isResultTooLong() ? new byte[0] : applied.result();
+                hash.add(new UnsafeBuffer(result), 0, result.length);
             }
         }
     }

@@ -8,6 +8,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachineSchema;
+import io.balsa.internal.platform.FailureLog;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.model.Shapes;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -34,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * The types that a service and its clients exchange, with their codecs. Create one for each service, and keep it in a constant. Thread safe.
  *
  * <p>A command, query or message consists of the codec's bytes alone. A result is {@code +} followed by the codec's bytes, or for a
- * rejection {@code -} followed by an optional explanation in UTF-8.
+ * rejection {@code -} followed by an optional explanation in UTF-8. {@code ?} and an explanation replace a command's reply that could not be
+ * encoded.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -43,6 +46,9 @@ import org.jspecify.annotations.Nullable;
 public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<C, Q, R> {
     private static final byte ACCEPTED = '+';
     private static final byte REJECTED = CommandStream.REJECTED;
+    private static final byte UNENCODABLE = '?';
+    private static final FailureLog LOG = new FailureLog("io.balsa.typed");
+    private static final AtomicLong UNENCODABLE_MESSAGES = new AtomicLong();
 
     /** A cause may quote the command, and sessions retain their results. */
     private static final int MAX_REJECTION_LENGTH = 1024;
@@ -287,6 +293,9 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
      */
     public TypedOutcome<R> decode(Outcome outcome) {
         return switch (outcome) {
+            case Outcome.Applied applied
+            when applied.isResultTooLong() ->
+                TypedOutcome.Applied.withoutResult(applied.index(), applied.resultLength());
             case Outcome.Applied applied -> decodeResult(applied.index(), applied.result());
             case Outcome.NotAppended refused -> new TypedOutcome.NotAppended<>(refused.reason());
             case Outcome.Unknown unknown -> new TypedOutcome.Unknown<>(unknown);
@@ -326,6 +335,10 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
             return new TypedOutcome.Rejected<>(index, message);
         }
 
+        if (result.length > 0 && result[0] == UNENCODABLE) {
+            String cause = new String(result, 1, result.length - 1, StandardCharsets.UTF_8);
+            throw undecodable(index, "the cluster could not encode it: " + cause, null);
+        }
         if (result.length == 0 || result[0] != ACCEPTED) {
             throw undecodable(index, "the cluster does not run a TypedStateMachine", null);
         }
@@ -362,10 +375,19 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         return codec.decode(requests, root, bytes, offset, length);
     }
 
+    /** One that a built-in codec cannot encode becomes empty. No listener can decode that, so it reports a gap. */
     byte[] encodeMessage(R message, CommandGate<C> gate) {
-        return gate.sendsBinary()
-                ? binaryReplies(gate).encode(message)
-                : replies.other().encode(message);
+        try {
+            return gate.sendsBinary()
+                    ? binaryReplies(gate).encode(message)
+                    : replies.other().encode(message);
+        } catch (IllegalArgumentException e) {
+            if (requests == null) {
+                throw e;
+            }
+            LOG.failed("a message cannot be encoded, and is a gap", UNENCODABLE_MESSAGES.incrementAndGet(), e);
+            return new byte[0];
+        }
     }
 
     private BinaryCodec<R> binaryReplies(CommandGate<C> gate) {
@@ -389,14 +411,24 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         }
     }
 
+    /** The command has been applied, so a reply that the codec refuses, such as one that is nested too deeply, fails only its caller. */
+    void writeCommandResult(R reply, CommandGate<C> gate, Command entry, ResultWriter result) {
+        try {
+            writeResult(reply, gate, entry.buffer(), entry.offset(), entry.length(), result);
+        } catch (IllegalArgumentException e) {
+            if (!result.clear()) {
+                throw e;
+            }
+            byte[] cause = String.valueOf(e.getMessage()).getBytes(StandardCharsets.UTF_8);
+            // Releases word the cause differently.
+            result.excludeFromComparison();
+            result.putByte(UNENCODABLE).putBytes(cause, 0, Math.min(cause.length, MAX_REJECTION_LENGTH));
+        }
+    }
+
     static void writeCommandRejection(String cause, ResultWriter result) {
         byte[] bytes = (CommandStream.REJECTED_BECAUSE + cause).getBytes(StandardCharsets.UTF_8);
-        try {
-            result.putBytes(bytes, 0, Math.min(bytes.length, MAX_REJECTION_LENGTH));
-        } catch (IllegalArgumentException tooLong) {
-            // A low limit on results must not let a bad command stop the replicas.
-            result.putByte(REJECTED);
-        }
+        result.putBytes(bytes, 0, Math.min(bytes.length, MAX_REJECTION_LENGTH));
     }
 
     static void writeRejection(String explanation, ResultWriter result) {

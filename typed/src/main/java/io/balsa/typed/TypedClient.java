@@ -308,6 +308,11 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         }
 
         @Override
+        public void onResultTooLong(long correlationId, long index, long length) {
+            handler.onOutcome(correlationId, TypedOutcome.Applied.withoutResult(index, length));
+        }
+
+        @Override
         public void onNotAppended(long correlationId, Reason reason) {
             handler.onOutcome(correlationId, new TypedOutcome.NotAppended<>(reason));
         }

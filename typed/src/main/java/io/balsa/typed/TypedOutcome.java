@@ -3,6 +3,7 @@ package io.balsa.typed;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeException;
 import io.balsa.api.Reason;
+import io.balsa.api.ResultNotice;
 
 /**
  * An {@link Outcome} with a decoded result.
@@ -15,7 +16,28 @@ public sealed interface TypedOutcome<R> {
      *
      * @param index as {@link Outcome.Applied#index()}
      */
-    record Applied<R>(long index, R result) implements TypedOutcome<R> {}
+    record Applied<R>(long index, R result) implements TypedOutcome<R> {
+        /** Stands in for the result, and never leaves this record. */
+        private record TooLong(long bytes) {}
+
+        @SuppressWarnings("unchecked")
+        static <R> Applied<R> withoutResult(long index, long resultLength) {
+            return new Applied<>(index, (R) new TooLong(resultLength));
+        }
+
+        @Override
+        public R result() {
+            if (result instanceof TooLong missing) {
+                throw ResultNotice.error(index, missing.bytes());
+            }
+            return result;
+        }
+
+        /** As {@link Outcome.Applied#isResultTooLong}. */
+        public boolean isResultTooLong() {
+            return result instanceof TooLong;
+        }
+    }
 
     /**
      * The cluster could not decode the command or query, or did not {@linkplain TypedStateMachine#accepts accept} it. Nothing changed.
@@ -51,6 +73,7 @@ public sealed interface TypedOutcome<R> {
      *
      * @throws OutcomeException if the call was not applied, or that is unknown
      * @throws IllegalArgumentException if it was rejected
+     * @throws IllegalStateException if it was applied, but its result {@linkplain Applied#isResultTooLong was too long}
      */
     R result();
 }

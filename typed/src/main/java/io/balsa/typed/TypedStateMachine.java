@@ -74,8 +74,8 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     }
 
     /**
-     * Applies a committed command. An exception, or a result longer than {@code balsa.limits.max-result-length}, stops every replica: for a
-     * command that is well formed but wrong, return a reply that says so.
+     * Applies a committed command. An exception stops every replica: for a command that is well formed but wrong, return a reply that says so.
+     * A reply that is too long or cannot be encoded fails only its caller, who learns that the command was applied.
      *
      * @param entry the command's index, cluster time, session and caller; valid only during the call
      */
@@ -179,8 +179,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
                     result);
         } else {
             keeper.checkCommand(protocol.commands, command);
-            protocol.writeResult(
-                    apply(command, entry), commandGate, entry.buffer(), entry.offset(), entry.length(), result);
+            protocol.writeCommandResult(apply(command, entry), commandGate, entry, result);
         }
     }
 

@@ -3,9 +3,11 @@ package io.balsa.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Command;
-import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.config.LimitsConfig;
+import io.balsa.config.SessionConfig;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
+import io.balsa.simulator.TestDriver;
 import java.math.BigDecimal;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -66,10 +68,9 @@ class RejectionCauseTest {
 
     @Test
     void aCauseBeyondTheLimitOnResultsIsLeftOut() {
-        var result = new ResultBuffer(16);
-        Protocol.writeCommandRejection("any", result);
-        assertThat(result.bytes().getStringWithoutLengthUtf8(0, result.length()))
-                .isEqualTo("-");
+        var limits = LimitsConfig.builder().maxResultLength(16).build();
+        var driver = TestDriver.of(() -> new Book(true), limits, SessionConfig.DEFAULT);
+        assertThat(driver.submit(new byte[] {1})).containsExactly('-');
     }
 
     private static String cause(Simulation cluster, boolean isBinary, Unchecked order) {

@@ -4,6 +4,7 @@ import io.balsa.api.CommandId;
 import io.balsa.api.MessageListener;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
+import io.balsa.api.ResultNotice;
 import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.platform.Interrupts;
 import org.agrona.DirectBuffer;
@@ -74,7 +75,12 @@ final class OutcomeDelivery {
         }
         result.wrap(results, offset, length);
         try {
-            ((OutcomeHandler) caller).onApplied(correlationId, index, result, 0, length);
+            long missingLength = ResultNotice.lengthIn(index, result, 0, length);
+            if (missingLength == ResultNotice.NONE) {
+                ((OutcomeHandler) caller).onApplied(correlationId, index, result, 0, length);
+            } else {
+                ((OutcomeHandler) caller).onResultTooLong(correlationId, index, missingLength);
+            }
         } catch (Throwable e) {
             handlerFailed(e);
         }

@@ -19,6 +19,14 @@ public final class FailureLog {
         }
     }
 
+    /** As {@link #failed}, without an exception. */
+    public void warn(String what, long number) {
+        if (isPowerOfTen(number)) {
+            String line = what + " (occurrence number " + number + "; few of the later ones are logged)";
+            Thread.startVirtualThread(() -> log.log(System.Logger.Level.WARNING, line));
+        }
+    }
+
     private static boolean isPowerOfTen(long number) {
         long rest = number;
         while (rest % 10 == 0) {

@@ -4,7 +4,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.SessionConfig;
 
-/** The settings of a node that its state machine can notice: a result or a message beyond them throws. */
+/** The settings of a node that bound the results and messages of its state machine. */
 public record Limits(int maxResultLength, SessionConfig sessions) {
     public static final Limits DEFAULT =
             new Limits(LimitsConfig.builder().build().maxResultLength(), SessionConfig.DEFAULT);

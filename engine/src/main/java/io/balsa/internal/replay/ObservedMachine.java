@@ -3,6 +3,7 @@ package io.balsa.internal.replay;
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.Identity;
+import io.balsa.api.ResultNotice;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
@@ -57,7 +58,11 @@ final class ObservedMachine implements StateMachine {
         input = null;
         commands++;
         ResultBuffer results = (ResultBuffer) result;
-        output.wrap(results.bytes(), results.end() - results.length(), results.length());
+        if (results.isCut()) {
+            output.wrap(ResultNotice.of(index, results.fullLength()));
+        } else {
+            output.wrap(results.bytes(), results.end() - results.length(), results.length());
+        }
         try {
             observer.onResult(command, output, !results.endsExcluded());
             isConditionMet = condition != null && condition.getAsBoolean();

@@ -64,6 +64,21 @@ public final class SessionMessages implements Outbox, LoopPart {
     }
 
     @Override
+    public void skip(long session, long number) {
+        if (service.isHalted()) {
+            return;
+        }
+        ownMessages.onNewest(session, number);
+        for (MessageBatch batch = bySession.get(session); batch != null; batch = batch.other) {
+            catchUp(batch);
+            if (mayListen(batch) && number > batch.heard()) {
+                batch.tell(number);
+                list(batch);
+            }
+        }
+    }
+
+    @Override
     public void keep(long session, SessionMessage message) {
         if (service.isHalted()) {
             return;

@@ -66,6 +66,7 @@ public final class DrivenReplica implements Outbox {
         public final long id;
         public final @Nullable Identity caller;
         public final List<byte[]> messages = new ArrayList<>();
+        public int missed;
         private long commands;
 
         private Client(long id, @Nullable Identity caller) {
@@ -353,6 +354,11 @@ public final class DrivenReplica implements Outbox {
     /** All sessions here are kept alive, so {@link #keep} follows, with the id that the state machine knows. */
     @Override
     public void send(SessionMessage message) {}
+
+    @Override
+    public void skip(long session, long number) {
+        Objects.requireNonNull(clients.get(applier.service.publicIdOf(session))).missed++;
+    }
 
     @Override
     public void keep(long session, SessionMessage message) {

@@ -41,6 +41,7 @@ public final class GuardedStateMachine {
     private final ResultBlock block = new ResultBlock();
     private final ResultBlock retained = new ResultBlock();
     private final ResultBuffer results;
+    private final ResultLimit resultLimit;
     private final Service service;
     private final LoopCounters counters;
     private final Interrupts interrupts;
@@ -58,6 +59,7 @@ public final class GuardedStateMachine {
             Service service, int maxResultLength, LoopCounters counters, Interrupts interrupts, BufferPool pool) {
         this.service = service;
         this.results = new ResultBuffer(maxResultLength, pool);
+        this.resultLimit = new ResultLimit(maxResultLength);
         this.counters = counters;
         this.interrupts = interrupts;
     }
@@ -158,6 +160,7 @@ public final class GuardedStateMachine {
         if (session != null && isRepeated) {
             block.firstOf(resultsOf(session, entry).recall(number, retained), service.remaining(), Integer.MAX_VALUE);
             block.at(block.index(), block.term(), done > 0);
+            resultLimit.applyToRetained(block);
         } else if (entry.isOnce() || entry.isCommand()) {
             int count = apply(entry, done, most, budget);
             hasApplied = true;
@@ -165,10 +168,8 @@ public final class GuardedStateMachine {
             if (service.digest != null) {
                 service.digest.addResults(results);
             }
-            block.prefixed(results.bytes(), 0, results.end(), count).at(entry.index() + done, entry.term(), done > 0);
-            if (session != null) {
-                resultsOf(session, entry).keep(number, block);
-            }
+            block.at(entry.index() + done, entry.term(), done > 0);
+            retain(session == null ? null : resultsOf(session, entry), number, count);
         } else {
             applyOther(entry);
             block.single(results.bytes(), 0, results.end()).at(entry.index(), entry.term(), false);
@@ -178,6 +179,27 @@ public final class GuardedStateMachine {
             skipRest(entry);
         }
         return block;
+    }
+
+    /** Keeps the results of new commands for retries, and leaves in {@link #block} what their caller gets. */
+    private void retain(@Nullable RetainedResults recorded, long number, int count) {
+        boolean isTooLong = results.endsTooLong();
+        boolean keepsWhole = recorded != null && (!isTooLong || hasRoomForLast(recorded, count));
+        if (recorded != null && keepsWhole) {
+            recorded.keep(number, block.prefixed(results.bytes(), 0, results.end(), count));
+        }
+        if (isTooLong) {
+            resultLimit.replaceLast(results, block.index() + count - 1);
+        }
+        block.prefixed(results.bytes(), 0, results.end(), count);
+        if (recorded != null && !keepsWhole) {
+            recorded.keep(number, block);
+        }
+    }
+
+    private boolean hasRoomForLast(RetainedResults recorded, int count) {
+        long added = results.end() - (long) count * ResultBlock.PREFIX_LENGTH;
+        return !results.isCut() && recorded.unreleasedBytes() + added <= ResultLimit.RETAINED_BYTES;
     }
 
     /** Rule 72. A retry changes nothing, because a later chain may have begun. */
@@ -213,7 +235,7 @@ public final class GuardedStateMachine {
         for (int i = 0; i < done; i++) {
             commands.next();
         }
-        results.reset();
+        results.resetForCommands();
         int limit = Math.min(most, service.remaining());
         int count = 0;
         try {
@@ -226,6 +248,7 @@ public final class GuardedStateMachine {
             } while (++count < limit
                     && results.end() < BLOCK_LENGTH
                     && !results.endsExcluded()
+                    && !results.endsTooLong()
                     && !(isGuarded && results.endsWithRejection())
                     && budget.allowsAnother());
         } catch (Exception | StackOverflowError | LinkageError e) {

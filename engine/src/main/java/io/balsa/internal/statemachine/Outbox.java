@@ -13,6 +13,9 @@ public interface Outbox {
         public void send(SessionMessage message) {}
 
         @Override
+        public void skip(long session, long number) {}
+
+        @Override
         public void keep(long session, SessionMessage message) {}
 
         @Override
@@ -21,6 +24,9 @@ public interface Outbox {
 
     /** To whoever is here of that session. */
     void send(SessionMessage message);
+
+    /** In place of {@link #send}: the message with that number is a gap. */
+    void skip(long session, long number);
 
     /** After {@link #send}: the client may ask for this message later. {@code session}: its id for the state machine. */
     void keep(long session, SessionMessage message);

@@ -87,6 +87,17 @@ final class RetainedResults {
         return resultBytes;
     }
 
+    /** As {@link #resultBytes}, without the released part of a block, and so the same on every replica. */
+    long unreleasedBytes() {
+        Block block = floor(lowest - 1);
+        if (block == null || block.end() <= lowest) {
+            return resultBytes;
+        }
+        ResultBlock rest = block.from(lowest, new ResultBlock());
+        int restBytes = rest.length() - (rest.count() == 1 ? 0 : rest.count() * ResultBlock.PREFIX_LENGTH);
+        return resultBytes - block.resultBytes() + restBytes;
+    }
+
     /** Whether no more than {@code most} bytes of results are left once those before a number are released. */
     boolean fitsAfterRelease(long from, long most) {
         long bytes = resultBytes;

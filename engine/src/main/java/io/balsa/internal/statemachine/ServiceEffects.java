@@ -5,6 +5,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.SessionMessage;
+import io.balsa.internal.platform.FailureLog;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls that a state machine makes to the engine: timers, messages and its schema. Loop thread. */
 final class ServiceEffects implements Effects {
+    private static final FailureLog LOG = new FailureLog("io.balsa.node");
+
     Outbox outbox = Outbox.NOWHERE;
     Supplier<String> upgradeObstacle = () -> "";
 
@@ -23,6 +26,7 @@ final class ServiceEffects implements Effects {
     private final SessionConfig config;
     private final SessionMessage message = new SessionMessage();
     private boolean isApplying;
+    private long longMessages;
 
     ServiceEffects(Service service, SessionConfig config) {
         this.service = service;
@@ -84,11 +88,6 @@ final class ServiceEffects implements Effects {
     public boolean send(long session, DirectBuffer buffer, int offset, int length) {
         requireApplying();
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
-        if (length > config.messages().maxLength()) {
-            throw new IllegalArgumentException("a message of " + length
-                    + " bytes is longer than balsa.sessions.max-message-length = "
-                    + config.messages().maxLength());
-        }
         Session to = service.findPublicSession(session);
         if (to == null) {
             return false;
@@ -96,6 +95,16 @@ final class ServiceEffects implements Effects {
         to.messages(to.messages() + 1);
         if (service.digest != null) {
             service.digest.addMessage(session, buffer, offset, length);
+        }
+        if (length > config.messages().maxLength()) {
+            // The limit may differ between replicas, so the message has counted like any other.
+            LOG.warn(
+                    "a message of " + length + " bytes to session " + session + " at index " + message.index()
+                            + " is longer than balsa.sessions.max-message-length = "
+                            + config.messages().maxLength() + ", so this node reports a gap in its place",
+                    ++longMessages);
+            outbox.skip(to.id, to.messages());
+            return true;
         }
         outbox.send(message.to(to.id, to.messages()).payload(buffer, offset, length));
         if (to.isKeptAlive() || isOpeningSession) {

@@ -192,6 +192,7 @@ final class SessionChanges {
             session.endHold(number, entry.index(), entry.term());
             keep(session, number, result);
         }
+        ResultLimit.applyToSettled(result);
     }
 
     private boolean isImpossible(Session session, long number) {

@@ -11,7 +11,9 @@ public final class SettledCommand {
     private static final byte FORGOTTEN = 0;
     private static final byte NEVER = 1;
     private static final byte APPLIED = 2;
-    private static final int RESULT_AT = 1 + 2 * Long.BYTES;
+
+    /** The offset of the result. */
+    public static final int RESULT_AT = 1 + 2 * Long.BYTES;
 
     private SettledCommand() {}
 
@@ -28,15 +30,19 @@ public final class SettledCommand {
         into.putByte(APPLIED).putLong(index).putLong(term);
     }
 
+    /** Of a command that was applied. */
+    public static long index(DirectBuffer answer, int offset) {
+        return answer.getLong(offset + 1, ByteOrder.LITTLE_ENDIAN);
+    }
+
     /** The outcome that the answer tells. */
     public static Outcome read(DirectBuffer answer, int offset, int length) {
         byte what = length > 0 ? answer.getByte(offset) : FORGOTTEN;
         if (what == APPLIED && length >= RESULT_AT) {
             byte[] result = new byte[length - RESULT_AT];
             answer.getBytes(offset + RESULT_AT, result);
-            long index = answer.getLong(offset + 1, ByteOrder.LITTLE_ENDIAN);
             long term = answer.getLong(offset + 1 + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
-            return new Outcome.Applied(index, term, result);
+            return new Outcome.Applied(index(answer, offset), term, result);
         }
         return what == NEVER ? new Outcome.NotAppended(Reason.SUPERSEDED) : new Outcome.Unknown(Reason.FORGOTTEN);
     }

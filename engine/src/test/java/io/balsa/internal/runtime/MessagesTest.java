@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
 import io.balsa.config.LoopConfig;
+import io.balsa.config.SessionConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
@@ -91,6 +92,31 @@ class MessagesTest {
         until("two messages", () -> byFollower.numbers.size() == 2);
         assertThat(byFollower.numbers).containsExactly(3L, 3L);
         assertThat(heard.numbers).isEmpty();
+    }
+
+    @Test
+    void aMessageOverTheLimitIsAGapEvenIfNoneFollows() {
+        SessionConfig usual = SessionConfig.DEFAULT;
+        cluster.sessionConfig = new SessionConfig(
+                usual.timeoutNs(),
+                usual.maxOpen(),
+                usual.maxCommands(),
+                usual.maxResultBytes(),
+                new SessionConfig.Messages(Long.BYTES - 1, usual.messages().queueBytes()));
+        for (Node node : List.copyOf(cluster.nodes.values())) {
+            cluster.kill(node);
+            cluster.start(node.id);
+        }
+        Node follower = cluster.follower();
+        Heard byFollower = new Heard();
+        follower.loop.deliverTo(byFollower);
+
+        addAndHear(5, 1);
+        assertThat(outcome(follower.submit(Adder.addAndTell(3, 0, 1))).asLong()).isEqualTo(8);
+
+        until("word of both gaps", () -> !heard.numbers.isEmpty() && !byFollower.numbers.isEmpty());
+        assertThat(heard.numbers).containsExactly(MISSED);
+        assertThat(byFollower.numbers).containsExactly(MISSED);
     }
 
     /** No later message shows the gap: the next node does. */

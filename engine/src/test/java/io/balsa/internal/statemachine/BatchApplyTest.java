@@ -184,9 +184,7 @@ class BatchApplyTest {
 
         assertThat(results).containsExactly("3/1 a", "4/1 " + longest, "5/1 " + longest, "6/1 ", "7/1 b");
         assertThat(log.applyOnce(session, 1, 1, commands)).isEqualTo(results);
-        assertThatThrownBy(() -> log.applyOnce(session, 6, 1, "a", longest + "y"))
-                .isInstanceOf(StateMachineException.class)
-                .hasRootCauseMessage("the result is longer than balsa.limits.max-result-length = 30000");
+        assertThat(log.applyOnce(session, 6, 1, "a", longest + "x").getLast()).endsWith("index 14, bytes 30001");
     }
 
     @Test

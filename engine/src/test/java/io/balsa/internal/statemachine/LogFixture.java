@@ -43,9 +43,13 @@ final class LogFixture {
     int blockCommands = Integer.MAX_VALUE;
 
     LogFixture(Service service) {
+        this(service, MAX_RESULT_LENGTH);
+    }
+
+    LogFixture(Service service, int maxResultLength) {
         this.service = service;
         this.machine = new GuardedStateMachine(
-                service, MAX_RESULT_LENGTH, new LoopCounters(), new Interrupts(), BufferPool.NONE);
+                service, maxResultLength, new LoopCounters(), new Interrupts(), BufferPool.NONE);
     }
 
     EntryFrame entry(EntryType type, long session, long sequence, DirectBuffer payload) {

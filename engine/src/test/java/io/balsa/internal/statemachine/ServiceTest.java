@@ -1,7 +1,6 @@
 package io.balsa.internal.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -189,6 +188,11 @@ class ServiceTest {
         }
 
         @Override
+        public void skip(long session, long number) {
+            messages.add("gap " + number + " to " + session);
+        }
+
+        @Override
         public void keep(long session, SessionMessage message) {}
 
         @Override
@@ -219,9 +223,6 @@ class ServiceTest {
         UnsafeBuffer message = new UnsafeBuffer(new byte[(64 << 10) + 1]);
         assertThatIllegalStateException().isThrownBy(() -> alarms.effects().send(2, message, 0, 1));
         apply(() -> {
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> alarms.effects().send(2, message, 0, message.capacity()))
-                    .withMessageContaining("balsa.sessions.max-message-length");
             assertThatThrownBy(() -> alarms.effects().send(2, message, message.capacity(), 1))
                     .isInstanceOf(IndexOutOfBoundsException.class);
         });

@@ -2,7 +2,7 @@ package io.balsa.examples.orderbook;
 
 import java.util.List;
 
-/** What the order book answers and sends. Each has a bounded size, because an oversized result would stop every replica. */
+/** What the order book answers and sends. Each has a bounded size, because an oversized one would not reach its client. */
 sealed interface Reply {
     /**
      * The result of placing an order.

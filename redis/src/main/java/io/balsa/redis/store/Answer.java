@@ -9,8 +9,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one answer, as {@link Result} describes, and never more than the engine takes: an exception while a command is
- * applied would halt the node. Lists are gathered aside, because what was given to a {@link ResultWriter} stays.
+ * Writes one answer, as {@link Result} describes, and never more than the engine sends, so that a command can be refused
+ * before it changes anything. Lists are gathered aside, because what was given to a {@link ResultWriter} stays.
  */
 final class Answer {
     private static final int INITIAL_LENGTH = 512;

@@ -1,5 +1,6 @@
 package io.balsa.simulator.upgrade;
 
+import io.balsa.api.Outcome;
 import io.balsa.internal.wire.Guards;
 import io.balsa.simulator.ClusterCall;
 import io.balsa.simulator.Node;
@@ -161,8 +162,9 @@ final class Rollout {
     }
 
     private static boolean isAccepted(Operation command) {
-        return command.isApplied()
-                && !Guards.isRejection(new UnsafeBuffer(command.result()), 0, command.result().length);
+        return command.outcome() instanceof Outcome.Applied applied
+                && (applied.isResultTooLong()
+                        || !Guards.isRejection(new UnsafeBuffer(applied.result()), 0, applied.result().length));
     }
 
     /** Submits commands for about so many election timeouts. */

@@ -226,7 +226,7 @@ public final class Replica extends RunQueue.Item {
                 .restoreFrom(store, config.snapshots(), shard.setup.background());
     }
 
-    /** The limit on results is meant for the embedder's state machines. A result beyond it would stop the catalogue, and so every host. */
+    /** The limit on results is meant for the embedder's state machines. The hosts need the results of the catalogue. */
     private LimitsConfig catalogueLimits(LimitsConfig limits) {
         long room = Math.min(transport.maxFrameLength(), limits.backlogs().maxReplyBacklogBytes());
         int length = (int) Math.min(CATALOGUE_RESULT_LENGTH, room / 2);
