@@ -7,6 +7,7 @@ import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures;
 import io.balsa.internal.security.TlsFailures.Cause;
 import io.balsa.internal.security.TlsFailures.Failure;
+import io.balsa.spi.CarrierSafeLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** TLS and roles on the admin port, by the node's credentials. Any thread. */
 final class AdminAccess implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.server");
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Credentials credentials;

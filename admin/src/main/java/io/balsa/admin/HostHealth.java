@@ -2,7 +2,9 @@ package io.balsa.admin;
 
 import io.balsa.RaftHost;
 import io.balsa.RaftNode;
+import io.balsa.internal.platform.WaitingThreads;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,9 @@ final class HostHealth implements Health {
     private static final String STOPPED = "the host has stopped";
     private static final String STANDS_STILL =
             "the host's shard is stalled by a state machine or an overloaded machine; its log has the stack trace";
+
+    /** Platform threads, because the application can occupy the JDK's scheduler. */
+    private static final Executor ASKERS = WaitingThreads.named("admin-status");
 
     private final RaftHost host;
     private final ReentrantLock lock = new ReentrantLock();
@@ -68,7 +73,7 @@ final class HostHealth implements Health {
         lock.lock();
         try {
             if (question == null || question.isDone()) {
-                question = CompletableFuture.supplyAsync(host::status, Thread::startVirtualThread);
+                question = CompletableFuture.supplyAsync(host::status, ASKERS);
             }
             open = question;
         } finally {

@@ -6,6 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.Headers;
 import io.balsa.admin.AdminAccess.Caller;
 import io.balsa.config.AdminConfig;
+import io.balsa.internal.platform.WaitingThreads;
+import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.ReplicationThreads;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +20,9 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -29,12 +34,13 @@ import org.jspecify.annotations.Nullable;
  * Answers one HTTP/1.1 request without a body on each connection, in plain text or over TLS.
  * At its limit of connections it closes the oldest idle one for the new one, so
  * that idle clients cannot make a liveness probe fail. The JDK's server closes the new one, in silence, and has no hook to change that; the
- * classes of a larger one would slow a node's start. Any thread.
+ * classes of a larger one would slow a node's start. Its threads are platform threads that wait for no logger, because an application can occupy
+ * every carrier of the JDK's scheduler. Any thread.
  */
 final class HttpPort implements AutoCloseable {
     static final String TEXT = "text/plain; charset=utf-8";
 
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.server");
     /** The first byte of a TLS handshake. No HTTP request starts with it. */
     private static final int TLS_HANDSHAKE = 0x16;
 
@@ -46,7 +52,9 @@ final class HttpPort implements AutoCloseable {
     private final AdminConfig config;
     private final AdminAccess access;
     private final Function<Request, Answer> handler;
-    private final Thread acceptor = Thread.ofVirtual().name("admin-accept").unstarted(this::accept);
+    private final Thread acceptor = ReplicationThreads.named("admin-accept").newThread(this::accept);
+    /** One thread for each open connection. */
+    private final Executor requests = WaitingThreads.named("admin-request");
     /** Oldest first. Guarded by this. */
     private final List<Connection> open = new ArrayList<>();
 
@@ -61,6 +69,8 @@ final class HttpPort implements AutoCloseable {
         private final Socket socket;
         /** Whether it waits for this process and not for its client. */
         private volatile boolean isBusy;
+        /** Whether its answer is being written. That takes long only if the client does not read, so it is the last to make room. */
+        private volatile boolean isWriting;
 
         private Connection(Socket socket) {
             this.socket = socket;
@@ -88,7 +98,7 @@ final class HttpPort implements AutoCloseable {
             try {
                 Connection connection = new Connection(listener.accept());
                 if (admit(connection)) {
-                    Thread.ofVirtual().name("admin-request").start(() -> serve(connection));
+                    startServing(connection);
                 } else {
                     close(connection.socket);
                 }
@@ -102,11 +112,24 @@ final class HttpPort implements AutoCloseable {
         }
     }
 
+    private void startServing(Connection connection) {
+        try {
+            requests.execute(() -> serve(connection));
+        } catch (OutOfMemoryError noThread) {
+            remove(connection);
+            close(connection.socket);
+            warn("the admin port cannot start a thread (" + noThread.getMessage()
+                    + "); if the process has too many, raise that limit (ulimit -u)");
+        }
+    }
+
     private synchronized boolean admit(Connection connection) {
         if (open.size() >= config.maxConnections()) {
             String full = "the admin port has " + open.size() + " connections (balsa.admin.max-connections)";
-            Connection idle =
-                    open.stream().filter(other -> !other.isBusy).findFirst().orElse(null);
+            Connection idle = open.stream()
+                    .filter(other -> !other.isBusy)
+                    .min(Comparator.comparing(other -> other.isWriting))
+                    .orElse(null);
             if (idle == null) {
                 warn(full + ", which all wait for this node; new ones are closed");
                 return false;
@@ -177,8 +200,10 @@ final class HttpPort implements AutoCloseable {
         Request request = read(in, Caller.of(socket));
         connection.isBusy = true;
         Answer answer = answer(request);
+        connection.isWriting = true;
         connection.isBusy = false;
         write(answer, request != null && request.method().equals("HEAD"), socket.getOutputStream());
+        connection.isWriting = false;
     }
 
     private Answer answer(@Nullable Request request) {

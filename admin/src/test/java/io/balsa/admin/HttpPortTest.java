@@ -2,6 +2,7 @@ package io.balsa.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.CapturedLog;
 import io.balsa.admin.HttpPort.Answer;
@@ -94,6 +95,7 @@ class HttpPortTest {
         assertThat(rest(send(port, "GET /livez HTTP/1.1\r\n\r\n")))
                 .startsWith("HTTP/1.1 200 OK\r\n")
                 .endsWith("\r\n\r\n/livez");
+        await().until(() -> !log.containing("closes idle ones").isEmpty());
         assertThat(log.containing("closes idle ones"))
                 .singleElement()
                 .asString()
@@ -124,7 +126,8 @@ class HttpPortTest {
     @Test
     void aFailureIsAnsweredAndLogged() throws IOException {
         assertThat(rest(send(open(), "GET /fail HTTP/1.1\r\n\r\n"))).startsWith("HTTP/1.1 500");
-        assertThat(log.containing("could not answer")).hasSize(1);
+        await().untilAsserted(
+                        () -> assertThat(log.containing("could not answer")).hasSize(1));
     }
 
     @ParameterizedTest

@@ -44,6 +44,9 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
     private final Supplier<NodeMetrics> source;
     private final BooleanSupplier isStopped;
     private final Tags tags;
+    /** A host has too many groups to give each a platform thread, which keeps polling while the JDK's scheduler is busy. */
+    private final boolean isGroup;
+
     private volatile boolean isClosed;
 
     /** Meters without further tags, for a process that runs one node. */
@@ -55,6 +58,7 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
     public BalsaMetrics(RaftNode node, Tags tags) {
         this.source = node::metrics;
         this.isStopped = node::isStopped;
+        this.isGroup = node.config() == null;
         this.tags = tags;
     }
 
@@ -71,13 +75,16 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
     public BalsaMetrics(RaftHost host, Tags tags) {
         this.source = host::metrics;
         this.isStopped = host::isStopped;
+        this.isGroup = false;
         this.tags = tags;
     }
 
     @Override
     public void bindTo(MeterRegistry registry) {
         Bound bound = bind(registry);
-        Thread.ofVirtual().name("balsa-metrics").start(() -> {
+        Thread.Builder poller =
+                isGroup ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
+        poller.name("balsa-metrics").start(() -> {
             while (!isClosed && !isStopped.getAsBoolean()) {
                 LockSupport.parkNanos(PAUSE_NS);
                 bound.update();

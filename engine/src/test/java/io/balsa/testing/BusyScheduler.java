@@ -15,6 +15,15 @@ public final class BusyScheduler implements AutoCloseable {
         occupy(ForkJoinPool.commonPool());
     }
 
+    private BusyScheduler(ForkJoinPool pool) {
+        occupy(pool);
+    }
+
+    /** Leaves the carriers free. */
+    public static BusyScheduler ofCommonPool() {
+        return new BusyScheduler(ForkJoinPool.commonPool());
+    }
+
     private void occupy(ForkJoinPool pool) {
         CountDownLatch occupied = new CountDownLatch(pool.getParallelism());
         for (int i = Math.max(pool.getParallelism(), pool.getPoolSize()); i > 0; i--) {

@@ -189,20 +189,19 @@ public final class CallForms implements FeedCalls.Caller {
         };
     }
 
-    /**
-     * Shows callers a future that the loop completes. What they chain to it runs on a virtual thread, which is started from the common
-     * pool: one that a group's loop starts would run on its shard.
-     */
+    /** Shows callers a future that the loop completes. What they chain to it runs on a virtual thread. */
     public <T> CompletableFuture<T> offLoop(CompletableFuture<T> onLoop, long timeoutNs) {
         CompletableFuture<T> shown = new OutcomeFuture<>(queue.wakeup());
         var unused = onLoop.orTimeout(timeoutNs, TimeUnit.NANOSECONDS)
-                .whenCompleteAsync((value, failure) -> Thread.startVirtualThread(() -> {
-                    if (failure == null) {
-                        shown.complete(value);
-                    } else {
-                        shown.completeExceptionally(failure);
-                    }
-                }));
+                .whenCompleteAsync(
+                        (value, failure) -> {
+                            if (failure == null) {
+                                shown.complete(value);
+                            } else {
+                                shown.completeExceptionally(failure);
+                            }
+                        },
+                        Thread::startVirtualThread);
         return shown;
     }
 

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public final class Completions {
     private static final long STUCK_NS = 2_000_000;
     private static final int MAX_DOUBLINGS = 6;
+    /** After so many checks without progress even the spare threads do not run, and the loop wakes blocked platform threads itself. */
+    private static final int STARVED_CHECKS = 2;
+
     private static final int TOLD_AT_ONCE = 64;
     /** For who waits for a result that there is no memory for. */
     private static final Outcome LOST = new Outcome.Unknown(Reason.CLOSED);
@@ -67,6 +70,9 @@ public final class Completions {
 
     /** Hands a resolved call over. It counts as pending until it is taken from here. Loop thread. */
     void add(Waiter call) {
+        if (call.resolve() && stuckChecks >= STARVED_CHECKS && call.tryWake()) {
+            return;
+        }
         queue.releaseCalls(-1);
         Waiter seen;
         do {

@@ -18,6 +18,9 @@ final class Waiter {
     private static final int DONE = 1;
     private static final int ABANDONED = 2;
 
+    /** How often a platform thread looks for its outcome itself, in case the completing thread has no carrier. */
+    private static final long POLL_NS = 20_000_000;
+
     /** Next in the list of {@link Completions}. */
     @Nullable
     Waiter next;
@@ -28,6 +31,9 @@ final class Waiter {
     private final @Nullable CompletableFuture<Outcome> future;
     private final @Nullable Thread thread;
     private final AtomicInteger state = new AtomicInteger(WAITING);
+
+    /** Publishes the outcome to a platform thread that blocks. */
+    private volatile boolean isResolved;
 
     private byte @Nullable [] result;
     private long index;
@@ -86,11 +92,31 @@ final class Waiter {
         return future == null && state.get() == WAITING;
     }
 
+    /** The outcome is recorded. @return whether a platform thread blocks for it, which can run while the JDK's scheduler is busy */
+    boolean resolve() {
+        if (thread == null || thread.isVirtual()) {
+            return false;
+        }
+        isResolved = true;
+        return true;
+    }
+
+    /** Wakes the thread that blocks. @return false if it has given up, or taken its outcome itself */
+    boolean tryWake() {
+        boolean isWaiting = state.compareAndSet(WAITING, DONE);
+        if (isWaiting) {
+            LockSupport.unpark(thread);
+        }
+        return isWaiting;
+    }
+
     /** Blocks until the outcome is known, that time has come, or the thread is interrupted. */
     Outcome await(NanoClock clock, long untilNs, UnknownOutcomes unknownOutcomes) {
         while (state.get() != DONE) {
-            Watchdog.park(this, clock, untilNs);
-            if (state.get() != DONE
+            Watchdog.park(this, clock, Thread.currentThread().isVirtual() ? untilNs : nextPollNs(clock, untilNs));
+            if (isResolved) {
+                state.set(DONE);
+            } else if (state.get() != DONE
                     && (clock.nanoTime() - untilNs >= 0
                             || Thread.currentThread().isInterrupted())) {
                 UnknownOutcomes.Doubt later = unknownOutcomes.late();
@@ -103,11 +129,17 @@ final class Waiter {
         return outcome();
     }
 
+    private static long nextPollNs(NanoClock clock, long untilNs) {
+        long nowNs = clock.nanoTime();
+        return nowNs + Math.min(untilNs - nowNs, POLL_NS);
+    }
+
     /** Wakes the thread that blocks. If that has given up, it can ask for the outcome later. */
     void wake() {
-        if (state.compareAndSet(WAITING, DONE)) {
-            LockSupport.unpark(thread);
-        } else if (late != null && doubt != null) {
+        if (tryWake()) {
+            return;
+        }
+        if (late != null && doubt != null) {
             late.follow(doubt);
         } else if (late != null) {
             Outcome outcome = outcome();

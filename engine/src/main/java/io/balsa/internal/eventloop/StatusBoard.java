@@ -2,6 +2,7 @@ package io.balsa.internal.eventloop;
 
 import io.balsa.api.NodeStatus;
 import io.balsa.internal.platform.Interrupts;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
@@ -15,7 +16,7 @@ public final class StatusBoard {
 
     private final Supplier<NodeStatus> source;
     private final NanoClock clock;
-    private volatile long asked;
+    private final AtomicLong asked = new AtomicLong();
     private volatile Answer answer;
     private volatile boolean ended;
 
@@ -28,7 +29,7 @@ public final class StatusBoard {
 
     /** Answers if anybody asked since the last answer. Loop thread. */
     public void answer() {
-        if (asked != answer.number) {
+        if (asked.get() != answer.number) {
             publish();
         }
     }
@@ -41,7 +42,7 @@ public final class StatusBoard {
     /** Answers whether or not anybody asked. Loop thread. */
     public void publish() {
         // In this order: who asks while the status is made is told of a later one.
-        long number = asked;
+        long number = asked.get();
         answer = new Answer(number, source.get());
     }
 
@@ -64,7 +65,7 @@ public final class StatusBoard {
     }
 
     private NodeStatus awaitAnswer(Wakeup wakeup) {
-        long wanted = next();
+        long wanted = asked.incrementAndGet();
         wakeup.wake();
         long deadlineNs = clock.nanoTime() + PATIENCE_NS;
         while (answer.number < wanted && !ended && clock.nanoTime() - deadlineNs < 0) {
@@ -72,9 +73,5 @@ public final class StatusBoard {
         }
         Answer last = answer;
         return last.number < wanted && !ended ? last.status.asStalled() : last.status;
-    }
-
-    private synchronized long next() {
-        return ++asked;
     }
 }

@@ -18,6 +18,7 @@ import io.balsa.internal.security.TestCertificates;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cli.Operator;
 import io.balsa.server.cluster.FreePorts;
+import io.balsa.testing.BusyScheduler;
 import io.balsa.transport.aeron.AeronTransport;
 import io.micrometer.core.instrument.Gauge;
 import java.io.IOException;
@@ -95,6 +96,38 @@ class EmbeddedAdminTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> AdminServer.open(replica))
                     .withMessageContaining("pass the RaftHost");
+        }
+    }
+
+    @Test
+    void aBusyApplicationFailsNoProbeOfANode() throws Exception {
+        try (RaftNode node = node("");
+                AdminServer admin = AdminServer.open(node)) {
+            assertServedWhileBusy(admin, node);
+        }
+    }
+
+    @Test
+    void aBusyApplicationFailsNoProbeOfAHost() throws Exception {
+        try (RaftHost host = RaftHost.builder(config(""))
+                        .journal(ChronicleJournal::open)
+                        .transport(AeronTransport::open)
+                        .stateMachines(_ -> machine)
+                        .start();
+                AdminServer admin = AdminServer.open(host)) {
+            host.createGroup("one", "scheduler").join();
+            assertServedWhileBusy(admin, host.node("one").join());
+        }
+    }
+
+    /** No virtual thread of the JDK's scheduler runs meanwhile, and nothing in the common pool. */
+    private static void assertServedWhileBusy(AdminServer admin, RaftNode replica) throws Exception {
+        assertThat(replica.submitAndWait(COMMAND, TIMEOUT).isApplied()).isTrue();
+        await().atMost(TIMEOUT).until(() -> get(admin, "/readyz").startsWith("200"));
+        try (BusyScheduler _ = new BusyScheduler()) {
+            assertThat(get(admin, "/livez")).startsWith("200");
+            assertThat(get(admin, "/readyz")).startsWith("200");
+            assertThat(value(admin, "balsa_timers_pending")).isOne();
         }
     }
 
@@ -204,6 +237,7 @@ class EmbeddedAdminTest {
         URI uri = URI.create(
                 "http://127.0.0.1:" + Objects.requireNonNull(admin.address()).getPort() + path);
         HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+        http.setReadTimeout((int) TIMEOUT.toMillis());
         try (InputStream body = http.getResponseCode() == 200 ? http.getInputStream() : http.getErrorStream()) {
             return http.getResponseCode() + "\n" + new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -377,10 +377,13 @@ public final class Shard implements Loop {
                 .thenCompose(started -> started);
     }
 
-    /** Never refused, because probes need it. Its callers wait, and do not ask a stalled shard. Any thread. */
+    /**
+     * Never refused, and completed on the shard, because probes need it even while the JDK's scheduler is busy. Its callers only wait, and do not
+     * ask a stalled shard. Any thread.
+     */
     public CompletableFuture<HostSummary> summary() {
         CompletableFuture<HostSummary> answer = new CompletableFuture<>();
-        post(() -> complete(answer, summarize()));
+        post(() -> answer.complete(summarize()));
         return answer;
     }
 
