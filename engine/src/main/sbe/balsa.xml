@@ -52,6 +52,12 @@
             <validValue name="VOTE">2</validValue>
             <validValue name="TRANSFER" description="A vote that the leader told the candidate to ask for; answered as VOTE">3</validValue>
         </enum>
+        <enum name="ApplyState" encodingType="uint8" description="Whether a member could serve as the leader, from best to worst">
+            <validValue name="READY" description="It has applied what is committed, and keeps up">0</validValue>
+            <validValue name="STARTING" description="It is not ready yet, but not known to be far behind">1</validValue>
+            <validValue name="BEHIND" description="It has exceeded max-apply-lag">2</validValue>
+            <validValue name="HALTED" description="It applies nothing until its state is replaced or its code upgraded">3</validValue>
+        </enum>
         <enum name="AppendResult" encodingType="uint8">
             <validValue name="ACCEPTED">1</validValue>
             <validValue name="CONFLICT">2</validValue>
@@ -187,6 +193,7 @@
         <field name="granted" id="4" type="BooleanType"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
         <field name="clockMs" id="5" type="int64" sinceVersion="5" description="Wall clock of the sender, since the epoch; 0: not told"/>
+        <field name="syncNs" id="91" type="int64" sinceVersion="15" description="How long the sender's current or a recent sync has taken"/>
     </sbe:message>
 
     <sbe:message name="AppendEntries" id="3" description="AppendEntries RPC (Raft 5.3); without entries a heartbeat">
@@ -218,6 +225,8 @@
         <field name="diskFull" id="56" type="BooleanType" sinceVersion="9" description="The sender's disk is full"/>
         <field name="spareBytes" id="57" type="int64" sinceVersion="9" description="With diskFull: bytes of commands that its reserve can still hold"/>
         <field name="appliedIndex" id="80" type="int64" sinceVersion="14" description="ACCEPTED: the sender's state machine reflects the log up to here; 0 while it has no usable state"/>
+        <field name="applyState" id="90" type="ApplyState" sinceVersion="15"/>
+        <field name="syncNs" id="91" type="int64" sinceVersion="15" description="How long the sender's current or a recent sync has taken"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexRequest" id="5" description="ReadIndex (dissertation 6.4), asked by a follower">
@@ -509,6 +518,7 @@
         <field name="busy" id="4" type="uint8" sinceVersion="11" description="1 while load on the sender or on this link delays the frames of groups: the heartbeat then stands in for awake groups too"/>
         <field name="zone" id="5" type="int64" sinceVersion="11" description="A hash of balsa.host.zone; 0 for none"/>
         <field name="refusesReplicas" id="80" type="uint8" sinceVersion="14" description="1 once a replica has failed while it joined the sender: no more should move there"/>
+        <field name="syncNs" id="91" type="int64" sinceVersion="15" description="How long the sender's current or a recent sync has taken"/>
     </sbe:message>
 
     <sbe:message name="GroupSleep" id="29" sinceVersion="6" description="The leader of a group sends no heartbeats until its next append">

@@ -249,6 +249,15 @@ public final class RaftHost implements AutoCloseable {
                 catalogueNode.status().security());
     }
 
+    /**
+     * What {@link #status} is made of, for probes.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public HostSummary summary() {
+        return threads.summary();
+    }
+
     /** The metrics of this host, summed over its replicas. Their number does not depend on that of the groups. Wakes no group. */
     public NodeMetrics metrics() {
         return HostMetrics.of(threads.summary(), catalogueNode.metrics(), isStalled());

@@ -1,11 +1,13 @@
 package io.balsa.admin;
 
 import io.balsa.RaftHost;
-import io.balsa.RaftNode;
+import io.balsa.internal.host.server.HostSummary;
 import io.balsa.internal.platform.WaitingThreads;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ final class HostHealth implements Health {
 
     private final RaftHost host;
     private final ReentrantLock lock = new ReentrantLock();
-    private @Nullable CompletableFuture<RaftHost.Status> question;
+    private @Nullable CompletableFuture<HostSummary> question;
 
     HostHealth(RaftHost host) {
         this.host = host;
@@ -43,46 +45,54 @@ final class HostHealth implements Health {
         if (host.isStopped()) {
             return STOPPED;
         }
-        RaftHost.Status status = status();
+        HostSummary status = status();
         if (status == null) {
             return STANDS_STILL;
         }
-        RaftNode catalogue = host.catalogueNode();
-        if (catalogue.statusDetails().isRejected()) {
+        // This also refreshes the details.
+        boolean hasLeader = host.catalogueNode().status().leaderId() != 0;
+        if (host.catalogueNode().statusDetails().isRejected()) {
             return "the other hosts reject this one; see its log for the cause";
         }
+        if (status.awaited() != null) {
+            return "the host is starting: " + status.awaited();
+        }
         if (status.replicas() == 0) {
-            return catalogue.status().leaderId() != 0
-                    ? null
-                    : "the catalogue has no leader, or this host cannot reach it";
+            return hasLeader ? null : "the catalogue has no leader, or this host cannot reach it";
         }
         int unhealthy = status.leaderless().size()
                 + status.blocked().size()
-                + status.stopped().size();
+                + status.stopped().size()
+                + status.behind();
         return 2L * unhealthy > status.replicas()
                 ? "most of its " + status.replicas() + " replicas do not work: "
                         + status.leaderless().size() + " leaderless, "
                         + status.blocked().size() + " blocked, "
                         + status.stopped().size() + " stopped"
+                        + (status.behind() == 0 ? "" : ", " + status.behind() + " catching up")
                 : null;
     }
 
     /** Null when the shard does not answer in time. Probes share an open question, so that they do not pile up behind it. */
-    private RaftHost.@Nullable Status status() {
-        CompletableFuture<RaftHost.Status> open;
+    private @Nullable HostSummary status() {
+        CompletableFuture<HostSummary> open;
         lock.lock();
         try {
             if (question == null || question.isDone()) {
-                question = CompletableFuture.supplyAsync(host::status, ASKERS);
+                question = CompletableFuture.supplyAsync(host::summary, ASKERS);
             }
             open = question;
         } finally {
             lock.unlock();
         }
-        RaftHost.Status status = open.copy()
-                .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
-                .exceptionally(late -> null)
-                .join();
-        return host.isStalled() ? null : status;
+        try {
+            HostSummary status = open.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return host.isStalled() ? null : status;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        } catch (ExecutionException | TimeoutException e) {
+            return null;
+        }
     }
 }

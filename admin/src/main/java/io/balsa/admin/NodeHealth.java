@@ -1,6 +1,7 @@
 package io.balsa.admin;
 
 import io.balsa.RaftNode;
+import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
 import io.balsa.node.Counter;
 import org.jspecify.annotations.Nullable;
@@ -48,9 +49,18 @@ final class NodeHealth implements Health {
         if (status.leaderId() == 0) {
             return "there is no leader, or this node cannot reach it";
         }
-        return node.statusDetails().isCatchingUp()
-                ? "the node is catching up: " + status.appliedIndex() + " of " + status.commitIndex()
-                        + " entries are applied"
-                : null;
+        return node.statusDetails().isCatchingUp() ? "the node is catching up: " + progress(status) : null;
+    }
+
+    /** Its own commit index ends with its log, which may be far shorter than the leader's. */
+    private static String progress(NodeStatus status) {
+        long lag = status.members().stream()
+                .filter(member -> member.nodeId() == status.nodeId())
+                .mapToLong(MemberStatus::lag)
+                .findAny()
+                .orElse(status.commitIndex() - status.appliedIndex());
+        return lag > 0
+                ? status.appliedIndex() + " of " + (status.appliedIndex() + lag) + " entries are applied"
+                : "it waits for the first commit of the leader";
     }
 }

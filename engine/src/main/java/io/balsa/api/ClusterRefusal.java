@@ -28,7 +28,7 @@ public enum ClusterRefusal {
      * is not known yet. Also returned if the target, or a majority, runs a release without leadership transfer.
      */
     NO_SUCCESSOR(10),
-    /** The target did not become leader within an election timeout, or another member did. */
+    /** The target is far behind in applying the log, did not become leader within an election timeout, or another member did. */
     NOT_TAKEN_OVER(11),
     /** No leader accepted the request before the timeout. Nothing was changed. */
     NOT_ASKED(12),

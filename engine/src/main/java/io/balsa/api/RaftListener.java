@@ -46,8 +46,8 @@ public interface RaftListener {
     }
 
     /**
-     * The state machine is more than a second behind the commit index, because it replays the log after a start or catches up after an
-     * outage. Reads on this node may be stale or delayed. Reported once, until {@link #onCaughtUp}.
+     * The state machine is more than {@code balsa.raft.max-apply-lag} behind the commit index, because it replays the log after a start or catches
+     * up after an outage. Reads on this node may be stale or delayed. Reported once, until {@link #onCaughtUp}.
      */
     default void onCatchingUp(long appliedIndex, long committedIndex) {}
 

@@ -139,7 +139,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                         in.durationNs("slow-disk-transfer-delay", 0, 10 * MINUTE),
                         in.durationNs("bootstrap-wait", 0, YEAR)),
                 in.durationNs("lease-clock-drift", 0, 500 * MS),
-                in.durationNs("max-clock-skew", 0, DAY));
+                in.durationNs("max-clock-skew", 0, DAY),
+                in.durationNs("max-apply-lag", 10 * MS, DAY));
     }
 
     private static LimitsConfig limits(SectionReader in) {

@@ -6,7 +6,7 @@ package io.balsa.config;
  * @param electionTimeoutNs a node that has not heard from a leader starts an election after this time, plus up to a sixteenth of it
  * @param heartbeatIntervalNs the time between the heartbeats of an idle leader
  * @param commitNoticeDelayNs how long a new commit index waits to be piggybacked on an append
- * @param journalStallNs a leader steps down if its journal makes no progress for this long
+ * @param journalStallNs a leader steps down if its journal makes no progress for this long, unless the disks of the others are as slow
  * @param maxAppendBytes maximum bytes of entries in one AppendEntries; a longer entry is sent alone
  * @param windowMessages maximum unacknowledged AppendEntries per peer
  * @param windowBytes maximum unacknowledged bytes of entries per peer; a longer entry is sent when nothing else is in flight
@@ -16,6 +16,7 @@ package io.balsa.config;
  * @param changes the timeouts of membership changes and leadership transfers
  * @param leaseClockDriftNs maximum drift per second between the clocks of two members; 0 disables leader leases
  * @param maxClockSkewNs a wall clock further than this from the majority's is not written to the log; 0 for no limit
+ * @param maxApplyLagNs a member that takes longer than this to apply what is committed is not ready
  */
 public record RaftConfig(
         long electionTimeoutNs,
@@ -30,8 +31,10 @@ public record RaftConfig(
         int tailEntries,
         Changes changes,
         long leaseClockDriftNs,
-        long maxClockSkewNs) {
+        long maxClockSkewNs,
+        long maxApplyLagNs) {
     private static final long MS = 1_000_000;
+    private static final long USUAL_APPLY_LAG_NS = 1_000 * MS;
     private static final long USUAL_CLOCK_SKEW_NS = 5_000 * MS;
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
@@ -74,7 +77,40 @@ public record RaftConfig(
                 .require(changes.bootstrapWaitNs() >= 0, "must not be negative", "bootstrap-wait")
                 .require(leaseClockDriftNs >= 0, "must not be negative", "lease-clock-drift")
                 .require(isSkewLimit(maxClockSkewNs), "must be at least 1s, or 0s for no limit", "max-clock-skew")
+                .require(maxApplyLagNs > 0, "must be positive", "max-apply-lag")
                 .enforce();
+    }
+
+    /** With the default limit of the apply lag. */
+    public RaftConfig(
+            long electionTimeoutNs,
+            long heartbeatIntervalNs,
+            long commitNoticeDelayNs,
+            long journalStallNs,
+            int maxAppendBytes,
+            int windowMessages,
+            int windowBytes,
+            int maxUncommittedBytes,
+            int tailBytes,
+            int tailEntries,
+            Changes changes,
+            long leaseClockDriftNs,
+            long maxClockSkewNs) {
+        this(
+                electionTimeoutNs,
+                heartbeatIntervalNs,
+                commitNoticeDelayNs,
+                journalStallNs,
+                maxAppendBytes,
+                windowMessages,
+                windowBytes,
+                maxUncommittedBytes,
+                tailBytes,
+                tailEntries,
+                changes,
+                leaseClockDriftNs,
+                maxClockSkewNs,
+                USUAL_APPLY_LAG_NS);
     }
 
     /** With the default limit of clock skew. */
@@ -230,7 +266,8 @@ public record RaftConfig(
                 .tailEntries(tailEntries)
                 .changes(changes)
                 .leaseClockDriftNs(leaseClockDriftNs)
-                .maxClockSkewNs(maxClockSkewNs);
+                .maxClockSkewNs(maxClockSkewNs)
+                .maxApplyLagNs(maxApplyLagNs);
     }
 
     /** Builds a {@link RaftConfig}. Each method sets the component of the same name. */
@@ -239,6 +276,7 @@ public record RaftConfig(
         private long heartbeatIntervalNs = 50 * MS;
         private long commitNoticeDelayNs = MS / 10;
         private long journalStallNs = 2_000 * MS;
+        private long maxApplyLagNs = USUAL_APPLY_LAG_NS;
         private int maxAppendBytes = 31 * KIB;
         private int windowMessages = 288;
         private int windowBytes = 8 * MIB;
@@ -263,6 +301,11 @@ public record RaftConfig(
 
         public Builder commitNoticeDelayNs(long value) {
             commitNoticeDelayNs = value;
+            return this;
+        }
+
+        public Builder maxApplyLagNs(long value) {
+            maxApplyLagNs = value;
             return this;
         }
 
@@ -331,7 +374,8 @@ public record RaftConfig(
                     tailEntries,
                     changes,
                     leaseClockDriftNs,
-                    maxClockSkewNs);
+                    maxClockSkewNs,
+                    maxApplyLagNs);
         }
     }
 }

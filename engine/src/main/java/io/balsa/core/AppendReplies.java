@@ -11,6 +11,10 @@ final class AppendReplies {
     private final RaftState state;
     private boolean acceptanceOwed;
     private boolean urgent;
+    /** Whether an append has arrived since the last acceptance, and when the first one did. */
+    private boolean isUnanswered;
+
+    private long unansweredSinceNs;
     private long requestId;
     private long readRound;
     private long acknowledgedIndex;
@@ -35,6 +39,7 @@ final class AppendReplies {
     /** Nobody is left to whom a reply is owed. */
     void forget() {
         acceptanceOwed = false;
+        isUnanswered = false;
         refusedRequestId = 0;
     }
 
@@ -43,10 +48,19 @@ final class AppendReplies {
         requestId = Math.max(requestId, append.requestId());
         readRound = Math.max(readRound, append.readRound());
         acceptanceOwed = true;
-        urgent |= append.entryCount() == 0;
+        urgent |= append.entryCount() == 0 || isLeaderWaiting();
         if (verifiedIndex >= refusedIndex) {
             refusedRequestId = 0;
         }
+    }
+
+    /** Rule 76: a leader under load sends no heartbeats, and must not take a long sync for silence. */
+    private boolean isLeaderWaiting() {
+        if (!isUnanswered) {
+            isUnanswered = true;
+            unansweredSinceNs = state.nowNs();
+        }
+        return state.nowNs() - unansweredSinceNs >= state.config.heartbeatIntervalNs() / 2;
     }
 
     /** The log does not agree with the leader's where the append begins. */
@@ -94,6 +108,7 @@ final class AppendReplies {
         if (state.outbox.sendAppendReply(state.leaderId())) {
             acknowledgedIndex = match;
             urgent = false;
+            isUnanswered = false;
             acceptanceOwed = match < verifiedIndex;
         }
     }

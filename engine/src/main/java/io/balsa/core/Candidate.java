@@ -8,6 +8,8 @@ import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.membership.Votes;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Asks for votes: first whether it would win (pre-vote, dissertation §9.6), which disturbs nobody, then for real in the
@@ -15,7 +17,19 @@ import io.balsa.internal.membership.Votes;
  * once it is durable (Rule 1).
  */
 final class Candidate extends Role {
+    /** A voter may have to finish one sync before it begins that of its vote. */
+    private static final int SYNCS_PER_VOTE = 2;
+
+    /** Times the stall limit: the longest sync that a campaign waits for. */
+    private static final int LONGEST_SYNC_LIMITS = 4;
+
+    private static final long UNHEARD = Long.MIN_VALUE;
+
     private final Quorum.Score grants = this::grantOf;
+    private final Quorum.Score speeds = this::speedOf;
+    /** By voter, as its answer to the pre-vote reported it. */
+    private final Map<Integer, Long> syncTimesNs = new TreeMap<>();
+
     private final Votes votes = new Votes();
     private VoteKind kind = VoteKind.PRE_VOTE;
     private long campaignId;
@@ -37,11 +51,13 @@ final class Candidate extends Role {
         if (roles.present() != RoleName.CANDIDATE) {
             roles.present(RoleName.CANDIDATE);
         }
+        syncTimesNs.clear();
         return begin(VoteKind.PRE_VOTE);
     }
 
     /** The leader hands over to this node: it asks for votes at once, and of those who hear that leader too (dissertation §3.10). */
     Candidate succeed(int leader) {
+        syncTimesNs.clear();
         vote();
         isSuccessor = true;
         predecessor = state.quorum().isVoter(leader) ? 0 : leader;
@@ -74,7 +90,28 @@ final class Candidate extends Role {
             askAgainOnceOld();
             return this;
         }
+        if (awaitsSyncs()) {
+            state.resetCampaignTimer();
+            return this;
+        }
         return state.mayCampaign() ? preVote() : roles.follower.stepDown(0);
+    }
+
+    /** Rule 76: a campaign lasts for the sync of its own vote, and then for those of a majority, which may be as slow. */
+    private boolean awaitsSyncs() {
+        long speed = state.quorum().reached(speeds);
+        long syncNs = Math.max(state.hardState.syncNs(), speed == UNHEARD ? 0 : -speed);
+        long allowanceNs = SYNCS_PER_VOTE * Math.min(syncNs, LONGEST_SYNC_LIMITS * state.config.journalStallNs());
+        return kind == VoteKind.VOTE && state.hardState.isNewerThan(allowanceNs, state.nowNs());
+    }
+
+    /** The negated time of a sync, so that the quorum finds the fastest majority. */
+    private long speedOf(int id) {
+        if (id == state.nodeId || votes.hasGranted(id)) {
+            return 0;
+        }
+        Long syncNs = syncTimesNs.get(id);
+        return syncNs == null || votes.hasRefused(id) ? UNHEARD : -syncNs;
     }
 
     /** Those who refused while they asked themselves yield now. */
@@ -117,6 +154,9 @@ final class Candidate extends Role {
     @Override
     Role onVoteReplyOfTerm(VoteReplyDecoder reply, int from) {
         boolean present = reply.campaignId() == campaignId && reply.kind() == kind;
+        if (reply.kind() == VoteKind.PRE_VOTE && state.quorum().isVoter(from)) {
+            syncTimesNs.put(from, Math.max(0, reply.syncNs()));
+        }
         if (present && state.quorum().isVoter(from)) {
             if (reply.granted() == BooleanType.TRUE && reply.term() == soughtTerm()) {
                 votes.onGranted(from);
@@ -135,6 +175,7 @@ final class Candidate extends Role {
             return this;
         }
         if (kind == VoteKind.VOTE) {
+            syncTimesNs.clear();
             return roles.leader.enter();
         }
         // It votes for itself, too.

@@ -63,6 +63,10 @@ final class Follower extends Role {
             return this;
         }
         loseLeader();
+        if (isVoteInFlight()) {
+            state.resetElectionTimer();
+            return this;
+        }
         if (state.mayCampaign()) {
             return roles.candidate.preVote();
         }
@@ -73,6 +77,12 @@ final class Follower extends Role {
         }
         state.resetElectionTimer();
         return this;
+    }
+
+    /** Rule 76: a vote leaves only after its sync, and the winner needs a moment more to say so. */
+    private boolean isVoteInFlight() {
+        long allowanceNs = Math.min(state.hardState.syncNs(), state.config.electionTimeoutNs());
+        return state.hardState.isNewerThan(allowanceNs, state.nowNs());
     }
 
     private void loseLeader() {
@@ -139,6 +149,11 @@ final class Follower extends Role {
             state.resetElectionTimer();
             replies.repeat();
         }
+    }
+
+    /** A transfer may be waiting for the news. */
+    void onReady() {
+        replies.repeat();
     }
 
     /** Step 2 of AppendEntries in Figure 2. What was purged was committed, and so agrees (Rule 8). */

@@ -9,6 +9,10 @@ final class HardState {
     private long term;
     private int votedFor;
     private long position;
+    private boolean isSyncing;
+    private long writtenAtNs;
+    private long syncedAtNs;
+    private long syncNs;
 
     HardState(RaftLog log, long term, int votedFor) {
         this.log = log;
@@ -29,6 +33,31 @@ final class HardState {
     /** Whether messages that speak in the present term, or of its vote, may leave. */
     boolean isDurable() {
         return log.durablePosition() >= position;
+    }
+
+    /** Times the sync of term and vote, at the end of each turn. @return whether one has just ended */
+    boolean poll(long nowNs) {
+        if (isSyncing != isDurable()) {
+            return false;
+        }
+        isSyncing = !isSyncing;
+        if (isSyncing) {
+            writtenAtNs = nowNs;
+        } else {
+            syncedAtNs = nowNs;
+            syncNs = nowNs - writtenAtNs;
+        }
+        return !isSyncing;
+    }
+
+    /** How long the last sync of term and vote took. */
+    long syncNs() {
+        return syncNs;
+    }
+
+    /** Whether term and vote are not durable yet, or have been for less than that long. */
+    boolean isNewerThan(long ns, long nowNs) {
+        return !isDurable() || nowNs - syncedAtNs < ns && syncedAtNs != 0;
     }
 
     /** Enters a later term with a vote already cast, or 0. */

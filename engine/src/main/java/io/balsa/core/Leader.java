@@ -34,6 +34,7 @@ final class Leader extends Role {
     private final Replicator replicator;
     private final Reconfiguration reconfiguration;
     private final Transfer transfer;
+    final Handovers handovers;
     private final Lease lease;
     private final SpaceQuorum space;
     private final HistoryNaming naming;
@@ -43,13 +44,7 @@ final class Leader extends Role {
     private long unfencedAtNs;
     private @Nullable Quorum heardQuorum;
     private long quorumHeardNs;
-    private long journalProgress;
     private long journalSeenNs;
-    private long journalStalledNs;
-    /** Rule 64: load slows the syncs of a host, and a transfer of all its groups would add to it. */
-    boolean toleratesSlowDisk;
-
-    private boolean hasGivenWay;
     private long seenCommit;
     private long commitStalledNs;
 
@@ -59,6 +54,7 @@ final class Leader extends Role {
         space = new SpaceQuorum(state, progress);
         replicator = new Replicator(state, progress, reads, space);
         transfer = new Transfer(state, progress);
+        handovers = new Handovers(state, progress, transfer);
         reconfiguration = new Reconfiguration(state, progress, transfer, reads, replicator);
         lease = new Lease(state, progress);
         naming = new HistoryNaming(state);
@@ -74,9 +70,7 @@ final class Leader extends Role {
         openingIndex = state.configurations.isFromLog() ? appendNoOp() : reconfiguration.append(state.membership());
         replicator.beginLeadership();
         space.beginLeadership();
-        journalProgress = state.log.durablePosition();
         journalSeenNs = state.nowNs();
-        journalStalledNs = 0;
         commitStalledNs = 0;
         unfencedAtNs = state.nowNs();
         roles.present(RoleName.LEADER);
@@ -143,7 +137,7 @@ final class Leader extends Role {
         if (space.isNewTermDue() && !transfer.isUnderWay()) {
             return beginNewTerm();
         }
-        giveWayToFasterDisks();
+        handovers.onTick();
         boolean lostQuorum = hasLostQuorum(nowNs);
         return lostQuorum || isJournalStalled(nowNs) ? roles.follower.stepDown(0) : this;
     }
@@ -154,21 +148,6 @@ final class Leader extends Role {
         boolean maySucceed =
                 state.mayCampaign() && !state.isFenced && state.quorum().isVoter(state.nodeId);
         return maySucceed ? roles.candidate.succeed(state.nodeId) : follower;
-    }
-
-    /** Once for each write that takes too long: commands wait meanwhile, and must not wait again and again. */
-    private void giveWayToFasterDisks() {
-        long limitNs = state.config.changes().slowDiskNs();
-        if (journalStalledNs == 0) {
-            hasGivenWay = false;
-        } else if (limitNs > 0
-                && journalStalledNs > limitNs
-                && !hasGivenWay
-                && !toleratesSlowDisk
-                && state.commitIndex() > state.log.durableIndex()) {
-            hasGivenWay = true;
-            transfer.begin(Transfer.ANYBODY);
-        }
     }
 
     /** A leader that is no member leads until that is committed (§6). Then it hands over, and goes, whoever follows. */
@@ -203,18 +182,13 @@ final class Leader extends Role {
         return nowNs - quorumHeardNs > state.config.electionTimeoutNs();
     }
 
-    /** Counts the time between turns as far as it is usual: while the whole node stood still, the journal could not report. */
+    /** Rule 16. Stepping down helps only if the others can do better (Rule 76). */
     private boolean isJournalStalled(long nowNs) {
-        long durable = state.log.durablePosition();
+        // While the whole node stood still, the journal could not report.
         long elapsedNs = Math.min(nowNs - journalSeenNs, state.config.heartbeatIntervalNs());
-        if (durable != journalProgress || !state.log.isSyncing()) {
-            journalProgress = durable;
-            journalStalledNs = 0;
-        } else {
-            journalStalledNs += elapsedNs;
-        }
         journalSeenNs = nowNs;
-        return journalStalledNs > state.config.journalStallNs() || isReadStalled(elapsedNs);
+        boolean isSyncStalled = state.syncs.stalledNs() > state.config.journalStallNs() && handovers.areOthersFaster();
+        return isSyncStalled || isReadStalled(elapsedNs);
     }
 
     /**
@@ -257,6 +231,7 @@ final class Leader extends Role {
         peer.onHeard(state.nowNs(), reply.readRound());
         peer.version = reply.actingVersion();
         peer.hasReplied = true;
+        peer.onHealth(reply);
         boolean isFull = reply.diskFullRaw() == BooleanType.TRUE.value();
         peer.spareBytes = isFull ? Math.max(0, reply.spareBytes()) : Journal.UNLIMITED;
         peer.storesBatches = reply.storesBatchesRaw() == BooleanType.TRUE.value();

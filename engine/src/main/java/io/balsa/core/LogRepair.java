@@ -1,6 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.api.Membership;
+import io.balsa.codec.ApplyState;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.spi.EntryFrame;
@@ -100,6 +101,7 @@ public final class LogRepair {
         Progress peer = roles.leader.progress().find(member);
         if (peer != null) {
             peer.mayHaveLostEntries = true;
+            peer.applyState = ApplyState.STARTING;
         }
     }
 

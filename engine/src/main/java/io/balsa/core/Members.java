@@ -37,7 +37,7 @@ public final class Members {
     Members(RaftState state, Roles roles) {
         this.state = state;
         this.roles = roles;
-        this.replication = new Replication(roles);
+        this.replication = new Replication(state, roles);
         this.newLife = new NewLife(state, roles);
     }
 
@@ -155,7 +155,7 @@ public final class Members {
         return roles.leader.transfer().begin(target);
     }
 
-    /** Whether a member answers this leader and has kept up, so that a {@link #transfer} to it would be quick. */
+    /** Whether a member answers this leader has kept up and is ready, so that a {@link #transfer} to it would be quick. */
     public boolean mayFollow(int member) {
         checkLeads();
         return roles.leader.transfer().isReady(member);

@@ -1,6 +1,8 @@
 package io.balsa.core;
 
 import io.balsa.api.PeerState;
+import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.ApplyState;
 import io.balsa.config.RaftConfig;
 import io.balsa.spi.Journal;
 
@@ -41,6 +43,12 @@ final class Progress {
 
     /** As its last acceptance said; negative from a release that does not report it. */
     long appliedIndex;
+
+    /** As its last reply said. A release that does not report it counts as ready. */
+    ApplyState applyState = ApplyState.STARTING;
+
+    /** How long its syncs take, as its last reply said; 0 from a release that does not report it. */
+    long syncNs;
 
     /** It has restarted since it acknowledged {@code matchIndex}, and its journal may have been damaged. */
     boolean mayHaveLostEntries;
@@ -84,6 +92,8 @@ final class Progress {
         storesBatches = false;
         hasReplied = false;
         appliedIndex = 0;
+        applyState = ApplyState.STARTING;
+        syncNs = 0;
         spareBytes = Journal.UNLIMITED;
         isPaused = false;
         matchIndex = 0;
@@ -233,6 +243,24 @@ final class Progress {
         answeredAtNs = nowNs;
         heardAtNs = nowNs;
         ackedRound = Math.max(ackedRound, Math.min(round, sentRound));
+    }
+
+    /** Any plausible reply says how well the member could serve. */
+    void onHealth(AppendReplyDecoder reply) {
+        short reported = reply.applyStateRaw();
+        boolean isKnown = reported >= ApplyState.READY.value() && reported <= ApplyState.HALTED.value();
+        applyState = isKnown ? ApplyState.get(reported) : ApplyState.READY;
+        syncNs = Math.max(0, reply.syncNs());
+    }
+
+    /** Whether it should not lead for now, but its next replies may say otherwise. */
+    boolean isRecovering(RaftConfig config) {
+        return applyState == ApplyState.STARTING || applyState == ApplyState.BEHIND || hasSlowDisk(config);
+    }
+
+    /** Whether an election of it would outlast a transfer. */
+    boolean hasSlowDisk(RaftConfig config) {
+        return syncNs >= config.electionTimeoutNs() / 2;
     }
 
     /** Its host stands in for a reply that load delays (Rule 64). */

@@ -62,7 +62,8 @@ public final class Quiescence {
         for (Progress peer : roles.leader.progress().all()) {
             boolean answers = hosts.isUp(peer.id)
                     && state.nowNs() - peer.heardAtNs() < SILENT_TIMEOUTS * state.config.electionTimeoutNs();
-            if (answers && !hasEverything(peer)) {
+            // Only a reply tells the leader that a member may lead again.
+            if (answers && (!hasEverything(peer) || peer.isRecovering(state.config))) {
                 return false;
             }
         }
@@ -188,7 +189,7 @@ public final class Quiescence {
      * @param savesHeartbeats whether a busy host may leave most of them out
      */
     public void excuseMembers(boolean savesHeartbeats) {
-        roles.leader.toleratesSlowDisk = hosts.explainsSlowSync();
+        roles.leader.handovers.toleratesSlowDisk = hosts.explainsSlowSync();
         for (Progress peer : roles.leader.progress().all()) {
             peer.onHostHeard(hosts.excusedUntilNs(peer.id, peer.answeredAtNs()));
             peer.isCoveredByHost =

@@ -93,6 +93,7 @@ public final class Raft {
             started = true;
             state.resetElectionTimer();
         }
+        state.syncs.poll(nowNs, state.log.durablePosition(), state.log.isSyncing());
         state.lives.poll();
         if (state.own.isAsking() && state.contacts.isAccepted()) {
             state.own.accept();
@@ -303,6 +304,11 @@ public final class Raft {
         return new LogRepair(state, roles);
     }
 
+    /** Whether this node has applied the log, and keeps up. */
+    public Readiness readiness() {
+        return state.readiness;
+    }
+
     /** Why this node campaigns or does not. */
     public Candidacy candidacy() {
         return candidacy;
@@ -347,6 +353,9 @@ public final class Raft {
 
     /** Says to others what had to be durable before. */
     public void acknowledge() {
+        if (state.hardState.poll(state.nowNs())) {
+            state.syncs.onSynced(state.hardState.syncNs());
+        }
         role = role.acknowledge();
     }
 
@@ -360,6 +369,11 @@ public final class Raft {
     public void onApplied(long index) {
         invariants.onApplied(index);
         state.usableIndex = state.isStateLost || state.isFenced || state.backfillTarget != null ? 0 : index;
+        boolean wasReady = state.readiness.isReady();
+        state.readiness.onApplied(index, knownCommitIndex());
+        if (!wasReady && state.readiness.isReady() && role == roles.follower) {
+            roles.follower.onReady();
+        }
         if (state.log.tail().isElastic()) {
             // A member that is silent must not make the tail of every group grow to its limit.
             long heardSinceNs = state.nowNs() - state.config.electionTimeoutNs();

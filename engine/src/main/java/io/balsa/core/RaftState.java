@@ -49,6 +49,8 @@ final class RaftState {
     final AppendBatch incoming;
     final RaftObserver observer;
     final Contacts contacts;
+    final Readiness readiness = new Readiness(this);
+    final SyncTime syncs;
 
     private final Setup setup;
     /** See {@link LogRepair}. */
@@ -124,6 +126,8 @@ final class RaftState {
             outbox.reportBatches();
         }
         outbox.reportSpace(log::spareBytes);
+        syncs = new SyncTime(config.heartbeatIntervalNs());
+        outbox.reportHealth(readiness::report, syncs::expectedNs);
         incoming = new AppendBatch(log.tail().buffer());
         commitIndex = log.firstIndex() - 1;
         floor = recovered.floor();
@@ -286,13 +290,19 @@ final class RaftState {
         return priority;
     }
 
+    /** Rule 75: a member that replays its log lets the others campaign first. */
+    private int stepsBehind() {
+        boolean yields = readiness.isReplaying() && stepsBelowHighestPriority != ElectionTimer.LAST_RESORT;
+        return stepsBelowHighestPriority + (yields ? 1 : 0);
+    }
+
     void resetElectionTimer() {
-        timer.reset(nowNs, stepsBelowHighestPriority);
+        timer.reset(nowNs, stepsBehind());
     }
 
     /** As if the leader had been heard at that time. */
     void resetElectionTimerFrom(long heardAtNs) {
-        timer.reset(heardAtNs, stepsBelowHighestPriority);
+        timer.reset(heardAtNs, stepsBehind());
     }
 
     void hastenElectionTimer() {

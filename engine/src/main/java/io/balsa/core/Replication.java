@@ -6,9 +6,11 @@ import io.balsa.internal.wire.Features;
 
 /** How far a leader's entries got, and how fast; -1 on any other node, unless noted. Called as {@link Raft} is. */
 public final class Replication {
+    private final RaftState state;
     private final Roles roles;
 
-    Replication(Roles roles) {
+    Replication(RaftState state, Roles roles) {
+        this.state = state;
         this.roles = roles;
     }
 
@@ -25,6 +27,12 @@ public final class Replication {
     /** Nanoseconds that a member takes to acknowledge an append, its disk included; -1 also when not known. */
     public long roundTripNs(int member) {
         return isLeader() ? roles.leader.roundTripNs(member) : -1;
+    }
+
+    /** Nanoseconds that the syncs of a member take. Any node knows its own; 0 when not known. */
+    public long syncNs(int member) {
+        Progress peer = isLeader() ? roles.leader.progress().find(member) : null;
+        return member == state.nodeId ? state.syncs.observedNs() : peer == null ? 0 : peer.syncNs;
     }
 
     /**

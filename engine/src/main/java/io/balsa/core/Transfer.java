@@ -2,8 +2,10 @@ package io.balsa.core;
 
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.PeerState;
+import io.balsa.codec.ApplyState;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.wire.Features;
+import java.util.function.Predicate;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * It ends with this leadership, or after an election timeout: then the leader takes commands again.
  *
  * <p>A leader hands over by itself to a member of a higher priority that has kept up for a while.
+ *
+ * <p>The successor must be ready (Rule 75). Only a leader that cannot stay settles for one that is not.
  */
 final class Transfer {
     /** In place of a member: whoever is best. */
@@ -27,6 +31,8 @@ final class Transfer {
 
     private final Quorum.Score electors = this::elects;
     private final Quorum.Score present = this::answers;
+    private static final Predicate<Progress> ANY = _ -> true;
+
     private final RaftState state;
     private final ProgressTracker progress;
     /** Members that were told to campaign in this transfer, and went on following. */
@@ -34,6 +40,9 @@ final class Transfer {
 
     private int successor = NOBODY;
     private boolean mayBeAnybody;
+    /** Among which members another successor is chosen. */
+    private Predicate<Progress> choice = ANY;
+
     private long sinceNs;
     private long askedAtNs;
     private boolean isAsked;
@@ -71,6 +80,7 @@ final class Transfer {
             return ClusterRefusal.TRANSFER_UNDER_WAY;
         }
         declined.clear();
+        choice = ANY;
         Progress next = target == ANYBODY ? best() : progress.find(target);
         if (next == null || next.priority < 0) {
             boolean isKnown = target == ANYBODY
@@ -81,17 +91,49 @@ final class Transfer {
         if (!mayFollow(next)) {
             return ClusterRefusal.NO_SUCCESSOR;
         }
+        start(next, target == ANYBODY);
+        return null;
+    }
+
+    /** Begins with the best of the members that meet a condition. @return false if there is none, or a transfer is under way */
+    boolean beginWithBestOf(Predicate<Progress> condition) {
+        if (isUnderWay()) {
+            return false;
+        }
+        declined.clear();
+        choice = condition;
+        Progress next = best();
+        if (next != null) {
+            start(next, true);
+        }
+        return next != null;
+    }
+
+    private void start(Progress next, boolean isReplaceable) {
         successor = next.id;
-        mayBeAnybody = target == ANYBODY;
+        mayBeAnybody = isReplaceable;
         sinceNs = state.nowNs();
         isAsked = false;
-        return null;
+    }
+
+    /** A member that is only starting may be chosen, but is told to campaign only once it is ready. */
+    private boolean mayServe(Progress peer) {
+        return peer.applyState == ApplyState.READY || peer.applyState == ApplyState.STARTING || mustLeave();
+    }
+
+    private boolean mustLeave() {
+        return state.isStopping || state.isFenced || !state.quorum().isVoter(state.nodeId);
+    }
+
+    /** For a transfer that nothing urges: the member is ready, and its disk is fast enough for the election (Rules 75 and 76). */
+    private boolean isHealthy(Progress peer) {
+        return peer.applyState == ApplyState.READY && !peer.hasSlowDisk(state.config);
     }
 
     /** Whether a transfer to that member could begin, and commands would not wait long for it. */
     boolean isReady(int member) {
         Progress peer = progress.find(member);
-        return peer != null && mayFollow(peer) && hasKeptUp(peer);
+        return peer != null && mayFollow(peer) && hasKeptUp(peer) && isHealthy(peer);
     }
 
     /** Whether enough members answer to elect anybody. */
@@ -112,7 +154,8 @@ final class Transfer {
     private @Nullable Progress best() {
         Progress best = null;
         for (Progress peer : progress.all()) {
-            boolean isWilling = peer.priority >= 0 && !declined.contains(peer.id);
+            boolean isWilling =
+                    peer.priority >= 0 && !declined.contains(peer.id) && mayServe(peer) && choice.test(peer);
             if (isWilling && isPresent(peer) && mayFollow(peer) && hasKeptUp(peer) && isBetter(peer, best)) {
                 best = peer;
             }
@@ -121,10 +164,13 @@ final class Transfer {
     }
 
     /**
-     * The highest priority first, then who is no newcomer, then the longest log, then who was heard last: a node that has just closed still
-     * counts as answering.
+     * The readiest first, then the highest priority, then who is no newcomer, then the longest log, then who was heard last: a node that has just
+     * closed still counts as answering.
      */
     private boolean isBetter(Progress peer, @Nullable Progress best) {
+        if (best != null && peer.applyState != best.applyState) {
+            return peer.applyState.value() < best.applyState.value();
+        }
         if (best == null || peer.priority != best.priority) {
             return best == null || peer.priority > best.priority;
         }
@@ -179,7 +225,7 @@ final class Transfer {
     /** Gives up when it is time, and leads back to a higher priority. */
     void onTick() {
         if (isUnderWay()) {
-            if (state.nowNs() - sinceNs > state.config.electionTimeoutNs()) {
+            if (state.nowNs() - sinceNs > state.config.electionTimeoutNs() || isSuccessorUnfit()) {
                 end();
             } else if (mayBeAnybody && hasDeclined()) {
                 declined.add(successor);
@@ -190,6 +236,15 @@ final class Transfer {
         } else if (state.config.changes().priorityDelayNs() > 0) {
             preferHigherPriority();
         }
+    }
+
+    /** A member that was asked for by name gets a moment, because its last report may be out of date. */
+    private boolean isSuccessorUnfit() {
+        Progress next = progress.find(successor);
+        return !isAsked
+                && next != null
+                && !mayServe(next)
+                && next.answeredAtNs() - sinceNs > state.config.heartbeatIntervalNs();
     }
 
     /** A successor that campaigns answers no more appends of this term. One that still does is shutting down, or may not campaign. */
@@ -214,6 +269,7 @@ final class Transfer {
         for (Progress peer : progress.all()) {
             if (peer.priority > state.priority()
                     && mayFollow(peer)
+                    && isHealthy(peer)
                     && (best == null || peer.priority > best.priority)) {
                 best = peer;
             }
@@ -240,7 +296,11 @@ final class Transfer {
     void poll() {
         Progress next = isUnderWay() ? progress.find(successor) : null;
         boolean isDue = !isAsked || state.nowNs() - askedAtNs >= state.config.heartbeatIntervalNs();
-        if (next != null && isDue && next.matchIndex() == state.log.lastIndex() && isAnswered()) {
+        if (next != null
+                && isDue
+                && next.matchIndex() == state.log.lastIndex()
+                && isAnswered()
+                && (next.applyState == ApplyState.READY || mustLeave())) {
             askedAtIndex = state.log.lastIndex();
             firstAskedAtNs = isAsked ? firstAskedAtNs : state.nowNs();
             isAsked = state.outbox.sendCampaignNow(next.id, state.term(), state.log.lastIndex());

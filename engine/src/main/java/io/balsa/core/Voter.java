@@ -23,17 +23,19 @@ final class Voter {
     }
 
     /**
-     * Answers a pre-vote. Changes nothing: a grant says what would be, and binds nobody.
+     * Answers a pre-vote. Changes nothing: a grant says what would be, and binds nobody. While a vote is being synced there is no answer, because
+     * another campaign would void that vote, and on a slow disk the next one too (Rule 76).
      *
      * @param mayYield whether this node does not insist on a campaign of its own
      * @return whether it was granted
      */
     boolean onPreVote(VoteRequestDecoder request, int from, boolean mayYield) {
-        boolean granted = note(from, preVoteRefusal(request, mayYield));
-        if (granted || state.hardState.isDurable()) {
-            long term = granted ? request.term() : state.term();
-            state.outbox.sendVoteReply(from, term, request.campaignId(), VoteKind.PRE_VOTE, granted);
+        if (!state.hardState.isDurable()) {
+            return false;
         }
+        boolean granted = note(from, preVoteRefusal(request, mayYield));
+        long term = granted ? request.term() : state.term();
+        state.outbox.sendVoteReply(from, term, request.campaignId(), VoteKind.PRE_VOTE, granted);
         return granted;
     }
 

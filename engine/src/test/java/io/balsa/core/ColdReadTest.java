@@ -266,7 +266,7 @@ class ColdReadTest {
         Scripted node = leader().hears(3, Message.Append.of(9).after(3, 1).entries(9));
         assertThat(node.terms()).containsExactly(1L, 1L, 1L, 9L);
         node.diskIsFast = true;
-        node.leads();
+        node.turn().leads();
         assertThat(node.terms()).containsExactly(1L, 1L, 1L, 9L, 10L);
         for (int i = 0; i < 8; i++) {
             node.append("more");
@@ -311,7 +311,7 @@ class ColdReadTest {
         assertThat(node.raft.membership().learners()).isEmpty();
         node.journal.pollReads(node);
         node.diskIsFast = true;
-        node.leads();
+        node.turn().leads();
         learns(node);
     }
 

@@ -142,6 +142,29 @@ public final class Node {
         host.pause(duration.toNanos());
     }
 
+    /**
+     * Within a turn: the state machine computes for so long, which the turn sees on its clock.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void compute(Duration duration) {
+        host.pause(host.clock.spend(duration.toNanos()));
+    }
+
+    /**
+     * Begins to shut down as a real node does: a leader hands over. {@link #stop} ends it.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void resign() {
+        NodeLoop loop = loop();
+        if (isUp() && loop != null) {
+            simulation.note("node %d begins to shut down", id);
+            loop.onStopping();
+            host.giveTurn();
+        }
+    }
+
     /** Ends a pause. */
     public void resume() {
         host.resume();

@@ -114,7 +114,9 @@ final class ClusterCall {
             case NO_SUCCESSOR ->
                 "no other member can take over now: it does not answer, lacks entries, is a learner,"
                         + " or runs the first release";
-            case NOT_TAKEN_OVER -> "the member did not take over in time; the leader is unchanged";
+            case NOT_TAKEN_OVER ->
+                "the member did not take over in time; the leader is unchanged. balsa status shows whether it is still"
+                        + " catching up";
             case NOT_ASKED -> "no leader is reachable; check that a majority of the nodes is running";
             case NO_MAJORITY ->
                 "too few members are reachable to commit the change, and a member that moves or is readmitted does not"

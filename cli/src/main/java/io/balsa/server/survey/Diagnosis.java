@@ -228,6 +228,7 @@ final class Diagnosis {
                                 StorageReport.of(own).note(),
                                 note(member, own),
                                 fullDisk(own),
+                                StorageReport.slowDisk(own),
                                 holdingCursor(own),
                                 ClockNotes.of(own, leader),
                                 ReleaseReport.problemOf(own),

@@ -35,9 +35,17 @@ public record StorageReport(
         NodeInfo own = new NodeInfo(values);
         String cursor = Diagnosis.holdingCursor(own);
         String group = cursor.isEmpty() ? "" : " --group " + own.text(HostStorage.CURSOR_GROUP);
-        return Stream.of(Diagnosis.fullDisk(own), cursor + group, of(own).note())
+        return Stream.of(Diagnosis.fullDisk(own), slowDisk(own), cursor + group, of(own).note())
                 .filter(problem -> !problem.isEmpty())
                 .toList();
+    }
+
+    /** Empty unless the member reports slow syncs. */
+    static String slowDisk(NodeInfo own) {
+        return own.text("disk_slow").equals("yes")
+                ? "its disk is slow: a sync takes " + own.text("sync_ms")
+                        + " ms; check the device, and what else writes to it"
+                : "";
     }
 
     /** A node of an earlier release reports none of these. */

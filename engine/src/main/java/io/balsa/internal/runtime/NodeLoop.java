@@ -51,6 +51,8 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     private final Journal journal;
     private final Transport transport;
     private final LimitsConfig limits;
+    /** Null for a group, whose host watches the disk. */
+    private final @Nullable SlowDiskLog slowDisks;
 
     /** As of the last status that was published. Any thread. */
     volatile StatusDetails details;
@@ -74,6 +76,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         journal = setup.journal;
         transport = setup.transport;
         limits = setup.limits;
+        slowDisks = setup.sharesDisk ? null : new SlowDiskLog("node", setup.raft);
         statusBoard = new StatusBoard(this::publishStatus, setup.clocks.monotonic());
         details = StatusDetails.INITIAL;
     }
@@ -416,7 +419,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         }
     }
 
-    /** Checks the clocks, whether members answer, and whether the state machine keeps up. */
+    /** Checks the clocks, whether members answer, and whether the state machine and the disks keep up. */
     private void watchCluster(long nowNs) {
         parts.clocks.poll(parts.applier.clusterTimeMs());
         parts.failureDetector.look(raft.envelope().nodeId(), nowNs);
@@ -426,7 +429,12 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         if (parts.failureDetector.hasChanged()) {
             raft.members().onSilence(parts.failureDetector::isSilent);
         }
-        parts.catchUp.look(parts.applier.reportedIndex(), raft.knownCommitIndex(), nowNs);
+        parts.catchUp.look(raft.readiness().isBehind(), parts.applier.reportedIndex(), raft.knownCommitIndex());
+        if (slowDisks != null) {
+            for (int voter : raft.members().quorum().voters()) {
+                slowDisks.onSyncTime(voter, raft.members().replication().syncNs(voter), nowNs);
+            }
+        }
     }
 
     /** Refuses callers while too many commands are held, or too many reads wait. */

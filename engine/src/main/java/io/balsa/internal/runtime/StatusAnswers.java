@@ -122,6 +122,8 @@ final class StatusAnswers {
         code.add(loop);
         code.putInto(values);
         StatusValues.addStorage(values, context.counters());
+        StatusValues.addSyncTime(
+                values, context.raft().members().replication().syncNs(status.nodeId()), context.raftConfig());
         for (Counter counter : Counter.values()) {
             values.putIfAbsent(StatusValues.word(counter), context.counters().get(counter));
         }

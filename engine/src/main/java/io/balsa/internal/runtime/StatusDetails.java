@@ -4,17 +4,18 @@ package io.balsa.internal.runtime;
  * What probes and metrics need besides the status. The loop publishes both together.
  *
  * @param isRejected whether the other members drop this one's frames
- * @param isCatchingUp whether the state machine is more than a second behind what is committed
+ * @param isCatchingUp whether the state machine has yet to reach the leader's commit index, or has fallen behind it (Rule 75)
  */
 public record StatusDetails(boolean isRejected, boolean isCatchingUp, StateGauges gauges) {
     /** Shared, because most replicas of a host are never asked. */
-    static final StatusDetails INITIAL = new StatusDetails(false, false, new StateGauges());
+    static final StatusDetails INITIAL = new StatusDetails(false, true, new StateGauges());
 
     /** Loop thread. */
     static StatusDetails of(NodeLoop loop) {
         StateGauges gauges = new StateGauges();
         gauges.add(loop);
         gauges.code().add(loop);
-        return new StatusDetails(loop.parts.router.status.isRejected(), loop.parts.catchUp.isBehind(), gauges);
+        return new StatusDetails(
+                loop.parts.router.status.isRejected(), !loop.raft().readiness().isReady(), gauges);
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.api.Member;
 import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
+import io.balsa.config.RaftConfig;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
 import java.util.LinkedHashMap;
@@ -65,6 +66,12 @@ public final class StatusValues {
         values.put("snapshots_damaged", counters.get(Counter.SNAPSHOTS_DAMAGED));
         values.put("snapshots_repaired", counters.get(Counter.SNAPSHOTS_REPAIRED));
         values.put("missing_state_index", counters.get(Counter.MISSING_STATE_INDEX));
+    }
+
+    /** Adds how long the syncs of the disk take, and whether that is slow. */
+    public static void addSyncTime(Map<String, ? super String> values, long syncNs, RaftConfig config) {
+        values.put("sync_ms", Long.toString(syncNs / 1_000_000));
+        values.put("disk_slow", SlowDiskLog.isSlow(syncNs, config) ? "yes" : "no");
     }
 
     /** Names a cursor that holds the log, and ends with the command that deletes it. */

@@ -16,7 +16,9 @@ final class Timers {
     private static final int LENGTH = 3 * Long.BYTES;
 
     private final TreeSet<Timer> waiting = new TreeSet<>();
-    private final Long2ObjectHashMap<Timer> byId = new Long2ObjectHashMap<>();
+    /** Null until a timer is scheduled, because most groups of a host have none. */
+    private @Nullable Long2ObjectHashMap<Timer> byId;
+
     private long lastNumber;
     private long nextAtMs = NEVER;
     private boolean hasEra;
@@ -36,7 +38,12 @@ final class Timers {
     }
 
     int size() {
-        return byId.size();
+        return waiting.size();
+    }
+
+    private Long2ObjectHashMap<Timer> byId() {
+        byId = byId == null ? new Long2ObjectHashMap<>() : byId;
+        return byId;
     }
 
     void schedule(long id, long atMs) {
@@ -44,7 +51,7 @@ final class Timers {
     }
 
     private void add(Timer timer) {
-        Timer before = byId.put(timer.id(), timer);
+        Timer before = byId().put(timer.id(), timer);
         if (before != null) {
             waiting.remove(before);
             hash -= before.hash();
@@ -55,7 +62,7 @@ final class Timers {
     }
 
     boolean cancel(long id) {
-        Timer timer = byId.remove(id);
+        Timer timer = byId == null ? null : byId.remove(id);
         return timer != null && remove(timer);
     }
 
@@ -79,7 +86,7 @@ final class Timers {
     /** Takes out the first, which there is. @return its id */
     long takeFirst() {
         Timer first = waiting.first();
-        byId.remove(first.id());
+        byId().remove(first.id());
         remove(first);
         return first.id();
     }
@@ -89,7 +96,7 @@ final class Timers {
         setBackMs += reset.fromMs() - reset.toMs();
         List<Timer> before = List.copyOf(waiting);
         waiting.clear();
-        byId.clear();
+        byId = null;
         hash = 0;
         before.forEach(timer -> add(new Timer(timer.id(), reset.deadlineMs(timer.atMs()), timer.number())));
     }

@@ -3,6 +3,7 @@ package io.balsa.internal.wire;
 import io.balsa.codec.AppendEntriesEncoder;
 import io.balsa.codec.AppendReplyEncoder;
 import io.balsa.codec.AppendResult;
+import io.balsa.codec.ApplyState;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.CampaignNowEncoder;
 import io.balsa.codec.ReadmissionEncoder;
@@ -13,6 +14,7 @@ import io.balsa.codec.VoteRequestEncoder;
 import io.balsa.spi.Journal;
 import io.balsa.spi.Transport;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -26,7 +28,8 @@ public final class Outbox {
 
     private final Transport transport;
     private final Envelope envelope;
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(256);
+    private final ExpandableArrayBuffer frame =
+            new ExpandableArrayBuffer(Envelope.LENGTH + AppendReplyEncoder.BLOCK_LENGTH);
     private final VoteRequestEncoder voteRequest = new VoteRequestEncoder();
     private final VoteReplyEncoder voteReply = new VoteReplyEncoder();
     private final AppendEntriesEncoder append = new AppendEntriesEncoder();
@@ -37,6 +40,8 @@ public final class Outbox {
     private LongSupplier clockMs = () -> 0;
     private BooleanType storesBatches = BooleanType.FALSE;
     private LongSupplier spareBytes = () -> Journal.UNLIMITED;
+    private Supplier<ApplyState> applyState = () -> ApplyState.READY;
+    private LongSupplier syncNs = () -> 0;
 
     public Outbox(Transport transport, Envelope envelope) {
         this.transport = transport;
@@ -62,6 +67,12 @@ public final class Outbox {
         spareBytes = spare;
     }
 
+    /** What replies say from now on of how well this node could serve. */
+    public void reportHealth(Supplier<ApplyState> applying, LongSupplier expectedSyncNs) {
+        applyState = applying;
+        syncNs = expectedSyncNs;
+    }
+
     /** Most bytes of entries that fit one append. */
     public int maxFramesLength() {
         return transport.maxFrameLength() - HEAD_LENGTH;
@@ -82,6 +93,7 @@ public final class Outbox {
                 .campaignId(campaignId)
                 .kind(kind)
                 .granted(granted ? BooleanType.TRUE : BooleanType.FALSE)
+                .syncNs(syncNs.getAsLong())
                 .clockMs(clockMs.getAsLong());
         return send(peer, VoteReplyEncoder.TEMPLATE_ID, VoteReplyEncoder.BLOCK_LENGTH);
     }
@@ -140,6 +152,8 @@ public final class Outbox {
                 .diskFull(spare == Journal.UNLIMITED ? BooleanType.FALSE : BooleanType.TRUE)
                 .spareBytes(spare)
                 .appliedIndex(0)
+                .applyState(applyState.get())
+                .syncNs(syncNs.getAsLong())
                 .clockMs(clockMs.getAsLong());
     }
 

@@ -20,19 +20,8 @@ class FailureDetectorTest {
         public void onMember(int nodeId, boolean answers) {
             told.add(nodeId + (answers ? " answers" : " is silent"));
         }
-
-        @Override
-        public void onCatchingUp(long appliedIndex, long committedIndex) {
-            told.add("behind at " + appliedIndex + " of " + committedIndex);
-        }
-
-        @Override
-        public void onCaughtUp(long appliedIndex) {
-            told.add("caught up at " + appliedIndex);
-        }
     };
     private final FailureDetector presence = new FailureDetector(listener, new Introductions(), 100);
-    private final CatchUp catchUp = new CatchUp(listener);
 
     @BeforeEach
     void threeMembers() {
@@ -84,27 +73,5 @@ class FailureDetectorTest {
         presence.look(1, 1100);
         presence.look(1, 90_000);
         assertThat(told).containsExactly("2 answers", "3 answers");
-    }
-
-    @Test
-    void aLongReplayIsToldAtItsBeginningAndItsEnd() {
-        catchUp.look(0, 1000, 0);
-        catchUp.look(100, 1000, SECOND / 2);
-        assertThat(told).isEmpty();
-        catchUp.look(300, 1200, SECOND);
-        catchUp.look(900, 1300, 2 * SECOND);
-        catchUp.look(1000, 1400, 3 * SECOND);
-        assertThat(told).containsExactly("behind at 300 of 1200");
-        catchUp.look(1400, 1410, 3 * SECOND + 5);
-        catchUp.look(1410, 1410, 3 * SECOND + 6);
-        assertThat(told).containsExactly("behind at 300 of 1200", "caught up at 1400");
-    }
-
-    @Test
-    void aStateMachineThatKeepsUpIsNotTold() {
-        for (long i = 0; i < 100; i++) {
-            catchUp.look(1000 * i, 1000 * i + 900, i * SECOND / 2);
-        }
-        assertThat(told).isEmpty();
     }
 }

@@ -24,7 +24,13 @@ class LongTurnsTest {
     private static final long LABOUR_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long LONGEST_NS = TestConfigs.raft().electionTimeoutNs() / 4;
 
-    private final TurnedCluster cluster = new TurnedCluster(3);
+    /** Its slow leaders stay. {@link ReadinessTest} has those that hand over. */
+    private final TurnedCluster cluster = new TurnedCluster(
+            3,
+            TestConfigs.raft().toBuilder()
+                    .maxApplyLagNs(TimeUnit.MINUTES.toNanos(1))
+                    .build(),
+            TestConfigs.limits());
 
     private static List<CompletableFuture<Outcome>> place(int count, Supplier<CompletableFuture<Outcome>> call) {
         List<CompletableFuture<Outcome>> calls = new ArrayList<>();

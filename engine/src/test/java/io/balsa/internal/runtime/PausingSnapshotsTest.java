@@ -26,7 +26,10 @@ class PausingSnapshotsTest {
     private static final long MS = 1_000_000;
     private static final int MAX_WAIT_MS = 5_000;
 
-    private final TurnedCluster cluster = new TurnedCluster(3);
+    private static final int MAX_LAG_MS = 2_000;
+
+    private final TurnedCluster cluster = new TurnedCluster(
+            3, TestConfigs.raft().toBuilder().maxApplyLagNs(MAX_LAG_MS * MS).build(), TestConfigs.limits());
 
     /** The tasks that write the snapshots of paused nodes, which run when the test says so. */
     private final Map<Integer, Runnable> writers = new TreeMap<>();
@@ -76,6 +79,21 @@ class PausingSnapshotsTest {
         assertThat(leader.adder.sum()).isEqualTo(111);
         assertThat(leader.count(Counter.SNAPSHOTS)).isOne();
         assertThat(cluster.nodes.values()).allMatch(node -> node.loop.raft().term() == term);
+    }
+
+    @Test
+    void aLeaderWhosePauseKeepsCommandsWaitingForLongHandsOver() {
+        Node leader = cluster.leader();
+        afterWriting = (_, _) -> {
+            CompletableFuture<Outcome> command = cluster.follower().add(10);
+            cluster.turns(MAX_LAG_MS + 500);
+            assertThat(command).isCompletedWithValueMatching(Outcome::isApplied);
+        };
+        pause(leader);
+        finish(leader.id);
+
+        assertThat(cluster.leader()).isNotSameAs(leader);
+        assertThat(leader.count(Counter.SNAPSHOTS)).isOne();
     }
 
     @Test

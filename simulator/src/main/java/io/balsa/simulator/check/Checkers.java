@@ -64,6 +64,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             JointChanges::new,
             ChangesKeepMajority::new,
             TransferEnds::new,
+            ReadyInTime::new,
             PausesApart::new,
             MajorityTime::new,
             RemovedStayOut::new,

@@ -14,6 +14,7 @@ import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.nemesis.Stage;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
+import io.balsa.simulator.run.SlowMembers;
 import io.balsa.simulator.run.Tally;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -91,6 +92,10 @@ public final class PlanOnHosts {
                     plan, judge, groups.stream().map(group -> group.simulation).toList(), tally, this::awaitReplicas);
             if (plan.parameters().get(Parameter.RECOVERY) != 0) {
                 recoveryHash = RecoveryOnHosts.play(plan, log);
+            }
+            if (plan.parameters().get(Parameter.SLOWNESS) != 0
+                    && (judge.isEmpty() || judge.equals(SlowMembers.JUDGE))) {
+                recoveryHash ^= SlowHosts.play(plan, log);
             }
         } catch (RuntimeException | AssertionError e) {
             failure = Run.failureOf(e);

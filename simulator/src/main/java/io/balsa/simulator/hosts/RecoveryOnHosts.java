@@ -52,7 +52,7 @@ final class RecoveryOnHosts implements LostMajority.Tool {
         return cluster.traceHash();
     }
 
-    private static void create(HostCluster cluster, GroupSpec spec) {
+    static void create(HostCluster cluster, GroupSpec spec) {
         SimHost leader = Objects.requireNonNull(
                 cluster.host(cluster.catalogue.simulation.leader().id()));
         var created = HostOperator.catalogue(leader).create(spec.name(), spec.type(), GROUPS, 0, spec.founders());

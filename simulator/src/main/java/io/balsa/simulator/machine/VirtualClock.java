@@ -15,6 +15,8 @@ public final class VirtualClock {
     private long monotonicNs;
     private long wallOffsetNs;
     private long driftPpm;
+    /** The virtual time that work within the current step has reached. */
+    private long busyUntilNs;
 
     /** {@code offsetNs}: what the monotonic clock shows at the beginning. */
     public VirtualClock(EventQueue time, long offsetNs) {
@@ -25,7 +27,7 @@ public final class VirtualClock {
 
     /** For timeouts; never falls. */
     public long monotonicNs() {
-        return monotonicNs + grown(time.nowNs() - baseNs);
+        return monotonicNs + grown(nowNs() - baseNs);
     }
 
     /** Milliseconds since 1970; may fall. */
@@ -39,7 +41,7 @@ public final class VirtualClock {
             throw new IllegalArgumentException("a clock that gains " + ppm + " ppm runs backward");
         }
         monotonicNs = monotonicNs();
-        baseNs = time.nowNs();
+        baseNs = nowNs();
         driftPpm = ppm;
     }
 
@@ -59,6 +61,20 @@ public final class VirtualClock {
             throw new IllegalArgumentException("a monotonic clock never falls");
         }
         monotonicNs += ns;
+    }
+
+    /**
+     * Work within a step takes so long. Both clocks go forward at once, and then stand until virtual time has caught up.
+     *
+     * @return how far they are ahead of it, for which the process must take no step
+     */
+    public long spend(long ns) {
+        busyUntilNs = nowNs() + ns;
+        return busyUntilNs - time.nowNs();
+    }
+
+    private long nowNs() {
+        return Math.max(time.nowNs(), busyUntilNs);
     }
 
     private long grown(long ns) {

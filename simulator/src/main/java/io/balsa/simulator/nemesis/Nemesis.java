@@ -27,6 +27,7 @@ public final class Nemesis {
     private static final int EXPIRY = 1 << 15;
     private static final int PROVISIONING = 1 << 16;
     private static final int RECOVERY = PROVISIONING + 80;
+    private static final int SLOWNESS = PROVISIONING + 75;
     private static final int MISTYPED_ADDRESSES = 1 << 20;
     private static final int NARROW_LINKS = 1 << 24;
     private static final int JOURNALS = (1 << 24) + 4343;
@@ -95,6 +96,7 @@ public final class Nemesis {
         plan = plan.and(MemberMistakes.draw(new Chance(seed).branch(MISTYPED_ADDRESSES), plan));
         plan = withProvisioningMistake(plan, new Chance(seed).branch(PROVISIONING));
         plan = withRecovery(plan, new Chance(seed).branch(RECOVERY));
+        plan = withSlowness(plan, new Chance(seed).branch(SLOWNESS));
         plan = withFeed(plan, new Chance(seed).branch(FEED));
         boolean hasSessions = plan.parameters().get(Parameter.SESSIONS) != 0;
         plan = hasSessions ? withShortSessions(plan, new Chance(seed).branch(EXPIRY)) : plan;
@@ -161,6 +163,11 @@ public final class Nemesis {
     /** In one plan of six. */
     private static Plan withRecovery(Plan plan, Chance chance) {
         return plan.with(plan.parameters().with(Parameter.RECOVERY, chance.below(6) == 0 ? 1 : 0));
+    }
+
+    /** In one plan of eight. */
+    private static Plan withSlowness(Plan plan, Chance chance) {
+        return plan.with(plan.parameters().with(Parameter.SLOWNESS, chance.below(8) == 0 ? 1 + chance.below(2) : 0));
     }
 
     /** In one plan of four. */

@@ -33,6 +33,7 @@ public final class Jury {
         judges.addAll(List.of(
                 OneHistory.NAME,
                 SurvivorTruth.NAME,
+                MajorityServes.NAME,
                 FeedTruth.NAME,
                 ReplayTruth.NAME,
                 ORACLE,

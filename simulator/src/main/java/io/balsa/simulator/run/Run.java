@@ -110,6 +110,9 @@ public final class Run {
                 if (plan.parameters().get(Parameter.RECOVERY) != 0) {
                     mistakeHash ^= NodeRecovery.play(plan, tell);
                 }
+                if (plan.parameters().get(Parameter.SLOWNESS) != 0 && jury.includes(MajorityServes.NAME)) {
+                    mistakeHash ^= SlowMembers.playOnNodes(plan, tell);
+                }
             } catch (RuntimeException | AssertionError e) {
                 failure = failureOf(e);
             }

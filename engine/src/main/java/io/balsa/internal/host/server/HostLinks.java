@@ -56,6 +56,7 @@ final class HostLinks implements Quiescence.Hosts {
     private int namedGroup;
     private long sentAtNs;
     private long heartbeats;
+    private long syncNs;
     private boolean isFit = true;
     private boolean refusesReplicas;
     private volatile List<Integer> ids = List.of();
@@ -87,6 +88,7 @@ final class HostLinks implements Quiescence.Hosts {
         long excusedAtNs;
 
         long zone;
+        long syncNs;
         int version;
         boolean saysBusy;
         boolean refusesReplicas;
@@ -202,13 +204,7 @@ final class HostLinks implements Quiescence.Hosts {
         received.wrap(buffer, header.bodyOffset(), header.blockLength(), header.version());
         peer.receivedAtNs = nowNs;
         peer.heartbeatAtNs = nowNs;
-        peer.version = header.version();
-        boolean isExtended = peer.version >= Features.HOST_BALANCE
-                && header.blockLength() >= HostHeartbeatDecoder.refusesReplicasEncodingOffset();
-        peer.saysBusy = isExtended && received.busy() != 0;
-        peer.zone = isExtended ? received.zone() : 0;
-        peer.refusesReplicas = header.blockLength() > HostHeartbeatDecoder.refusesReplicasEncodingOffset()
-                && received.refusesReplicas() == 1;
+        readLaterFields(peer, header);
         if (received.hearsReceiver() == 0) {
             // Its leaders step down without a word, because they hear no majority.
             return true;
@@ -228,6 +224,19 @@ final class HostLinks implements Quiescence.Hosts {
             listener.onGivenUp(peer.id, received.givenUp());
         }
         return true;
+    }
+
+    /** Those of {@link #received} that earlier releases do not send. */
+    private void readLaterFields(Peer peer, ReceivedFrame header) {
+        peer.version = header.version();
+        boolean isExtended = peer.version >= Features.HOST_BALANCE
+                && header.blockLength() >= HostHeartbeatDecoder.refusesReplicasEncodingOffset();
+        peer.saysBusy = isExtended && received.busy() != 0;
+        peer.zone = isExtended ? received.zone() : 0;
+        peer.refusesReplicas = header.blockLength() > HostHeartbeatDecoder.refusesReplicasEncodingOffset()
+                && received.refusesReplicas() == 1;
+        boolean hasSyncTime = header.blockLength() >= HostHeartbeatDecoder.syncNsEncodingOffset() + Long.BYTES;
+        peer.syncNs = hasSyncTime ? Math.max(0, received.syncNs()) : 0;
     }
 
     /**
@@ -342,8 +351,23 @@ final class HostLinks implements Quiescence.Hosts {
                 .hearsReceiver((short) (isHeard ? 1 : 0))
                 .busy((short) (isDelayed(peer) ? 1 : 0))
                 .refusesReplicas((short) (refusesReplicas ? 1 : 0))
+                .syncNs(syncNs)
                 .zone(zone);
         return send(peer.id, HostHeartbeatEncoder.TEMPLATE_ID, HostHeartbeatEncoder.BLOCK_LENGTH);
+    }
+
+    /** What the next heartbeats say of the disk. */
+    void reportSyncTime(long expectedNs) {
+        syncNs = expectedNs;
+    }
+
+    /** The shortest time of a sync that another host reports, of those that are up; 0 if none is. */
+    long fastestSyncNs() {
+        long fastestNs = Long.MAX_VALUE;
+        for (int i = 0; i < peers.size(); i++) {
+            fastestNs = peers.get(i).isUp ? Math.min(fastestNs, peers.get(i).syncNs) : fastestNs;
+        }
+        return fastestNs == Long.MAX_VALUE ? 0 : fastestNs;
     }
 
     /** A leader here has stepped down. Its follower on that host must not put its silence down to load. */

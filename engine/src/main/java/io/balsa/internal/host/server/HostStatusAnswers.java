@@ -10,6 +10,7 @@ import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.runtime.LoopView;
+import io.balsa.internal.runtime.StatusValues;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
@@ -111,6 +112,7 @@ final class HostStatusAnswers {
         Map<String, String> values = new LinkedHashMap<>();
         loop.statusValues().forEach((name, value) -> values.put(name, String.valueOf(value)));
         now.storage().putInto(values);
+        StatusValues.addSyncTime(values, shard.disk.syncs.observedNs(), shard.groupConfig);
         now.gauges().code().putInto(values);
         values.put(LogEnds.WIRE_VERSION, Integer.toString(MessageHeaderEncoder.SCHEMA_VERSION));
         nameUnhealthyGroups(values);

@@ -8,12 +8,15 @@ import io.balsa.internal.runtime.StateGauges;
 import io.balsa.node.Counter;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a host's replicas at one moment, without the catalogue's. {@code RaftHost.Status} explains the components. Names are not
  * sorted, because the shard waits for this.
  *
  * @param groups in the catalogue
+ * @param behind replicas that have a leader and are far behind it
+ * @param awaited see {@link HostStart#awaited}
  * @param someLeaders the names of a few of the {@code leaders}; {@code someMoving} likewise
  */
 public record HostSummary(
@@ -27,6 +30,8 @@ public record HostSummary(
         List<String> leaderless,
         List<String> blocked,
         List<String> stopped,
+        int behind,
+        @Nullable String awaited,
         List<Integer> hostsDown,
         boolean isDrained,
         long turns,
@@ -74,6 +79,8 @@ public record HostSummary(
                 tally.leaderless,
                 tally.blocked,
                 tally.stopped,
+                tally.behind,
+                shard.start.awaited(),
                 shard.hosts.down().stream()
                         .filter(shard.memberHosts()::contains)
                         .toList(),
@@ -101,6 +108,7 @@ public record HostSummary(
         int leaders;
         int asleep;
         int moving;
+        int behind;
         int fenced;
         int disputed;
 
@@ -150,7 +158,14 @@ public record HostSummary(
                 stopped.add(name);
             } else if (!replica.hasEnded() && !hasLeader(replica)) {
                 leaderless.add(name);
+            } else if (!replica.hasEnded() && !replica.isBlocked && isBehind(replica)) {
+                behind++;
             }
+        }
+
+        private static boolean isBehind(Replica replica) {
+            LoopView loop = replica.loop();
+            return loop != null && loop.raft().readiness().isBehind();
         }
 
         /** A sleeping follower names its leader until its paced turn comes, also when the leader's host is down. */

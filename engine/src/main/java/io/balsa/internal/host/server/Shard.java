@@ -94,7 +94,8 @@ public final class Shard implements Loop {
     private final Replicas replicas;
     private final Balancer balancer;
     private final BlockedReplicas blocked;
-    private final DiskWatchdog disk;
+    final DiskWatchdog disk;
+    final HostStart start;
     private final HostRouter router = new HostRouter(this);
     private final SharedJournal journal;
     private final Transport transport;
@@ -123,7 +124,8 @@ public final class Shard implements Loop {
         tasks = new BackgroundTasks(setup.background());
         long nowNs = nowNs();
         livelyAtNs = nowNs;
-        disk = new DiskWatchdog(journal, groupConfig.journalStallNs(), nowNs);
+        disk = new DiskWatchdog(journal, groupConfig, nowNs);
+        start = new HostStart(this, nowNs);
         blocked = new BlockedReplicas(groupConfig.heartbeatIntervalNs());
         queue = new RunQueue<>(hostConfig.wakeRate(), groupConfig.electionTimeoutNs() / 4, nowNs);
         load = new HostLoad(groupConfig, hostConfig.maxTurnDelayNs(), nowNs);
@@ -180,7 +182,7 @@ public final class Shard implements Loop {
         long nowNs = nowNs();
         hosts.onTime(nowNs);
         int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted(TASKS_PER_ROUND);
-        hosts.poll(disk.poll(nowNs) && !isStopping && readmission.isAdmitted());
+        hosts.poll(disk.poll(nowNs, hosts) && !isStopping && readmission.isAdmitted());
         readmission.poll(nowNs);
         replicas.poll(nowNs);
         localCatalogue.poll(nowNs);
@@ -201,6 +203,7 @@ public final class Shard implements Loop {
         work += transport.flush();
         blocked.report();
         balancer.poll(nowNs);
+        start.poll(nowNs);
         return work + queue.size();
     }
 

@@ -1,0 +1,95 @@
+package io.balsa.core;
+
+import io.balsa.codec.ApplyState;
+
+/**
+ * Whether this member could serve (Rule 75). It is <em>ready</em> once it has applied what its leader has committed, and for as long as it applies
+ * each commit index within {@code balsa.raft.max-apply-lag}. Probes, transfers and priorities all use this definition. Safety depends on none of it.
+ * Read by the loop thread.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public final class Readiness {
+    private final RaftState state;
+    private boolean hasBeenReady;
+    private boolean isReady;
+    private boolean isBehind;
+    private boolean isHalted;
+    private boolean hasBacklog;
+    /** A commit index, and when it was learned. The next is taken when this one is applied. */
+    private long targetIndex;
+
+    private long targetAtNs;
+    private boolean isTargetOfLeader;
+
+    Readiness(RaftState state) {
+        this.state = state;
+    }
+
+    /** Once a turn. @param committedIndex the highest that this node has heard of, wherever its log ends */
+    void onApplied(long appliedIndex, long committedIndex) {
+        boolean isLate = state.nowNs() - targetAtNs >= state.config.maxApplyLagNs();
+        hasBacklog = appliedIndex < committedIndex;
+        isHalted = state.isStateLost || state.isFenced;
+        if (hasBacklog && appliedIndex < targetIndex) {
+            isBehind |= isLate;
+            isReady &= !isLate && !isHalted;
+            return;
+        }
+        if (!isReady && (!hasBacklog || (!isLate && isTargetOfLeader)) && isOfCurrentTerm(appliedIndex)) {
+            isBehind = false;
+            isReady = true;
+        }
+        isReady &= !isHalted && state.backfillTarget == null;
+        hasBeenReady |= isReady;
+        targetIndex = committedIndex;
+        targetAtNs = state.nowNs();
+        isTargetOfLeader = state.leaderId() != 0;
+    }
+
+    /** Until a leader has committed an entry of its own term, its commit index may be far below that of its predecessor. */
+    private boolean isOfCurrentTerm(long index) {
+        RaftLog log = state.log;
+        return state.leaderId() != 0
+                && index >= log.firstIndex() - 1
+                && index <= log.lastIndex()
+                && log.termAt(index) == state.term();
+    }
+
+    public boolean isReady() {
+        return isReady;
+    }
+
+    /** Whether it was ready at any time since it started. */
+    public boolean hasBeenReady() {
+        return hasBeenReady;
+    }
+
+    /** Whether it has exceeded the lag, and has not caught up since. A member that has just started is neither this nor ready. */
+    public boolean isBehind() {
+        return isBehind;
+    }
+
+    /** Whether it applies nothing until its state is replaced or its code is upgraded. */
+    public boolean isHalted() {
+        return isHalted;
+    }
+
+    /** Whether it is not ready, and knows of committed entries that it has yet to apply. */
+    boolean isReplaying() {
+        return !isReady && hasBacklog;
+    }
+
+    /** The commit index that it is working towards. */
+    long targetIndex() {
+        return targetIndex;
+    }
+
+    /** What the leader is told. */
+    ApplyState report() {
+        if (isReady) {
+            return ApplyState.READY;
+        }
+        return isHalted ? ApplyState.HALTED : isBehind ? ApplyState.BEHIND : ApplyState.STARTING;
+    }
+}

@@ -1,0 +1,59 @@
+package io.balsa.core;
+
+/**
+ * Measures how long the syncs of a journal take, from the durable position that its loop sees in each turn. Members report the result to each other,
+ * so that a leader can tell its own slow disk from a cluster in which all are slow (Rule 76). Loop thread.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public final class SyncTime {
+    /** A slow sync is forgotten after this many times its length. */
+    private static final int MEMORY_FACTOR = 4;
+
+    private final long longestStepNs;
+    private long position = -1;
+    private long nowNs;
+    private long stalledNs;
+    private long lastNs;
+    private long peakNs;
+
+    /** @param longestStepNs the most that one turn adds: while the whole process stood still, the journal could not report */
+    public SyncTime(long longestStepNs) {
+        this.longestStepNs = longestStepNs;
+    }
+
+    /** Once a turn. */
+    public void poll(long turnNs, long durablePosition, boolean isSyncing) {
+        long elapsedNs = position < 0 ? 0 : turnNs - nowNs;
+        nowNs = turnNs;
+        peakNs = Math.max(0, peakNs - elapsedNs / MEMORY_FACTOR);
+        if (durablePosition != position) {
+            position = durablePosition;
+            onSynced(stalledNs);
+            stalledNs = 0;
+        } else {
+            stalledNs = isSyncing ? stalledNs + Math.min(elapsedNs, longestStepNs) : 0;
+        }
+    }
+
+    /** Adds a measurement. */
+    public void onSynced(long tookNs) {
+        lastNs = tookNs;
+        peakNs = Math.max(peakNs, tookNs);
+    }
+
+    /** How long the journal has made no progress although it has something to sync. */
+    public long stalledNs() {
+        return stalledNs;
+    }
+
+    /** How long the next sync may be expected to take: as long as the current one so far, or as a recent one. */
+    public long expectedNs() {
+        return Math.max(stalledNs, peakNs);
+    }
+
+    /** For operators: as {@link #expectedNs}, but an idle journal keeps the time of its last sync. */
+    public long observedNs() {
+        return Math.max(expectedNs(), lastNs);
+    }
+}

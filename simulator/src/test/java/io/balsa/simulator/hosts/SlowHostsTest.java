@@ -1,0 +1,31 @@
+package io.balsa.simulator.hosts;
+
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import io.balsa.simulator.nemesis.Plan;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Rules 75 and 76 on hosts, without the run that precedes them in a drawn seed. */
+class SlowHostsTest {
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, 3 * Integer.getInteger("test.effort", 1));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void servesWhileAMemberReplays(int seed) {
+        assertThatNoException().isThrownBy(() -> play("seed=" + seed + " slowness=1"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void servesWhileDisksAreSlow(int seed) {
+        assertThatNoException().isThrownBy(() -> play("seed=" + seed + " slowness=2"));
+    }
+
+    private static void play(String plan) {
+        SlowHosts.play(Plan.parse(plan), null);
+    }
+}
