@@ -184,6 +184,15 @@ public final class Registers implements StateMachine {
         return number;
     }
 
+    /**
+     * Whether a command writes without comparing.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public static boolean isWrite(Command command) {
+        return operation(command) == WRITE;
+    }
+
     private static int operation(Command command) {
         return operation(command.buffer(), command.offset(), command.length());
     }

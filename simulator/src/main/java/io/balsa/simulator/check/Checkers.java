@@ -54,6 +54,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             SessionOrder::new,
             StreamPrefix::new,
             MessagesInOrder::new,
+            ResultsInLimit::new,
             FreshReads::new,
             SnapshotTruth::new,
             DivergedFenced::new,

@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param discards whether it has no room for a second state
  * @param pauses whether its snapshots pause applying
+ * @param hasLongResults whether its results have grown, as {@link LongOutput} says
  */
-record LargeState(StateMachine machine, boolean discards, boolean pauses) implements StateMachine {
+record LargeState(StateMachine machine, boolean discards, boolean pauses, boolean hasLongResults)
+        implements StateMachine {
     private record Paused(StateSnapshot state) implements StateSnapshot {
         @Override
         public void writeTo(OutputStream out) throws IOException {
@@ -45,6 +47,9 @@ record LargeState(StateMachine machine, boolean discards, boolean pauses) implem
     @Override
     public void apply(Command command, ResultWriter result) {
         machine.apply(command, result);
+        if (hasLongResults) {
+            LongOutput.pad(command, result);
+        }
     }
 
     @Override

@@ -29,12 +29,17 @@ final class Letters implements StateMachine {
 
     private final Alarms alarms;
     private final boolean reportsSessions;
+    private final boolean areLong;
     private final TreeMap<Long, Long> sent = new TreeMap<>();
-    private final UnsafeBuffer message = new UnsafeBuffer(new byte[Hearer.LENGTH]);
+    private final UnsafeBuffer message = new UnsafeBuffer(new byte[LongOutput.MAX_LENGTH]);
     private @Nullable Effects effects;
 
-    /** {@code filling}: so many bytes more are in each snapshot. {@code reportsSessions}: session events send messages too. */
-    Letters(int filling, boolean reportsSessions) {
+    /**
+     * {@code filling}: so many bytes more are in each snapshot. {@code reportsSessions}: session events send messages too. {@code areLong}: as
+     * {@link LongOutput} says.
+     */
+    Letters(int filling, boolean reportsSessions, boolean areLong) {
+        this.areLong = areLong;
         this.reportsSessions = reportsSessions;
         alarms = new Alarms(filling);
     }
@@ -93,7 +98,8 @@ final class Letters implements StateMachine {
     private void send(long session) {
         long number = sent.getOrDefault(session, 0L) + 1;
         Hearer.write(message, session, number);
-        if (Objects.requireNonNull(effects).send(session, message, 0, Hearer.LENGTH)) {
+        int length = areLong ? LongOutput.lengthOf(session + number, Hearer.LENGTH) : Hearer.LENGTH;
+        if (Objects.requireNonNull(effects).send(session, message, 0, length)) {
             sent.put(session, number);
         } else {
             sent.remove(session);

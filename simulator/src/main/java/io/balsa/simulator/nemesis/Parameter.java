@@ -109,6 +109,8 @@ public enum Parameter {
     REJECTED_PERCENT(0, 0, 10),
     /** Of the calls: its client reserves an id, or uses one. Above 0, sessions have room for only a few commands. */
     RESERVED_PERCENT(0, 0, 30),
+    /** 1: some results and messages exceed their limits, which differ between the members. */
+    LONG_OUTPUT(0, 0, 1),
     /** {@code balsa.sessions.max-open}; 0: the default. */
     MAX_SESSIONS(0, 0, 4),
     /** When the steady load begins. */
@@ -148,6 +150,7 @@ public enum Parameter {
         APART.add(REJECTED_PERCENT);
         APART.add(RESERVED_PERCENT);
         APART.add(MAX_SESSIONS);
+        APART.add(LONG_OUTPUT);
         APART.add(FIRST_CALL_MS);
         APART.add(IDENTITIES);
         APART.add(RELEASE_PERCENT);

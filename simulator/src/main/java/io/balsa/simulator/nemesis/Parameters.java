@@ -156,13 +156,16 @@ public final class Parameters {
     private StateMachine stateMachine() {
         boolean discards = get(Parameter.DISCARDS_STATE) != 0;
         boolean pauses = get(Parameter.SNAPSHOT_PAUSES) != 0;
-        return discards || pauses ? new LargeState(plainStateMachine(), discards, pauses) : plainStateMachine();
+        boolean isLong = get(Parameter.LONG_OUTPUT) != 0;
+        return discards || pauses || isLong
+                ? new LargeState(plainStateMachine(), discards, pauses, isLong)
+                : plainStateMachine();
     }
 
     private StateMachine plainStateMachine() {
         int filling = get(Parameter.SNAPSHOT_FILL_BYTES);
         if (get(Parameter.MESSAGES) != 0) {
-            return new Letters(filling, get(Parameter.CLIENT_RESTARTS) != 0);
+            return new Letters(filling, get(Parameter.CLIENT_RESTARTS) != 0, get(Parameter.LONG_OUTPUT) != 0);
         }
         return get(Parameter.SESSIONS) == 0 ? new Registers(filling) : new Alarms(filling);
     }

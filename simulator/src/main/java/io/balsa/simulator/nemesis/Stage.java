@@ -3,6 +3,7 @@ package io.balsa.simulator.nemesis;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Network;
 import io.balsa.simulator.Node;
+import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.Range;
 import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.SimClient;
@@ -114,7 +115,8 @@ public final class Stage {
         Parameters parameters = own.getOrDefault(id, plan);
         node.storage().segmentBytes(parameters.segmentBytes());
         node.tick(Duration.ofNanos(parameters.us(Parameter.TICK_US)));
-        return node.start(plan.nodeOptions(parameters));
+        NodeOptions options = plan.nodeOptions(parameters);
+        return node.start(plan.get(Parameter.LONG_OUTPUT) == 0 ? options : LongOutput.withLimitsOf(id, options));
     }
 
     /** Who performs bursts; it returns whether it could. */
@@ -122,11 +124,11 @@ public final class Stage {
         bursts = performer;
     }
 
-    /** Before the first step: the nodes that the plan wants elastic, or old with journals that store no batches, start again as such. */
+    /** Before the first step: the nodes that the plan wants elastic, with limits of their own, or old with journals that store no batches, start again as such. */
     public void restartNodes() {
         for (Node node : simulation.nodes()) {
             boolean isOld = node.id() <= plan.get(Parameter.OLD_NODES);
-            if (isOld || plan.get(Parameter.RELEASE_PERCENT) != 0) {
+            if (isOld || plan.get(Parameter.RELEASE_PERCENT) != 0 || plan.get(Parameter.LONG_OUTPUT) != 0) {
                 node.crash();
                 node.storage().storesBatches(!isOld);
                 start(node);

@@ -178,7 +178,9 @@ final class Judge implements StepObserver, NodeObserver {
     }
 
     private void complete(Call call, Outcome.Applied applied, long nowNs) {
-        long value = Registers.value(applied.result());
+        // Only plain writes have long results, and what they return does not matter.
+        boolean isLeftOut = applied.isResultTooLong() && call.wish().kind() == Call.Kind.WRITE;
+        long value = isLeftOut ? 0 : Registers.value(applied.result());
         Oracle.Read read = call.read();
         Oracle.Write write = call.write();
         if (read != null) {

@@ -20,6 +20,7 @@ import io.balsa.typed.TypedStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -104,6 +105,23 @@ class TypedStreamTest {
     @AfterEach
     void stopNode() {
         node.close();
+    }
+
+    @Test
+    void aReplyThatIsTooLongIsAppliedAndBreaksNothing() {
+        Append half = append("x".repeat(3000));
+        CompletableFuture<TypedOutcome<String>> handled = new CompletableFuture<>();
+        assertThat(stream.submit(half).join().result()).hasSize(3000);
+
+        var future = stream.submit(half);
+        assertThat(stream.submit(half, 1, (_, outcome) -> handled.complete(outcome)))
+                .isTrue();
+
+        assertThat(List.of(future.join(), handled.join(), stream.submitAndWait(half, TIMEOUT)))
+                .allMatch(outcome ->
+                        outcome instanceof TypedOutcome.Applied<String> applied && applied.isResultTooLong());
+        assertThat(stream.query("").join()).isEqualTo(new TypedOutcome.NotAppended<>(Reason.TOO_LARGE));
+        assertThat(stream.isBroken()).isFalse();
     }
 
     @Test
