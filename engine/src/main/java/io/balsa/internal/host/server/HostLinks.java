@@ -36,9 +36,15 @@ final class HostLinks implements Quiescence.Hosts {
     /** Election timeouts after which load no longer explains the silence of a replica. Its notice that it stopped leading may be lost. */
     private static final int EXCUSED_TIMEOUTS = 20;
 
+    /** Most heartbeats to one host in a round that only name a group. */
+    private static final int NOTICES_PER_ROUND = 256;
+
     private final Int2ObjectHashMap<Peer> byId = new Int2ObjectHashMap<>();
     private final List<Peer> peers = new ArrayList<>();
-    /** Groups whose replica has ended here, while its followers may be asleep. The heartbeats name them in turn. */
+    /**
+     * Groups whose replica has ended or is blocked here, while its followers may be asleep. Each is announced at once, in a heartbeat of its own.
+     * Because a link can lose that, all are announced again at doubling intervals, and the regular heartbeats name them in turn.
+     */
     private final IntArrayList givenUp = new IntArrayList();
 
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[FRAME_LENGTH]);
@@ -57,6 +63,8 @@ final class HostLinks implements Quiescence.Hosts {
     private long sentAtNs;
     private long heartbeats;
     private long syncNs;
+    private long announcedAtNs;
+    private long announceAfterNs;
     private boolean isFit = true;
     private boolean refusesReplicas;
     private volatile List<Integer> ids = List.of();
@@ -90,6 +98,9 @@ final class HostLinks implements Quiescence.Hosts {
         long zone;
         long syncNs;
         int version;
+        /** How many groups of {@code givenUp} were announced to it. */
+        int announced;
+
         boolean saysBusy;
         boolean refusesReplicas;
         boolean isHeartbeatOwed;
@@ -213,12 +224,7 @@ final class HostLinks implements Quiescence.Hosts {
         peer.startedAtNs = peer.incarnation == header.senderIncarnation() ? peer.startedAtNs : nowNs;
         peer.heardAtNs = nowNs;
         if (!peer.isUp || peer.incarnation != header.senderIncarnation() || peer.isFit != saysFit) {
-            peer.incarnation = header.senderIncarnation();
-            peer.isUp = true;
-            peer.isFit = saysFit;
-            peer.isSteady = false;
-            peer.fitSinceNs = nowNs;
-            listener.onHostChanged(peer.id);
+            onChanged(peer, header.senderIncarnation(), saysFit);
         }
         if (received.givenUp() != 0) {
             listener.onGivenUp(peer.id, received.givenUp());
@@ -237,6 +243,16 @@ final class HostLinks implements Quiescence.Hosts {
                 && received.refusesReplicas() == 1;
         boolean hasSyncTime = header.blockLength() >= HostHeartbeatDecoder.syncNsEncodingOffset() + Long.BYTES;
         peer.syncNs = hasSyncTime ? Math.max(0, received.syncNs()) : 0;
+    }
+
+    private void onChanged(Peer peer, long incarnation, boolean saysFit) {
+        peer.incarnation = incarnation;
+        peer.isUp = true;
+        peer.isFit = saysFit;
+        peer.isSteady = false;
+        peer.fitSinceNs = nowNs;
+        peer.announced = 0;
+        listener.onHostChanged(peer.id);
     }
 
     /**
@@ -288,6 +304,7 @@ final class HostLinks implements Quiescence.Hosts {
         if (hasChanged || nowNs - sentAtNs >= config.heartbeatIntervalNs()) {
             scheduleHeartbeats();
         }
+        announceGivenUp();
         for (int i = 0; i < peers.size(); i++) {
             Peer peer = peers.get(i);
             watchLoad(peer);
@@ -300,6 +317,25 @@ final class HostLinks implements Quiescence.Hosts {
                 peer.isUp = isUp;
                 peer.isSteady = isSteady;
                 listener.onHostChanged(peer.id);
+            }
+        }
+    }
+
+    private void announceGivenUp() {
+        if (givenUp.isEmpty()) {
+            return;
+        }
+        boolean repeats = nowNs - announcedAtNs >= announceAfterNs;
+        if (repeats) {
+            announcedAtNs = nowNs;
+            announceAfterNs *= 2;
+        }
+        for (int i = 0; i < peers.size(); i++) {
+            Peer peer = peers.get(i);
+            peer.announced = repeats && peer.announced == givenUp.size() ? 0 : peer.announced;
+            int end = Math.min(givenUp.size(), peer.announced + NOTICES_PER_ROUND);
+            while (peer.isUp && peer.announced < end && sendHeartbeat(peer, givenUp.getInt(peer.announced))) {
+                peer.announced++;
             }
         }
     }
@@ -396,12 +432,21 @@ final class HostLinks implements Quiescence.Hosts {
 
     /** A replica has ended on this host although its group goes on. @return whether that is news */
     boolean giveUp(int groupId) {
-        return !givenUp.containsInt(groupId) && givenUp.addInt(groupId);
+        if (givenUp.containsInt(groupId)) {
+            return false;
+        }
+        announcedAtNs = nowNs;
+        announceAfterNs = config.electionTimeoutNs();
+        return givenUp.addInt(groupId);
     }
 
-    /** That group is deleted. */
+    /** That group is deleted, or its replica runs again. */
     void forget(int groupId) {
-        givenUp.removeInt(groupId);
+        int index = givenUp.indexOf(groupId);
+        if (index >= 0) {
+            givenUp.removeAt(index);
+            peers.forEach(peer -> peer.announced -= index < peer.announced ? 1 : 0);
+        }
     }
 
     @Override

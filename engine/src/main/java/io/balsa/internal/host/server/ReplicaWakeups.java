@@ -66,7 +66,7 @@ final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
         }
         GroupSleep sleep = replica == null ? null : replica.sleep();
         if (replica != null && sleep != null && sleep.onGivenUp(host)) {
-            shard.queue.add(replica);
+            shard.queue.addPaced(replica);
         }
     }
 }
