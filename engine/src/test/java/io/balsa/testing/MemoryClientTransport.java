@@ -5,13 +5,14 @@ import io.balsa.spi.ClientTransport;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A client's end of a {@link MemoryNetwork}. Links at {@code poll}, as soon as the node is open. */
 public final class MemoryClientTransport implements ClientTransport {
     private final MemoryNetwork network;
-    private final Deque<byte[]> frames = new ArrayDeque<>();
+    private final Deque<Arrival> frames = new ArrayDeque<>();
     private @Nullable String address;
     private @Nullable MemoryTransport node;
     private @Nullable CertificateName certificate;
@@ -20,6 +21,10 @@ public final class MemoryClientTransport implements ClientTransport {
     private boolean monitorsLink;
     private long framesSent;
     private int capacity = Integer.MAX_VALUE;
+    private long delayNs;
+    private NanoClock clock = () -> 0;
+
+    private record Arrival(long atNs, UnsafeBuffer frame) {}
 
     MemoryClientTransport(MemoryNetwork network) {
         this.network = network;
@@ -45,6 +50,13 @@ public final class MemoryClientTransport implements ClientTransport {
     @Override
     public boolean monitorsLink() {
         return monitorsLink;
+    }
+
+    /** The client gets each frame so long after the node has sent it. */
+    public MemoryClientTransport delayed(long ns, NanoClock by) {
+        delayNs = ns;
+        clock = by;
+        return this;
     }
 
     public long framesSent() {
@@ -77,7 +89,7 @@ public final class MemoryClientTransport implements ClientTransport {
     }
 
     public boolean isQuiet() {
-        return frames.isEmpty();
+        return frames.isEmpty() || clock.nanoTime() - frames.element().atNs() < 0;
     }
 
     @Override
@@ -89,9 +101,9 @@ public final class MemoryClientTransport implements ClientTransport {
             }
         }
         int count = 0;
-        while (count < limit && !frames.isEmpty()) {
-            byte[] frame = frames.remove();
-            handler.onFrame(new UnsafeBuffer(frame), 0, frame.length);
+        while (count < limit && !isQuiet()) {
+            UnsafeBuffer frame = frames.remove().frame();
+            handler.onFrame(frame, 0, frame.capacity());
             count++;
         }
         return count;
@@ -124,7 +136,7 @@ public final class MemoryClientTransport implements ClientTransport {
     }
 
     void receive(byte[] frame) {
-        frames.add(frame);
+        frames.add(new Arrival(clock.nanoTime() + delayNs, new UnsafeBuffer(frame)));
     }
 
     void nodeClosed(int nodeId) {

@@ -25,6 +25,8 @@ import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients whose transport monitors the link. Each sleeps for as long as its loop allows. */
 class IdleClientTest {
@@ -92,6 +94,23 @@ class IdleClientTest {
         assertThat(client.link.framesSent()).isEqualTo(before);
         assertThat(client.turns).isLessThanOrEqualTo(5);
         assertThat(msUntil(client.add()::isDone)).isLessThan(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 200, 350})
+    void anIdleClientSleepsAtAnyRoundTripTime(int ms) {
+        Sleeper client = new Sleeper(null);
+        client.link.delayed(ms * MS, cluster.clock::nowNs);
+        client.idle();
+        long before = client.link.framesSent();
+
+        pass(35_000);
+
+        assertThat(client.link.framesSent() - before)
+                .as("one check of the node")
+                .isBetween(1L, 5L);
+        assertThat(client.turns).isLessThan(60);
+        assertThat(await(client.add()).asLong()).isEqualTo(2);
     }
 
     @Test

@@ -24,6 +24,7 @@ final class DriverStreams {
     private static final VarHandle RECEIVED = DriverInternals.field(Receiver.class, "publicationImages");
     private static final VarHandle PUBLICATIONS = DriverInternals.field(DriverConductor.class, "networkPublications");
     private static final VarHandle IMAGES = DriverInternals.field(DriverConductor.class, "publicationImages");
+    private static final VarHandle SENT_POSITION = DriverInternals.field(NetworkPublication.class, "senderPosition");
     private static final VarHandle HIGHEST = DriverInternals.field(PublicationImage.class, "hwmPosition");
     private static final VarHandle LAST_PACKET = DriverInternals.field(PublicationImage.class, "timeOfLastPacketNs");
 
@@ -73,6 +74,10 @@ final class DriverStreams {
             } catch (Throwable e) {
                 throw unchecked(e);
             }
+        }
+
+        long sentPosition() {
+            return ((Position) SENT_POSITION.get(out)).get();
         }
 
         /** The peer has sent at least up to here. */

@@ -16,12 +16,16 @@ import org.jspecify.annotations.Nullable;
  * Aeron's agents, which visit all their streams in every turn, keep the members' links and those that are opening or closing.
  *
  * <p>A visit sends the heartbeat and the status message that Aeron has due. So each end answers the other's keep-alive, and a link runs at the
- * pace of the end that needs more: one with a shorter liveness timeout, a driver with threads, or an earlier release. Loop thread only.
+ * pace of the end that needs more: one with a shorter liveness timeout, a driver with threads, or an earlier release. The first keep-alive after
+ * one's own is taken for its answer, and gets none: over a round trip longer than Aeron's heartbeat interval, the exchange would never end. If
+ * it was a question after all, the other end repeats it. Loop thread only.
  */
 final class LinkScheduler {
     private static final long HEARTBEAT_NS = Configuration.PUBLICATION_HEARTBEAT_TIMEOUT_NS;
     /** Only a heartbeat reveals that the last datagram was lost, so three follow it. */
     private static final long TAIL_NS = 3 * HEARTBEAT_NS;
+    /** A heartbeat and a status message that arrive within this time are one keep-alive. */
+    private static final long PAIR_NS = HEARTBEAT_NS / 2;
     /** A NAT may forget a UDP mapping after 30 s. */
     private static final long MAX_KEEP_ALIVE_NS = 10_000_000_000L;
     /** The keep-alive intervals of links differ by up to this part, so that they do not stay in one burst. */
@@ -129,6 +133,14 @@ final class LinkScheduler {
         private long sentAtNs = clock.nanoTime() - HEARTBEAT_NS;
         private long dataAtNs = clock.nanoTime();
         private long nakAtNs = clock.nanoTime() - HEARTBEAT_NS;
+        /** When received data was last waiting to be read. */
+        private long unreadAtNs = clock.nanoTime();
+
+        /** When the last keep-alive began to arrive. */
+        private long heardAtNs = clock.nanoTime() - PAIR_NS;
+
+        private boolean isAnswer;
+        private boolean expectsAnswer;
         private boolean isActive;
         private boolean isReleased;
 
@@ -158,10 +170,24 @@ final class LinkScheduler {
         }
 
         void onPacket(boolean hasData) {
-            activate();
             if (hasData) {
+                unreadAtNs = clock.nanoTime();
+                activate();
                 listener.run();
+            } else {
+                onKeepAlive();
             }
+        }
+
+        /** A heartbeat or a status message arrives. */
+        void onKeepAlive() {
+            long nowNs = clock.nanoTime();
+            if (nowNs - heardAtNs >= PAIR_NS) {
+                heardAtNs = nowNs;
+                isAnswer = expectsAnswer && nowNs - sentAtNs < keepAliveNs / 4 * 3;
+                expectsAnswer = false;
+            }
+            activate();
         }
 
         /** Aeron ignores a repeated NAK until a visit has ended the linger of its retransmission. */
@@ -186,6 +212,7 @@ final class LinkScheduler {
         private int send(long nowNs) {
             int bytes = pair.send(nowNs);
             sentAtNs = bytes > 0 ? nowNs : sentAtNs;
+            expectsAnswer |= bytes > 0;
             return bytes;
         }
 
@@ -198,8 +225,11 @@ final class LinkScheduler {
                 release();
                 return;
             }
-            pair.sendFeedback(nowNs);
-            boolean hasMore = send(nowNs) > DataHeaderFlyweight.HEADER_LENGTH;
+            boolean hasMore = false;
+            if (!isOnlyAnswered(nowNs)) {
+                expectsAnswer |= pair.sendFeedback(nowNs) > 0;
+                hasMore = send(nowNs) > DataHeaderFlyweight.HEADER_LENGTH;
+            }
             if (pair.updateLimit()) {
                 hasMore |= pair.updateLimit();
             }
@@ -207,12 +237,26 @@ final class LinkScheduler {
             if (hasMore || image.position() < pair.highestPosition() || nowNs - nakAtNs < HEARTBEAT_NS) {
                 activate();
             }
-            // An unanswered keep-alive is repeated as often as Aeron allows.
-            long restNs = sentAtNs - dataAtNs < TAIL_NS ? 0 : keepAliveNs - silenceNs;
+            long restNs = sentAtNs - dataAtNs < TAIL_NS ? 0 : untilKeepAliveNs(silenceNs);
             long firesAtNs = timers.set(this, nowNs + Math.max(restNs, sentAtNs + HEARTBEAT_NS - nowNs));
             if (!isNode) {
                 clock.allowSleepUntil(firesAtNs);
             }
+        }
+
+        /** Whether an answer has just arrived on a link without data to send, repair or acknowledge. */
+        private boolean isOnlyAnswered(long nowNs) {
+            unreadAtNs = image.position() < pair.highestPosition() ? nowNs : unreadAtNs;
+            return isAnswer
+                    && nowNs - heardAtNs < PAIR_NS
+                    && sentAtNs - dataAtNs >= TAIL_NS
+                    && nowNs - unreadAtNs >= TAIL_NS
+                    && pair.sentPosition() == publication.position();
+        }
+
+        /** An answer gets half an interval to arrive. After that the keep-alive is repeated as often as Aeron allows. */
+        private long untilKeepAliveNs(long silenceNs) {
+            return (silenceNs < keepAliveNs ? keepAliveNs : keepAliveNs / 2 * 3) - silenceNs;
         }
 
         private void fail(RuntimeException failure) {

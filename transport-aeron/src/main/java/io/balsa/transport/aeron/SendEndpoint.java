@@ -135,7 +135,7 @@ final class SendEndpoint extends SendChannelEndpoint {
             InetSocketAddress source,
             DriverConductorProxy conductor) {
         if (factory.findLink(status.sessionId(), status.streamId()) instanceof LinkScheduler.Link link) {
-            link.activate();
+            link.onKeepAlive();
         }
         super.onStatusMessage(status, buffer, length, source, conductor);
     }

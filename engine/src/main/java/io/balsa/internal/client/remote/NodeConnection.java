@@ -74,6 +74,10 @@ final class NodeConnection implements Sender.Listener {
     private boolean isHelloAnswered;
     /** Whether the transport watches the node in place of hellos, and the node reports changes. */
     private boolean isResting;
+    // In the last turn.
+    private boolean wasIdle;
+    private boolean wasDormant;
+
     /** In this turn. */
     private boolean isWelcomed;
     /** Of the cluster that answered last with a leader. */
@@ -129,7 +133,7 @@ final class NodeConnection implements Sender.Listener {
         }
         isWelcomed = false;
         drivenNs = nowNs;
-        heardNs = isResting ? nowNs : heardNs;
+        heardNs = isResting || wasDormant ? nowNs : heardNs;
         if (state != State.DOWN && search.hasGoneDown()) {
             return lose(nowNs);
         }
@@ -144,18 +148,28 @@ final class NodeConnection implements Sender.Listener {
     /** In each turn, before requests are sent. @param isIdle whether nobody would notice the loss of the node */
     void restIf(boolean isIdle, long nowNs) {
         boolean wasResting = isResting;
-        isResting = isIdle
+        wasIdle = isIdle;
+        wasDormant = isDormant();
+        isResting = mayRest();
+        if (wasResting && !isResting && nowNs - helloNs > REPLACEMENT_NS) {
+            // As after a pause, another cluster may have got the address.
+            isUnsure = true;
+            asksAgain = true;
+        }
+    }
+
+    private boolean isDormant() {
+        return transport instanceof SharedLinks shared && shared.isDormant();
+    }
+
+    private boolean mayRest() {
+        return wasIdle
                 && isSettled()
                 && !isUnsure
                 && !asksAgain
                 && isHelloAnswered
                 && version >= Features.IDLE_CLIENTS
                 && greeting.isSubscribed();
-        if (wasResting && !isResting && nowNs - helloNs > REPLACEMENT_NS) {
-            // As after a pause, another cluster may have got the address.
-            isUnsure = true;
-            asksAgain = true;
-        }
     }
 
     private boolean isSettled() {
@@ -425,7 +439,10 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private int keepAlive(long nowNs) {
-        return greeting.hasNews() || nowNs - helloNs >= helloIntervalNs() ? sayHello(nowNs) : 0;
+        // An answer may arrive just when the next hello is due, and so every time.
+        isResting |= mayRest();
+        boolean isDue = nowNs - helloNs >= helloIntervalNs() && !isDormant();
+        return greeting.hasNews() || isDue ? sayHello(nowNs) : 0;
     }
 
     private long helloIntervalNs() {

@@ -13,6 +13,11 @@ public interface SharedLinks {
     /** Called before the client chooses among its fallbacks, to add those that it does not know. */
     default void addFallbacks() {}
 
+    /** Whether this client gets turns only when a frame arrives. It sends no keep-alives then, because each answer would cause the next. */
+    default boolean isDormant() {
+        return false;
+    }
+
     /** How many clients are looking for their leaders. */
     default int searches() {
         return 0;

@@ -118,14 +118,18 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
 
     private void rest(long nowNs) {
         loop.releaseBuffers();
-        boolean isConfirming = nowNs - confirmByNs < 0 && !loop.isGroupDeleted();
-        if (loop.needsConnection() || isConfirming || groupId == Catalogue.GROUP_ID) {
+        if (staysConnected(nowNs)) {
             long idleNs = loop.idleNs();
             shard.queue.addAt(this, nowNs + (loop.isLively() ? TICK_NS : idleNs > 0 ? idleNs : idleTickNs));
         } else {
             countSearch(false);
             shard.queue.cancelTimer(this);
         }
+    }
+
+    private boolean staysConnected(long nowNs) {
+        boolean isConfirming = nowNs - confirmByNs < 0 && !loop.isGroupDeleted();
+        return loop.needsConnection() || isConfirming || groupId == Catalogue.GROUP_ID;
     }
 
     private void countSearch(boolean searches) {
@@ -239,6 +243,11 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         @Override
         public void addFallbacks() {
             shard.onSearch(GroupClient.this);
+        }
+
+        @Override
+        public boolean isDormant() {
+            return !mustStop && loop.isIdle() && !staysConnected(shard.clock.nanoTime());
         }
 
         @Override

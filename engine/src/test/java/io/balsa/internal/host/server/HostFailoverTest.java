@@ -40,6 +40,7 @@ class HostFailoverTest {
     private TurnedHosts hosts = new TurnedHosts(3, "balsa.host.move-rate = 0");
 
     private final List<MemoryClientTransport> links = new ArrayList<>();
+    private int roundTripMs;
 
     @Test
     void aClientWaitsForASilentHostOnceAndNotInEachGroup() {
@@ -167,12 +168,27 @@ class HostFailoverTest {
         assertEachIsFast(groups);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {100, 150, 350})
+    void anIdleClientSleepsAtAnyRoundTripTime(int ms) {
+        roundTripMs = ms;
+        List<ClientHandle> groups = openAndUse(create(2));
+        hosts.pass(3_000);
+        long before = framesSent();
+
+        hosts.pass(3_000);
+
+        assertThat(framesSent()).isEqualTo(before);
+        assertThat(msToCall(groups)).isLessThan(3L * ms);
+    }
+
     private long framesSent() {
         return links.stream().mapToLong(MemoryClientTransport::framesSent).sum();
     }
 
     private MemoryClientTransport link() {
-        links.add(hosts.network.client().monitored());
+        links.add(
+                hosts.network.client().monitored().delayed(roundTripMs * 1_000_000L, () -> hosts.nowMs() * 1_000_000));
         return links.getLast();
     }
 
