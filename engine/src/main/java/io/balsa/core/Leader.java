@@ -80,9 +80,32 @@ final class Leader extends Role {
     private long appendNoOp() {
         EntryType type = state.log.openingType();
         // The stamp of a truncated reset is stale: deadlines would move back to it, and pass with the next entry.
-        state.log.origin(
-                0, 0, type == EntryType.TIME_ERA ? state.majorityTimeMs.getAsLong() : state.log.clusterTimeMs());
+        long timeMs = type == EntryType.TIME_ERA ? state.majorityTimeMs.getAsLong() : state.log.clusterTimeMs();
+        recordClockStep(timeMs, true);
+        state.log.origin(0, 0, timeMs);
         return state.log.append(type, state.term(), nothing, 0, 0);
+    }
+
+    /** As {@link RaftLog#origin}. While the log has no room to record a step of the clocks, the time stands still. */
+    void origin(long session, long sequence, long timeMs) {
+        state.log.origin(session, sequence, recordClockStep(timeMs, false) ? timeMs : state.log.clusterTimeMs());
+    }
+
+    /** Rule 77. @return false if an entry is due, and there is no room for it */
+    private boolean recordClockStep(long timeMs, boolean opensTerm) {
+        ClockSteps steps = state.clockSteps;
+        long passedMs = steps == null ? ClockSteps.NONE : steps.beforeEntry(timeMs, opensTerm);
+        if (steps == null || passedMs == ClockSteps.NONE) {
+            return true;
+        }
+        state.log.origin(0, passedMs, timeMs);
+        long index = opensTerm
+                ? appendUnlessBusy(EntryType.CLOCK_STEP, nothing, 0, 0)
+                : append(EntryType.CLOCK_STEP, nothing, 0, 0);
+        if (index > 0) {
+            steps.onRecorded();
+        }
+        return index > 0;
     }
 
     /** Ends a leadership: nothing that it had begun stays behind. */

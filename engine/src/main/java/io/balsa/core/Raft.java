@@ -201,7 +201,7 @@ public final class Raft {
     /** Leader: what the next entries say of their origin. */
     public void origin(long session, long sequence, long clusterTimeMs) {
         if (takesCommands()) {
-            state.log.origin(session, sequence, clusterTimeMs);
+            roles.leader.origin(session, sequence, clusterTimeMs);
         }
     }
 
@@ -255,6 +255,10 @@ public final class Raft {
     public void useClocks(LongSupplier wallMs, LongSupplier majorityMs) {
         state.majorityTimeMs = majorityMs;
         state.outbox.reportClock(wallMs);
+    }
+
+    public void recordClockSteps(ClockSteps steps) {
+        state.clockSteps = steps;
     }
 
     /** As leader this node takes batches of at most so many bytes, once the cluster may write them. It takes none unless told. */

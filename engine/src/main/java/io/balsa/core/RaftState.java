@@ -96,6 +96,10 @@ final class RaftState {
     /** See {@link Raft#useClocks}. */
     LongSupplier majorityTimeMs = () -> 0;
 
+    /** Null if steps of the clocks are not recorded. */
+    @Nullable
+    ClockSteps clockSteps;
+
     private int priority;
     private int stepsBelowHighestPriority;
     IntPredicate isSilent = id -> false;

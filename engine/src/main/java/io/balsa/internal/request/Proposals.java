@@ -44,6 +44,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     /** Of the request that is being handled. */
     private final Requester from = new Requester();
 
+    public final SessionClock sessionClock;
+
     private final LoopContext context;
     private final Raft raft;
     private final Service service;
@@ -87,7 +89,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         this.queries = queries;
         this.cluster = cluster;
         this.probes = probes;
-        this.sessions = new SessionRequests(context, service, versions);
+        this.sessionClock = new SessionClock(context, service, versions);
+        this.sessions = new SessionRequests(context, service, versions, sessionClock);
         this.stages = stages;
         this.callerIds = new CallerIds(context, service, versions);
         this.cursors = new CursorRequests(context, service, versions, answers);

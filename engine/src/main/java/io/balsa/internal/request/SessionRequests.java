@@ -34,6 +34,7 @@ final class SessionRequests {
     private final Raft raft;
     private final Service service;
     private final MemberVersions versions;
+    private final SessionClock clock;
     private UnsafeBuffer entry = NOTHING;
     private int entryLength;
     private SessionChange requested = SessionChange.NULL_VAL;
@@ -46,11 +47,12 @@ final class SessionRequests {
     /** Of the last entry from {@link #recordOlderMember}. */
     private long recordedIndex;
 
-    SessionRequests(LoopContext context, Service service, MemberVersions versions) {
+    SessionRequests(LoopContext context, Service service, MemberVersions versions, SessionClock clock) {
         this.context = context;
         this.raft = context.raft();
         this.service = service;
         this.versions = versions;
+        this.clock = clock;
     }
 
     /** Holds the payload of the entry that {@link #prepare} made, from offset 0. */
@@ -122,10 +124,9 @@ final class SessionRequests {
 
     /** Sessions expire only at an entry, and refused clients cause none. @return whether a session may end soon */
     private boolean expireSessions() {
-        long nowMs = context.clock().nowMs();
-        boolean isDue = service.isSessionDue(nowMs);
+        boolean isDue = clock.msUntilSessionEnds() <= 0;
         if (isDue && raft.commitIndex() == raft.lastIndex()) {
-            raft.origin(0, 0, nowMs);
+            raft.origin(0, 0, context.clock().nowMs());
             raft.append(EntryType.NO_OP, NOTHING, 0, 0);
         }
         return isDue || service.reachedTerm() != raft.term();

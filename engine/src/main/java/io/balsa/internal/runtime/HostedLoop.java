@@ -23,6 +23,7 @@ public record HostedLoop(NodeLoop loop) {
     /** Before each turn of a loop that is not turned all the time. */
     public void onResumed(long nowNs, long hostLeapsNs, boolean hasSlept) {
         loop.parts.clocks.onResumed(nowNs, hostLeapsNs, hasSlept);
+        loop.parts.proposals.sessionClock.onResumed(nowNs, hostLeapsNs);
         loop.parts.failureDetector.onResumed(nowNs);
     }
 

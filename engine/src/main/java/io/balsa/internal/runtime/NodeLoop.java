@@ -137,10 +137,9 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     /** A timer fires, and a session expires, only when an entry carries the time. An entry in flight carries one too, and may cancel the timer. */
     private void advanceTimeForTimers() {
-        if (parts.service.needsTime()
-                && raft.takesCommands()
+        if (raft.takesCommands()
                 && parts.applier.appliedIndex() == raft.lastIndex()
-                && clock.nowMs() >= parts.service.nextDueMs(clock.nowMs())) {
+                && parts.proposals.sessionClock.msUntilEntry() <= 0) {
             raft.origin(0, 0, clock.nowMs());
             raft.append(EntryType.NO_OP, NO_PAYLOAD, 0, 0);
         }
@@ -310,9 +309,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     @Override
     public long msUntilTimer() {
-        return parts.service.needsTime() && parts.context.isLeader()
-                ? parts.service.nextDueMs(clock.nowMs()) - clock.nowMs()
-                : Long.MAX_VALUE;
+        return parts.context.isLeader() ? parts.proposals.sessionClock.msUntilEntry() : Long.MAX_VALUE;
     }
 
     /** The status between two turns. Loop thread. */
@@ -422,6 +419,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     /** Checks the clocks, whether members answer, and whether the state machine and the disks keep up. */
     private void watchCluster(long nowNs) {
         parts.clocks.poll(parts.applier.clusterTimeMs());
+        parts.proposals.sessionClock.poll(parts.applier.appliedIndex(), parts.applier.clusterTimeMs());
         parts.failureDetector.look(raft.envelope().nodeId(), nowNs);
         if (raft.backfillTarget() != null) {
             parts.failureDetector.watchVoters(raft.repair().latest());

@@ -204,15 +204,20 @@ public final class Service {
     /** An entry begins, after {@link #reach} where a timer was due: its time is the cluster's, and sessions end that are over by then. */
     void enter(EntryFrame entry) {
         long stamp = entry.clusterTimeMs();
+        long sessionTimeBeforeMs = TimeStamps.millis(reachedStamp) + timers.setBackMs();
         if (TimeStamps.era(stamp) != era) {
             enterEra(entry.index(), stamp);
         }
         nowMs = Math.max(nowMs, TimeStamps.millis(stamp));
         reachedIndex = entry.index();
         reachedTerm = entry.term();
-        if (stamp > reachedStamp) {
+        boolean isStep = entry.typeRaw() == EntryType.CLOCK_STEP.value();
+        if (isStep) {
+            timers.onClockStep(sessionTimeBeforeMs + entry.sequence() - nowMs);
+        }
+        if (stamp > reachedStamp || isStep) {
             // Not at the entry that opens a term, which still has the time of the term before.
-            reachedStamp = stamp;
+            reachedStamp = Math.max(reachedStamp, stamp);
             sessions.onTerm(entry.term(), sessionTimeMs());
         }
         if (sessions.hasEvicted()) {
@@ -309,10 +314,10 @@ public final class Service {
         return sessions.hasStrictOrder();
     }
 
-    /** Whether an entry with that time would end a session, or forget an ended one. */
-    public boolean isSessionDue(long clockMs) {
+    /** How long after that cluster time an entry would end a session, or forget an ended one; exact if not positive. */
+    public long msUntilSessionEnds(long clockMs) {
         long timeMs = clockMs + timers.setBackMs();
-        return sessions.nextEndMs(timeMs) <= timeMs;
+        return sessions.nextEndMs(timeMs) - timeMs;
     }
 
     /** Whether the state machine overrides a method for session events. Only a leader may ask: nothing replicated depends on it. */
@@ -405,7 +410,7 @@ public final class Service {
         }
     }
 
-    /** Sessions know only durations, so they go by a time that no reset sets back. */
+    /** Sessions know only durations, so they go by a time that neither a reset nor a step of the clocks moves. */
     private long sessionTimeMs() {
         return nowMs + timers.setBackMs();
     }
@@ -512,20 +517,8 @@ public final class Service {
         return timers.nextAtMs();
     }
 
-    /** When the state machine next needs an entry, for a timer or for the end of a session; exact if not after {@code clockMs}. */
-    public long nextDueMs(long clockMs) {
-        if (!needsTimeForSessions()) {
-            return nextTimerMs();
-        }
-        return Math.min(nextTimerMs(), sessions.nextEndMs(clockMs + timers.setBackMs()) - timers.setBackMs());
-    }
-
-    /** Whether {@link #nextDueMs} is ever. */
-    public boolean needsTime() {
-        return nextTimerMs() != Timers.NEVER || needsTimeForSessions();
-    }
-
-    private boolean needsTimeForSessions() {
+    /** Whether the state machine needs an entry when a session ends. */
+    public boolean needsTimeForSessions() {
         return wantsSessionEvents && sessions.hasEvents() && sessions.size() > 0;
     }
 

@@ -106,7 +106,13 @@ final class Timers {
         hasEra = true;
     }
 
-    /** By how much all resets together have set the cluster time back. */
+    /** The clocks were stepped: from now on the time of sessions is so far ahead of the cluster time. Snapshots store that as in a later era. */
+    void onClockStep(long aheadMs) {
+        hasEra = true;
+        setBackMs = aheadMs;
+    }
+
+    /** By how much resets and steps of the clocks have set the cluster time back from the time of sessions. Negative after a step forward. */
     long setBackMs() {
         return setBackMs;
     }

@@ -94,5 +94,8 @@ public final class Features {
     /** A node reports changes of its members and leader to clients that subscribe in their hello. */
     public static final int IDLE_CLIENTS = 14;
 
+    /** {@code CLOCK_STEP} entries. */
+    public static final int CLOCK_STEPS = 15;
+
     private Features() {}
 }

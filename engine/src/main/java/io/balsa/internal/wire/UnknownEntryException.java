@@ -23,6 +23,7 @@ public final class UnknownEntryException extends RuntimeException {
                 && type != EntryType.CURSOR.value()
                 && type != EntryType.SCHEMA.value()
                 && type != EntryType.UPGRADE.value()
+                && type != EntryType.CLOCK_STEP.value()
                 && type != EntryType.RESTORED.value()) {
             throw new UnknownEntryException(entry.index(), type);
         }

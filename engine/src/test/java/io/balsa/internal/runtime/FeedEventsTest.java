@@ -162,6 +162,7 @@ class FeedEventsTest {
         add(10);
         long session = cluster.leader().adder.session;
         fire(2);
+        cluster.ageSessions(Duration.ofHours(2));
         add(20);
         cluster.clock.jump(-2 * HOUR_MS);
         cluster.turns(100);

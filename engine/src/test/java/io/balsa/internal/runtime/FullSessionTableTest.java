@@ -85,9 +85,7 @@ class FullSessionTableTest {
     @Test
     void anExpiredSessionMakesRoomInAnIdleCluster() {
         start(1).crash();
-        nodes.nodes
-                .keySet()
-                .forEach(id -> nodes.skewMs.put(id, Duration.ofHours(2).toMillis()));
+        nodes.ageSessions(Duration.ofHours(2));
         cluster.pass(500);
         Remote second = cluster.client();
 

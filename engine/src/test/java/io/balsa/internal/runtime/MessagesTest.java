@@ -17,6 +17,7 @@ import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -172,7 +173,7 @@ class MessagesTest {
     void theEndOfASessionIsToldWithoutACommand() {
         addAndHear(1, 1);
         until("a message", () -> heard.numbers.size() == 1);
-        cluster.clock.jump(2 * 3600 * 1000);
+        cluster.ageSessions(Duration.ofHours(2));
         cluster.outcome(cluster.leader().add(0));
         until("word of the end", () -> heard.numbers.size() == 2);
         addAndHear(1, 1);

@@ -53,9 +53,7 @@ class OrderTransitionsTest {
         cluster.await(caller.submit(Adder.add(0)));
 
         long lastIndex = leader.loop.raft().lastIndex();
-        nodes.nodes
-                .keySet()
-                .forEach(id -> nodes.skewMs.put(id, Duration.ofHours(2).toMillis()));
+        nodes.ageSessions(Duration.ofHours(2));
         cluster.until(
                 "the entry that ends the session", () -> leader.loop.raft().lastIndex() > lastIndex);
         losses.repliesToDrop = 1;

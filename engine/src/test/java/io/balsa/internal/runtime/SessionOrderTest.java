@@ -103,9 +103,7 @@ class SessionOrderTest extends OrderFixture {
     @Test
     void theOrderSurvivesTheExpiryOfTheSession() {
         long expired = leader.adder.session;
-        for (int id = 1; id <= 3; id++) {
-            cluster.nodes.skewMs.put(id, Duration.ofHours(2).toMillis());
-        }
+        cluster.nodes.ageSessions(Duration.ofHours(2));
         cluster.pass(500);
         awaitApplied(pipeline(caller, 1, 100));
 

@@ -12,6 +12,7 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.spi.EntryFrame;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -167,7 +168,7 @@ class SessionsTest {
         Node caller = cluster.follower();
         cluster.openSession(caller);
         cluster.openSession(cluster.leader());
-        cluster.clock.jump(2 * 3600 * 1000);
+        cluster.ageSessions(Duration.ofHours(2));
         assertThat(cluster.outcome(caller.add(3)).asLong()).isEqualTo(3);
         assertThat(cluster.outcome(cluster.leader().add(4)).asLong()).isEqualTo(7);
     }

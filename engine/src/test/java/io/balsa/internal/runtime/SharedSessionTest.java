@@ -107,9 +107,7 @@ class SharedSessionTest extends OrderFixture {
     @Test
     void anIdOfAnExpiredSessionDoesNotStallTheNextSession() {
         reserveId();
-        for (int id = 1; id <= 3; id++) {
-            cluster.nodes.skewMs.put(id, Duration.ofHours(2).toMillis());
-        }
+        cluster.nodes.ageSessions(Duration.ofHours(2));
         cluster.pass(500);
 
         assertAStreamGoesOn();

@@ -337,6 +337,15 @@ final class TurnedCluster {
         clock.advanceNs(STEP_NS);
     }
 
+    /** So much time passes for the sessions, and for no timer. */
+    void ageSessions(Duration time) {
+        for (Node node : nodes.values()) {
+            // As on a host that takes back a pause which it has reported.
+            node.loop.parts.proposals.sessionClock.onResumed(clock.nowNs(), time.toNanos());
+            node.loop.parts.proposals.sessionClock.onResumed(clock.nowNs(), 0);
+        }
+    }
+
     void turns(int count) {
         for (int i = 0; i < count; i++) {
             turn();

@@ -76,6 +76,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             BatchesAgreed::new,
             ReservesKept::new,
             TrueCallers::new,
+            SessionsLast::new,
             SessionEvents::new);
 
     private final ClusterView cluster;

@@ -78,7 +78,7 @@ public enum Parameter {
     MESSAGES(0, 0, 1),
     /** A leader's clock that is further from the majority's is not written to the log: 0 for no limit, else 1,000 or more. */
     CLOCK_SKEW_MS(0, 0, 5_000),
-    /** After which a session without commands ends; 0: the default, which only a jump of a clock reaches. */
+    /** After which a session without commands ends; 0: the default, which outlasts a run. */
     SESSION_MS(0, 0, 30_000),
     /** Times the election timeout: how long empty nodes wait for all members before a majority founds the cluster. */
     BOOTSTRAP_WAIT_TIMES(1, 0, 20),

@@ -83,6 +83,9 @@ final class TurnedHosts {
     /** What each look at the clock takes. It stands for the work between two looks, on one processor for all hosts. */
     long clockCostNs;
 
+    /** What the wall clocks show when the monotonic one is at 0. */
+    long wallMs = 1_000_000_000_000L;
+
     private long nowNs = -3_000_000_000L;
 
     final class Host {
@@ -108,10 +111,7 @@ final class TurnedHosts {
                             spec -> counts.compute(
                                     spec.name(), (name, earlier) -> new Count(this, inspectors.apply(id))),
                             groupId -> new RaftListener() {},
-                            new Clocks(
-                                    () -> nowNs += clockCostNs,
-                                    () -> 1_000_000_000_000L + nowNs / 1_000_000,
-                                    random::nextLong),
+                            new Clocks(() -> nowNs += clockCostNs, () -> wallMs + nowNs / 1_000_000, random::nextLong),
                             later::add,
                             later::add,
                             false),

@@ -1,0 +1,204 @@
+package io.balsa.simulator.check;
+
+import io.balsa.api.Command;
+import io.balsa.api.Member;
+import io.balsa.api.StateMachine.SessionEnd;
+import io.balsa.codec.SessionChange;
+import io.balsa.codec.SessionEntryDecoder;
+import io.balsa.codec.SessionTermsDecoder;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.frame.SentFrame;
+import io.balsa.spi.EntryFrame;
+import io.balsa.spi.Recovered;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.IntHashSet;
+import org.agrona.collections.LongHashSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * 56: a session expires only once its timeout has passed since the entry of its last command or keep-alive, whatever the wall clocks show.
+ * Time is that of the simulation, plus all that monotonic clocks have gained on it. The exception is a leader that has not heard a member, which
+ * could run an earlier release.
+ */
+final class SessionsLast extends Checker {
+    private static final long NS_PER_MS = 1_000_000;
+    /** What each leader may take for noise, besides a hundredth of the timeout. */
+    private static final long NOISE_MS = 250;
+
+    private final Int2ObjectHashMap<Process> processes = new Int2ObjectHashMap<>();
+    /** By term, and by the last index that its leader made in a turn. */
+    private final Map<Long, TreeMap<Long, Moment>> made = new HashMap<>();
+
+    private final Map<Position, Long> timeoutsMs = new HashMap<>();
+    /** By session: the entries that renew it if they are committed. */
+    private final Map<Long, List<Position>> renewals = new HashMap<>();
+
+    private final Map<Long, Position> lastCommands = new HashMap<>();
+    /** Keep-alives under their first id renew nothing. */
+    private final LongHashSet resumed = new LongHashSet();
+
+    private final LongHashSet ended = new LongHashSet();
+    private long gainedNs;
+    private long unprotectedTurns;
+
+    private record Position(long index, long term) {}
+
+    private record Moment(long ms, long unprotectedTurns) {}
+
+    private static final class Process {
+        private final IntHashSet heard = new IntHashSet();
+        private long offsetNs;
+        private boolean hadHeardAll;
+    }
+
+    SessionsLast(ClusterView cluster) {
+        super(cluster);
+    }
+
+    @Override
+    void onStart(NodeView view, Recovered recovered) {
+        Process process = new Process();
+        Node node = view.node();
+        process.offsetNs = node == null ? 0 : node.monotonicNs() - node.virtualTimeNs();
+        processes.put(view.id(), process);
+    }
+
+    @Override
+    void onTaken(NodeView view, SentFrame frame) {
+        Process process = processes.get(view.id());
+        if (process != null && frame.kind() != SentFrame.Kind.OTHER) {
+            process.heard.add(frame.sender());
+        }
+    }
+
+    @Override
+    void onTurnEnd(NodeView view) {
+        Node node = view.node();
+        Process process = processes.get(view.id());
+        if (node == null || process == null) {
+            return;
+        }
+        if (view.becameLeader()
+                || (view.stayedLeader()
+                        && view.now().lastIndex() > view.before().lastIndex())) {
+            Moment now = now(view, node, process);
+            made.computeIfAbsent(view.now().term(), _ -> new TreeMap<>())
+                    .put(view.now().lastIndex(), now);
+        }
+        process.hadHeardAll = hasHeardAll(view, process);
+    }
+
+    private Moment now(NodeView view, Node node, Process process) {
+        for (NodeView other : cluster.nodes()) {
+            Process known = processes.get(other.id());
+            if (known != null && other.node() instanceof Node machine) {
+                long offsetNs = machine.monotonicNs() - machine.virtualTimeNs();
+                gainedNs += Math.max(0, offsetNs - known.offsetNs);
+                known.offsetNs = offsetNs;
+            }
+        }
+        unprotectedTurns += process.hadHeardAll && hasHeardAll(view, process) ? 0 : 1;
+        return new Moment((node.virtualTimeNs() + gainedNs) / NS_PER_MS, unprotectedTurns);
+    }
+
+    private static boolean hasHeardAll(NodeView view, Process process) {
+        for (Member member : view.membership().all()) {
+            if (member.id() != view.id() && !process.heard.contains(member.id())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    void onAppend(NodeView view, EntryFrame entry) {
+        int length = SessionEntryDecoder.BLOCK_LENGTH;
+        if (!SentFrame.changesSessions(entry) || entry.length() < length + SessionTermsDecoder.BLOCK_LENGTH) {
+            return;
+        }
+        Position at = new Position(entry.index(), entry.term());
+        SessionEntryDecoder change = new SessionEntryDecoder()
+                .wrap(entry.buffer(), entry.offset(), length, SessionEntryDecoder.SCHEMA_VERSION);
+        long idleMs = new SessionTermsDecoder()
+                .wrap(
+                        entry.buffer(),
+                        entry.offset() + length,
+                        SessionTermsDecoder.BLOCK_LENGTH,
+                        SessionTermsDecoder.SCHEMA_VERSION)
+                .idleMs();
+        timeoutsMs.put(at, idleMs > 0 ? idleMs : change.timeoutMs());
+        if (change.change() == SessionChange.KEEP_ALIVE) {
+            renewals.computeIfAbsent(change.session(), _ -> new ArrayList<>()).add(at);
+        } else if (change.change() == SessionChange.RESUME) {
+            resumed.add(change.session());
+        }
+    }
+
+    @Override
+    void onApply(NodeView view, Command command) {
+        Position last = lastCommands.get(command.session());
+        if (last == null || last.index() < command.index()) {
+            lastCommands.put(command.session(), new Position(command.index(), command.term()));
+        }
+    }
+
+    @Override
+    void onSessionEvent(NodeView view, long session, @Nullable SessionEnd reason, long index) {
+        if (reason != SessionEnd.EXPIRED || !ended.add(session)) {
+            return;
+        }
+        Position opening = committedAt(view, session);
+        Position renewal = lastRenewal(view, opening, index);
+        Position end = committedAt(view, index);
+        Long timeoutMs = timeoutsMs.get(opening);
+        Moment from = madeAt(view, renewal);
+        Moment to = madeAt(view, end);
+        if (timeoutMs == null || from == null || to == null || from.unprotectedTurns() != to.unprotectedTurns()) {
+            return;
+        }
+        long noiseMs = (1 + end.term() - renewal.term()) * (NOISE_MS + timeoutMs / 100);
+        require(
+                to.ms() - from.ms() >= timeoutMs - noiseMs,
+                view,
+                "ends session " + session + " at " + index + ", %d ms after its renewal, though its timeout is %d ms",
+                to.ms() - from.ms(),
+                timeoutMs);
+    }
+
+    private Position lastRenewal(NodeView view, Position opening, long endIndex) {
+        long session = opening.index();
+        Position last = lastCommands.getOrDefault(session, opening);
+        for (Position at :
+                resumed.contains(session) ? List.<Position>of() : renewals.getOrDefault(session, List.of())) {
+            if (at.index() > last.index() && at.index() < endIndex && at.equals(committedAt(view, at.index()))) {
+                last = at;
+            }
+        }
+        return last;
+    }
+
+    private Position committedAt(NodeView view, long index) {
+        Committed committed = cluster.committed();
+        return new Position(index, index <= committed.last() ? committed.termAt(index) : view.termAt(index));
+    }
+
+    /** Null if its leader did not outlast the turn in which it made the entry. */
+    private @Nullable Moment madeAt(NodeView view, Position at) {
+        Node node = view.node();
+        Process process = processes.get(view.id());
+        boolean isOfThisTurn = view.now().isLeader()
+                && view.now().term() == at.term()
+                && view.now().lastIndex() < at.index();
+        if (isOfThisTurn && node != null && process != null) {
+            return now(view, node, process);
+        }
+        Map.Entry<Long, Moment> turn =
+                made.getOrDefault(at.term(), new TreeMap<>()).ceilingEntry(at.index());
+        return turn == null ? null : turn.getValue();
+    }
+}
