@@ -36,8 +36,8 @@ public final class SessionClock implements ClockSteps {
     /** Follows the monotonic clock, but by at most an election timeout in one step. */
     private long steadyNs;
 
-    private long appliedIndex;
-    private long appliedStamp;
+    /** Of the log's last entry, if that was applied by the end of the last turn; else {@link #NONE}. */
+    private long appliedStamp = NONE;
 
     // The end of the log, and since when it has had no entry that a client may have caused.
     private long seenIndex;
@@ -47,11 +47,11 @@ public final class SessionClock implements ClockSteps {
 
     // Leader: the time that it gave out last, and when.
     private long term;
-    private long era;
+    private int era;
     private long lastMs;
     private long lastAtMs;
     /** How much more sessions had aged by then than time had passed. */
-    private long errorMs;
+    private int errorMs;
 
     private boolean isNewTerm;
     private boolean hasRecorded;
@@ -74,8 +74,7 @@ public final class SessionClock implements ClockSteps {
 
     /** Once a turn, with the last index and the time stamp that the state machine has reached. */
     public void poll(long index, long stamp) {
-        appliedIndex = index;
-        appliedStamp = stamp;
+        appliedStamp = index == raft.lastIndex() ? stamp : NONE;
         observe();
     }
 
@@ -104,7 +103,7 @@ public final class SessionClock implements ClockSteps {
             isNewTerm = term != raft.term();
             term = raft.term();
             long stamp = stampOfLastEntry();
-            era = TimeStamps.era(stamp);
+            era = (int) TimeStamps.era(stamp);
             lastMs = TimeStamps.millis(stamp);
             lastAtMs = seenAtMs;
             errorMs = 0;
@@ -117,7 +116,7 @@ public final class SessionClock implements ClockSteps {
         if (raft.entryAt(raft.lastIndex(), entry)) {
             return entry.clusterTimeMs();
         }
-        return appliedIndex == raft.lastIndex() ? appliedStamp : raft.lastTimeStamp();
+        return appliedStamp == NONE ? raft.lastTimeStamp() : appliedStamp;
     }
 
     @Override
@@ -138,7 +137,7 @@ public final class SessionClock implements ClockSteps {
             return steadyMs() - lastAtMs - Math.min(0, errorMs);
         }
         // Without the floor, a step back would hide a later step forward.
-        errorMs = isStep || (isNewTerm && !isBehind) ? 0 : Math.max(error, isBehind ? -TOLERANCE_MS : 0);
+        errorMs = isStep || (isNewTerm && !isBehind) ? 0 : (int) Math.max(error, isBehind ? -TOLERANCE_MS : 0);
         lastMs = stampMs;
         lastAtMs = steadyMs();
         isNewTerm = false;

@@ -3,7 +3,9 @@ package io.balsa.internal.statemachine;
 import io.balsa.api.TimeReset;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +17,8 @@ final class Timers {
 
     private static final int LENGTH = 3 * Long.BYTES;
 
-    private final TreeSet<Timer> waiting = new TreeSet<>();
-    /** Null until a timer is scheduled, because most groups of a host have none. */
+    // Allocated with the first timer, because many groups of a host never have one.
+    private NavigableSet<Timer> waiting = Collections.emptyNavigableSet();
     private @Nullable Long2ObjectHashMap<Timer> byId;
 
     private long lastNumber;
@@ -41,17 +43,16 @@ final class Timers {
         return waiting.size();
     }
 
-    private Long2ObjectHashMap<Timer> byId() {
-        byId = byId == null ? new Long2ObjectHashMap<>() : byId;
-        return byId;
-    }
-
     void schedule(long id, long atMs) {
         add(new Timer(id, atMs, ++lastNumber));
     }
 
     private void add(Timer timer) {
-        Timer before = byId().put(timer.id(), timer);
+        if (byId == null) {
+            byId = new Long2ObjectHashMap<>();
+            waiting = new TreeSet<>();
+        }
+        Timer before = byId.put(timer.id(), timer);
         if (before != null) {
             waiting.remove(before);
             hash -= before.hash();
@@ -85,17 +86,16 @@ final class Timers {
 
     /** Takes out the first, which there is. @return its id */
     long takeFirst() {
-        Timer first = waiting.first();
-        byId().remove(first.id());
-        remove(first);
-        return first.id();
+        long id = waiting.first().id();
+        cancel(id);
+        return id;
     }
 
     /** Moves every timer as that reset says. Their order stays. */
     void onReset(TimeReset reset) {
         setBackMs += reset.fromMs() - reset.toMs();
         List<Timer> before = List.copyOf(waiting);
-        waiting.clear();
+        waiting = Collections.emptyNavigableSet();
         byId = null;
         hash = 0;
         before.forEach(timer -> add(new Timer(timer.id(), reset.deadlineMs(timer.atMs()), timer.number())));
