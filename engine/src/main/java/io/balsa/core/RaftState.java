@@ -130,7 +130,7 @@ final class RaftState {
             outbox.reportBatches();
         }
         outbox.reportSpace(log::spareBytes);
-        syncs = new SyncTime(config.heartbeatIntervalNs());
+        syncs = new SyncTime(config.heartbeatIntervalNs(), config.electionTimeoutNs());
         outbox.reportHealth(readiness::report, syncs::expectedNs);
         incoming = new AppendBatch(log.tail().buffer());
         commitIndex = log.firstIndex() - 1;

@@ -7,18 +7,24 @@ package io.balsa.core;
  * @hidden Internal, not part of the API.
  */
 public final class SyncTime {
-    /** A slow sync is forgotten after this many times its length. */
-    private static final int MEMORY_FACTOR = 4;
+    /** Each faster sync lowers the expectation by one such part. */
+    private static final int DECAY_DIVISOR = 4;
+
+    /** An idle journal forgets a slow sync after this many election timeouts, which is longer than a campaign waits for the next. */
+    private static final int MEMORY_TIMEOUTS = 3;
 
     private final long longestStepNs;
+    private final long memoryNs;
     private long position = -1;
     private long nowNs;
     private long stalledNs;
+    private long syncedAtNs;
     private long lastNs;
     private long peakNs;
 
     /** @param longestStepNs the most that one turn adds: while the whole process stood still, the journal could not report */
-    public SyncTime(long longestStepNs) {
+    public SyncTime(long longestStepNs, long electionTimeoutNs) {
+        this.memoryNs = MEMORY_TIMEOUTS * electionTimeoutNs;
         this.longestStepNs = longestStepNs;
     }
 
@@ -26,7 +32,9 @@ public final class SyncTime {
     public void poll(long turnNs, long durablePosition, boolean isSyncing) {
         long elapsedNs = position < 0 ? 0 : turnNs - nowNs;
         nowNs = turnNs;
-        peakNs = Math.max(0, peakNs - elapsedNs / MEMORY_FACTOR);
+        if (stalledNs == 0 && nowNs - syncedAtNs > memoryNs) {
+            peakNs = 0;
+        }
         if (durablePosition != position) {
             position = durablePosition;
             onSynced(stalledNs);
@@ -39,7 +47,8 @@ public final class SyncTime {
     /** Adds a measurement. */
     public void onSynced(long tookNs) {
         lastNs = tookNs;
-        peakNs = Math.max(peakNs, tookNs);
+        syncedAtNs = nowNs;
+        peakNs = Math.max(tookNs, peakNs - peakNs / DECAY_DIVISOR);
     }
 
     /** How long the journal has made no progress although it has something to sync. */

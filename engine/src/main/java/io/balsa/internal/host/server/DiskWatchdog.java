@@ -20,7 +20,7 @@ final class DiskWatchdog {
     DiskWatchdog(SharedJournal journal, RaftConfig config, long nowNs) {
         this.journal = journal;
         stallNs = config.journalStallNs();
-        syncs = new SyncTime(2 * config.heartbeatIntervalNs());
+        syncs = new SyncTime(2 * config.heartbeatIntervalNs(), config.electionTimeoutNs());
         log = new SlowDiskLog("host", config);
         probedAtNs = nowNs;
     }
