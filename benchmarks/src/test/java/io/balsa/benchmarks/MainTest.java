@@ -111,6 +111,8 @@ class MainTest {
         ledger  | --accounts 1                | --accounts is 2 to
             ledger  | --runs 0                    | --runs and --rate are 1 or more
             ledger  | --peers ratis               | there is no peer 'ratis'; there are balsa, aeron
+            ledger  | --scenario reboot           | there is no scenario 'reboot'
+            ledger  | --scenario rolling-restart --peers aeron | runs only Balsa
             ledger  | --durability fsink          | did you mean 'fsync'?
             ledger  | --aeron-mode fast           | there is no mode of aeron 'fast'
             compare | --row x                     | there is no option '--row'; did you mean '--rows'?

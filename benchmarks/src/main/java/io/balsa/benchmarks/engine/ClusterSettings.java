@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
  * @param durability {@code fsync} or {@code page-cache}
  * @param profile    {@code low-latency} or {@code balanced}
  * @param overrides  further keys in HOCON, as in a file of a user's; may be empty. A line {@code tls = DIRECTORY} requires TLS, with the
- *                   files that {@code balsa cert} wrote there for the members and for the client {@code load}
+ *                   files that {@code balsa cert} wrote there for the members and for the client {@code load}. A line
+ *                   {@code preferred = ID} gives that member a higher priority
  */
 public record ClusterSettings(String durability, String profile, String overrides) {
     /** Of every cluster that is measured. */
@@ -26,6 +27,7 @@ public record ClusterSettings(String durability, String profile, String override
 
     private static final long MS = 1_000_000;
     private static final Pattern TLS = Pattern.compile("(?m)^ *tls *= *(.+?) *$");
+    private static final Pattern PREFERRED = Pattern.compile("(?m)^ *preferred *= *(\\d+) *$");
 
     /** What undoes them: the times of who sets none. */
     public static String usualTimes() {
@@ -54,8 +56,11 @@ public record ClusterSettings(String durability, String profile, String override
 
     /** The same. {@code addresses}: of all nodes, that of node 1 first. */
     public BalsaConfig at(int nodeId, List<String> addresses, Path directory) {
+        Matcher preferred = PREFERRED.matcher(overrides);
+        int preferredId = preferred.find() ? Integer.parseInt(preferred.group(1)) : 0;
         String members = IntStream.rangeClosed(1, addresses.size())
-                .mapToObj(id -> "{ id = %d, address = \"%s\" }".formatted(id, addresses.get(id - 1)))
+                .mapToObj(id -> "{ id = %d, address = \"%s\"%s }"
+                        .formatted(id, addresses.get(id - 1), id == preferredId ? ", priority = 10" : ""))
                 .collect(Collectors.joining(", "));
         String text = """
             balsa {
@@ -70,7 +75,7 @@ public record ClusterSettings(String durability, String profile, String override
                 CLUSTER_NAME, members, nodeId, DIFFERENCES, profile, directory.resolve("node-" + nodeId), durability);
         // One text, whose later lines count: a configuration that is changed afterwards is read anew.
         return BalsaConfig.parse(
-                text + TLS.matcher(overrides).replaceAll("") + security("member-" + nodeId),
+                text + TLS.matcher(preferred.replaceAll("")).replaceAll("") + security("member-" + nodeId),
                 "the benchmark's configuration");
     }
 

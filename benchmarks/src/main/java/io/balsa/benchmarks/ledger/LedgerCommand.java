@@ -45,7 +45,7 @@ public final class LedgerCommand extends MeasureCommand {
         Report report = new Report(Machine.describe(), options.accounts, options.ratePerSec, new LinkedHashMap<>());
         for (int repetition = 1; repetition <= options.runs; repetition++) {
             for (String durability : options.durabilities) {
-                for (String peer : options.peers) {
+                for (String peer : options.peers()) {
                     String name = peer + " " + durability;
                     out.printf("%n%s, run %d%n", name, repetition);
                     Findings findings = new Findings(out);

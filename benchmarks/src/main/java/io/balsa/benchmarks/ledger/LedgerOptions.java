@@ -10,6 +10,7 @@ import io.balsa.benchmarks.peer.aeron.AeronClusterPeer;
 import io.balsa.benchmarks.peer.balsa.TypedPeer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -20,20 +21,38 @@ final class LedgerOptions extends MeasureOptions {
     private static final List<String> PEERS = List.of("balsa", "aeron");
     private static final List<String> DURABILITIES = List.of(PeerOptions.FSYNC, PeerOptions.PAGE_CACHE);
 
+    enum Scenario {
+        FIGURES,
+        ROLLING_RESTART;
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    @Option(
+            names = "--scenario",
+            paramLabel = "NAME",
+            description = "figures, or for Balsa alone rolling-restart (default: figures).")
+    private String scenario = Scenario.FIGURES.word();
+
+    @Option(names = "--priority", description = "Gives Balsa's member 1 a higher priority.")
+    boolean hasPriority;
+
     @Option(names = "--accounts", paramLabel = "N", description = "Accounts in the ledger (default: 1000000).")
     int accounts = 1_000_000;
 
     @Option(
             names = "--rate",
             paramLabel = "PER-SECOND",
-            description = "Transfers per second before and during the snapshot (default: 20000).")
+            description = "Transfers per second while latencies are measured (default: 20000).")
     long ratePerSec = 20_000;
 
     @Option(names = "--runs", paramLabel = "N", description = "Repetitions, each with new processes (default: 1).")
     int runs = 1;
 
     @Option(names = "--peers", split = ",", paramLabel = "PEER", description = "balsa or aeron (default: both).")
-    List<String> peers = PEERS;
+    private @Nullable List<String> peers;
 
     @Option(
             names = "--durability",
@@ -67,9 +86,23 @@ final class LedgerOptions extends MeasureOptions {
         if (runs < 1 || ratePerSec < 1) {
             throw new IllegalArgumentException("--runs and --rate are 1 or more");
         }
-        peers.forEach(name -> Choice.of("peer", name, PEERS, Function.identity()));
+        peers().forEach(name -> Choice.of("peer", name, PEERS, Function.identity()));
+        if (scenario() != Scenario.FIGURES && peers().contains("aeron")) {
+            throw new IllegalArgumentException("--scenario " + scenario + " runs only Balsa; leave out --peers");
+        }
         durabilities.forEach(name -> Choice.of("durability", name, DURABILITIES, Function.identity()));
         Choice.of("mode of aeron", aeronMode, peer("aeron").modes(), Function.identity());
+    }
+
+    Scenario scenario() {
+        return Choice.of("scenario", scenario, List.of(Scenario.values()), Scenario::word);
+    }
+
+    List<String> peers() {
+        if (peers != null) {
+            return peers;
+        }
+        return scenario() == Scenario.FIGURES ? PEERS : List.of("balsa");
     }
 
     static DistributedPeer peer(String name) {
@@ -78,12 +111,13 @@ final class LedgerOptions extends MeasureOptions {
 
     Spec spec(DistributedPeer peer, String durability, Path directory) {
         boolean isBalsa = peer instanceof TypedPeer;
+        String preferred = hasPriority ? "\npreferred = " + Disruptions.PREFERRED : "";
         return new Spec(
                 isBalsa ? peer.usualMode() : aeronMode,
                 durability.equals(PeerOptions.FSYNC),
                 Accounts.COMMAND_BYTES,
                 directory,
-                isBalsa ? (peer.usualSettings() + "\n" + settings).strip() : "",
+                isBalsa ? (peer.usualSettings() + preferred + "\n" + settings).strip() : "",
                 0,
                 accounts);
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/** One cluster of one peer: its peak rate, a snapshot at a fixed rate, a restart, and the check of its balances. */
+/** One cluster of one peer: its peak rate, then a snapshot and a restart or some {@link Disruptions}, and the check of its balances. */
 final class LedgerRun {
     private static final long SECOND_NS = 1_000_000_000;
     private static final long INTERVAL_NS = SECOND_NS / 10;
@@ -58,11 +58,15 @@ final class LedgerRun {
             client.run(PEAK, options.warmupS() * SECOND_NS);
             measurePeak(client);
         }
-        measureSnapshot();
-        long snapshots = max(LedgerRequest.SNAPSHOTS);
-        findings.find("snapshots", snapshots);
-        findings.find("automatic snapshots", snapshots - REQUESTED_SNAPSHOTS);
-        measureRestart();
+        if (options.scenario() == LedgerOptions.Scenario.FIGURES) {
+            measureSnapshot();
+            long snapshots = max(LedgerRequest.SNAPSHOTS);
+            findings.find("snapshots", snapshots);
+            findings.find("automatic snapshots", snapshots - REQUESTED_SNAPSHOTS);
+            measureRestart();
+        } else {
+            measureDisruptions();
+        }
         findings.find("elections", max(LedgerRequest.TERM) - firstTerm);
         findings.find("failed commands", transfers.failed());
         verify();
@@ -132,6 +136,26 @@ final class LedgerRun {
         find("through a snapshot", timeline.between(quietUntilNs, recoveredNs));
         findings.find("snapshot at, s", requestedNs / 1e9);
         findings.find("snapshot took, s", (writtenNs - requestedNs) / 1e9);
+        keep(timeline);
+    }
+
+    private void measureDisruptions() throws IOException, InterruptedException {
+        LatencyTimeline timeline = new LatencyTimeline(INTERVAL_NS);
+        long settledNs = Math.ceilDiv(options.warmupS(), 3) * SECOND_NS;
+        findings.find("failed commands at the peak", transfers.failed());
+        try (SteadyLoad load =
+                new SteadyLoad(Pace.open(options.ratePerSec), Accounts.COMMAND_BYTES, connector, timeline::record)) {
+            load.awaitDueBy(settledNs);
+            new Disruptions(cluster, load, findings).restartInTurn(options.hasPriority);
+            cluster.settle();
+            load.awaitDueBy(load.elapsedNs() + options.seconds() * SECOND_NS);
+            load.drain();
+        }
+        find("waits", timeline.between(settledNs, Long.MAX_VALUE));
+        keep(timeline);
+    }
+
+    private void keep(LatencyTimeline timeline) {
         findings.keep("s", timeline.seconds());
         findings.keep("p50 us", timeline.us(50));
         findings.keep("p99 us", timeline.us(99));

@@ -14,6 +14,11 @@ public interface LedgerNode extends Node {
 
     long term();
 
+    /** The port of {@code /readyz} on the loopback interface. The first call opens it. */
+    default int adminPort() {
+        throw new UnsupportedOperationException("this peer has no probes");
+    }
+
     /** The sum of {@link Accounts#checksum} over this replica's accounts. No command may be in flight. */
     long checksum(int accounts);
 }

@@ -10,6 +10,7 @@ public enum LedgerRequest {
     AWAIT_SNAPSHOT,
     SNAPSHOTS,
     TERM,
+    ADMIN_PORT,
     CHECKSUM;
 
     long answer(LedgerNode node, int accounts) {
@@ -20,6 +21,7 @@ public enum LedgerRequest {
             }
             case SNAPSHOTS -> node.snapshots();
             case TERM -> node.term();
+            case ADMIN_PORT -> node.adminPort();
             case CHECKSUM -> node.checksum(accounts);
         };
     }

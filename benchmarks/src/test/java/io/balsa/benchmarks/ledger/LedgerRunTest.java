@@ -6,7 +6,10 @@ import io.balsa.benchmarks.command.ReportFiles;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,5 +47,36 @@ class LedgerRunTest {
                             .hasSameSizeAs(run.timeline().get("s"));
                 });
         assertThat(ProcessHandle.current().descendants()).isEmpty();
+    }
+
+    @Test
+    void everyMemberIsRestartedInTurnAndThePreferredOneLeadsAgain() throws Exception {
+        Map<String, Double> values =
+                run("--scenario rolling-restart --priority --set balsa.raft.priority-transfer-delay=1s");
+
+        assertThat(values)
+                .containsKeys("member 1 ready after, s", "member 3 ready after, s", "waits, max ms", "failed commands")
+                .containsEntry("replicas verified", 3.0);
+        assertThat(values.get("elections")).isGreaterThanOrEqualTo(1);
+    }
+
+    private Map<String, Double> run(String scenario) throws Exception {
+        Path file = directory.resolve("ledger.json");
+        StringWriter out = new StringWriter();
+        String arguments = "--accounts 5000 --rate 200 --warmup 1 --seconds 1 --durability page-cache --report " + file
+                + " " + scenario;
+
+        int exit = new CommandLine(new LedgerCommand())
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(out))
+                .execute(arguments.split(" "));
+
+        assertThat(exit).as("%s", out).isZero();
+        assertThat(ProcessHandle.current().descendants()).isEmpty();
+        return ReportFiles.read(file, LedgerCommand.Report.class).runs().values().stream()
+                .flatMap(List::stream)
+                .findFirst()
+                .orElseThrow()
+                .values();
     }
 }

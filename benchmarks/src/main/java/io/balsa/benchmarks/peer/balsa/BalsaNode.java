@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.peer.balsa;
 
 import io.balsa.RaftNode;
+import io.balsa.admin.AdminServer;
 import io.balsa.api.NodeStatus;
 import io.balsa.api.RaftListener;
 import io.balsa.api.RoleName;
@@ -15,15 +16,21 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.node.Counter;
 import io.balsa.transport.aeron.AeronTransport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import org.agrona.CloseHelper;
+import org.jspecify.annotations.Nullable;
 
 /** One node of Balsa whose others run elsewhere. Its id is one more than its number. */
 final class BalsaNode implements LedgerNode {
     private final RaftNode node;
     private final Tape tape;
     private final Leadership leadership;
+    private @Nullable AdminServer admin;
 
     private BalsaNode(RaftNode node, Tape tape, Leadership leadership) {
         this.node = node;
@@ -94,6 +101,19 @@ final class BalsaNode implements LedgerNode {
     }
 
     @Override
+    public int adminPort() {
+        try {
+            if (admin == null) {
+                admin = AdminServer.open(node);
+            }
+            return Objects.requireNonNull(admin.address(), "the probes need balsa.admin.enabled")
+                    .getPort();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
     public long checksum(int accounts) {
         return TypedLedger.checksum(node, accounts);
     }
@@ -105,6 +125,6 @@ final class BalsaNode implements LedgerNode {
 
     @Override
     public void close() {
-        node.close();
+        CloseHelper.closeAll(admin, node);
     }
 }
