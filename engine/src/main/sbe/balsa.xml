@@ -259,7 +259,7 @@
         <field name="snapshotId" id="1" type="int64"/>
         <field name="index" id="2" type="int64"/>
         <field name="position" id="3" type="int64" description="Of the first byte"/>
-        <field name="count" id="4" type="int32" description="Most bytes"/>
+        <field name="count" id="4" type="int32" description="Most bytes. From version 15, 0 asks to keep that snapshot and the log after index, or with index 0 to release them"/>
     </sbe:message>
 
     <sbe:message name="SnapshotChunk" id="9">

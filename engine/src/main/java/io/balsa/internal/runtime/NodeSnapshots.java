@@ -21,6 +21,8 @@ import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.snapshot.Backfill;
 import io.balsa.internal.snapshot.DivergedSnapshots;
 import io.balsa.internal.snapshot.FullDiskSnapshots;
+import io.balsa.internal.snapshot.HoldRequests;
+import io.balsa.internal.snapshot.LogHolds;
 import io.balsa.internal.snapshot.LostState;
 import io.balsa.internal.snapshot.PauseTurns;
 import io.balsa.internal.snapshot.SnapshotFetch;
@@ -39,6 +41,7 @@ import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
@@ -66,7 +69,9 @@ final class NodeSnapshots
     private final MemberVersions versions;
     private final BackgroundTasks tasks;
     final SnapshotTaker taker;
+    private final LogHolds holds;
     private final SnapshotSource source;
+    private final IntConsumer abortTransfer;
     private final SnapshotOffers offers;
     private final SnapshotFetch fetch;
     private final CursorRetention cursors;
@@ -82,6 +87,9 @@ final class NodeSnapshots
 
     /** Null unless the log is being filled up to the restored snapshot. */
     private @Nullable Backfill backfill;
+
+    /** Null unless this node has begun to fetch a snapshot, and has not caught up since. */
+    private @Nullable HoldRequests holdRequests;
 
     /** Null while the disk has room. */
     private @Nullable FullDiskSnapshots whileFull;
@@ -106,19 +114,16 @@ final class NodeSnapshots
         tasks = new BackgroundTasks(setup.elsewhere());
         usable = new UsableSnapshots(store, tasks);
         taker = new SnapshotTaker(store, service, tasks, setup.config(), usable, this);
-        source = new SnapshotSource(
-                store,
-                tasks,
-                context.links(),
-                usable,
-                setup.config().transferRate(),
-                taker::want,
-                (member, isPending) -> context.raft().onSnapshotRead(member, isPending));
+        long electionNs = context.raftConfig().electionTimeoutNs();
+        holds = new LogHolds(raft(), store, tasks, setup.config(), electionNs);
+        long rate = setup.config().transferRate();
+        source = new SnapshotSource(raft(), store, tasks, context.links(), usable, holds, rate, taker::want);
+        abortTransfer = source::abort;
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, this, heartbeatNs, setup.config());
         cursors = new CursorRetention(context.raft(), service, setup.config());
         disk = new DiskReport(context, store, sharesDisk);
         readers = new FeedSnapshots(store, tasks, usable::onFailure);
-        long patienceNs = PATIENCE * context.raftConfig().electionTimeoutNs();
+        long patienceNs = PATIENCE * electionNs;
         fetch = new SnapshotFetch(store, service, tasks, context.links(), usable, this, heartbeatNs, patienceNs);
         applier.divergence.repairWith(this);
         if (service.isDiscarded()) {
@@ -134,6 +139,18 @@ final class NodeSnapshots
             usable.onStateLost(lost.leastIndex());
             context.counters().set(Counter.MISSING_STATE_INDEX, lost.leastIndex());
         }
+    }
+
+    @Override
+    public void onUnusable() {
+        if (holdRequests != null) {
+            holdRequests.release();
+        }
+    }
+
+    @Override
+    public Raft raft() {
+        return context.raft();
     }
 
     @Override
@@ -297,6 +314,9 @@ final class NodeSnapshots
             fetch.cancel();
         }
         fetch.poll(nowNs);
+        if (holdRequests != null && !holdRequests.poll(nowNs)) {
+            holdRequests = null;
+        }
     }
 
     private void pollBackfill(long nowNs) {
@@ -410,8 +430,13 @@ final class NodeSnapshots
     }
 
     private void purge() {
-        long neededFrom = Math.min(taker.neededFrom(), source.neededFrom());
+        long neededFrom = taker.neededFrom();
         neededFrom = Math.min(neededFrom, Math.min(cursors.neededFrom(), cursors.limit(readers.neededFrom())));
+        if (!holds.isEmpty()) {
+            holds.poll(nowNs(), newestIndex());
+            holds.makeRoom(nowNs(), neededFrom, taker.newestBytes(), abortTransfer);
+            neededFrom = Math.min(neededFrom, holds.neededFrom());
+        }
         boolean isRepeated = whileFull != null
                 && neededFrom == purgedBefore
                 && neededFrom > context.raft().firstIndex()
@@ -456,7 +481,10 @@ final class NodeSnapshots
         // matter.
         boolean isChosen =
                 resolution.awaitedMember() != 0 && raft.isTermDurable() && offer.index() <= raft.commitIndex();
+        // The leader repeats its offers until it hears of the install.
+        boolean isStale = lost == null && !applier.divergence.awaitsState() && fetch.hasJustInstalled();
         if ((isOfLeader || isChosen)
+                && !isStale
                 && applier.divergence.acceptsSnapshots()
                 && raft.admitsSnapshot(offer.index(), offer.indexTerm())) {
             fetch(member, offer);
@@ -467,7 +495,13 @@ final class NodeSnapshots
         Decision decision = Decision.of(offer);
         if (fetch.onOffer(member, offer, context.clock().nowNs())) {
             resolution.onFetching(decision);
+            holdRequests = holdRequests == null ? newHoldRequests() : holdRequests;
         }
+    }
+
+    private HoldRequests newHoldRequests() {
+        long electionNs = context.raftConfig().electionTimeoutNs();
+        return new HoldRequests(raft(), context.links(), fetch, id -> versions.of(id, raft()), electionNs, nowNs());
     }
 
     /** A {@code SnapshotWanted} or a {@code SnapshotUnavailable} (Rule 52). Both are rare, and so may allocate. */
@@ -519,7 +553,9 @@ final class NodeSnapshots
 
     /** A fenced node's snapshots may hold its wrong state. */
     void onRequest(int member, SnapshotRequestDecoder request) {
-        if (!service.isFenced()) {
+        if (request.count() == 0) {
+            source.onHoldRequest(member, request, context.clock().nowNs());
+        } else if (!service.isFenced()) {
             source.onRequest(member, request, context.clock().nowNs());
         }
     }

@@ -187,7 +187,6 @@ public final class Backfill {
     }
 
     private String name() {
-        int group = raft.envelope().groupId();
-        return "node " + raft.envelope().nodeId() + (group == 0 ? "" : " of group " + group);
+        return Warnings.nameOf(raft);
     }
 }

@@ -146,7 +146,6 @@ public final class LostState {
     }
 
     private String name() {
-        int group = raft.envelope().groupId();
-        return "node " + raft.envelope().nodeId() + (group == 0 ? "" : " of group " + group);
+        return Warnings.nameOf(raft);
     }
 }

@@ -13,6 +13,9 @@ final class Room {
     private final BackgroundTasks tasks;
     private final SnapshotConfig config;
     private long freeBytes = Long.MAX_VALUE;
+    /** The most that was free since {@link #forget}. */
+    private long mostFreeBytes;
+
     private boolean isAsking;
     private boolean isFailing;
     private long askedAtBytes;
@@ -35,7 +38,18 @@ final class Room {
         return !isAsking && config.isShort(freeBytes, snapshotBytes);
     }
 
+    /**
+     * Whether room is short, and half of what was free has been used since {@link #forget}. The second condition leaves a disk that is always short
+     * some room for the log.
+     *
+     * @param logEnd any number that grows with the log
+     */
+    boolean isRunningOut(long nowNs, long logEnd, long snapshotBytes) {
+        return config.minFreeBytes() > 0 && isShort(nowNs, logEnd, snapshotBytes) && freeBytes < mostFreeBytes / 2;
+    }
+
     private void know(long free) {
+        mostFreeBytes = free == Long.MAX_VALUE ? mostFreeBytes : Math.max(mostFreeBytes, free);
         freeBytes = free;
         isAsking = false;
         isFailing = false;
@@ -52,8 +66,9 @@ final class Room {
         isFailing = true;
     }
 
-    /** A snapshot is taken, which changes what was known. */
+    /** What was known is out of date, because a snapshot is taken, for instance. */
     void forget() {
+        mostFreeBytes = 0;
         freeBytes = Long.MAX_VALUE;
         askedAtBytes = 0;
     }

@@ -3,6 +3,7 @@ package io.balsa.internal.snapshot;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestEncoder;
+import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
@@ -28,7 +29,11 @@ public final class SnapshotFetch {
     /** The wait for a chunk grows to so many times its first length. */
     private static final int MAX_WAIT_FACTOR = 16;
 
+    /** Offers count as stale for this fraction of the time for which a silent sender is awaited. */
+    private static final int STALE_OFFER_SHARE = 10;
+
     private static final byte[] NO_PIECE = new byte[0];
+    private static final String LOG_WAS_FASTER = "the log was faster";
 
     private enum State {
         /** Nothing is fetched. */
@@ -77,6 +82,17 @@ public final class SnapshotFetch {
 
     private long appliedAtFailure;
 
+    /** Of the last transfer that began, which may have ended since; null for none. */
+    private @Nullable SnapshotHead begun;
+
+    private long beganAtNs;
+    /** The most bytes of {@link #begun} that had arrived in any attempt. */
+    private long furthest;
+
+    private boolean hasAdvanced;
+    private long installedIndex;
+    private long installedAtNs;
+
     /** What is fetched, and from whom. */
     private record Fetched(SnapshotHead head, long length, int source, SnapshotStore.Receiving file) {}
 
@@ -96,6 +112,15 @@ public final class SnapshotFetch {
 
         /** The state was discarded for a snapshot that then turned out to be damaged or gone. */
         void onStateLost();
+
+        /** A snapshot arrived whole, and could not be verified or restored. */
+        void onUnusable();
+
+        /** The replica, which log lines name. */
+        Raft raft();
+
+        /** The time of this turn. */
+        long nowNs();
     }
 
     /**
@@ -137,7 +162,7 @@ public final class SnapshotFetch {
             fetched = new Fetched(present.head(), present.length(), leader, present.file());
             return true;
         }
-        giveUp();
+        abandon("its sender is silent");
         byte[] configuration = new byte[offer.configurationLength()];
         SnapshotHead head = new SnapshotHead(
                 index,
@@ -150,21 +175,64 @@ public final class SnapshotFetch {
         offer.getConfiguration(configuration, 0, configuration.length);
         state = State.BUSY;
         heardAtNs = nowNs;
+        begin(head, length, leader);
+        return true;
+    }
+
+    private void begin(SnapshotHead head, long length, int source) {
+        furthest = begun != null && begun.isSame(head) ? furthest : 0;
+        begun = head;
+        beganAtNs = heardAtNs;
+        log("begins to fetch", head, " from node " + source + ": " + length + " bytes");
         tasks.submit(
-                () -> new Fetched(head, length, leader, store.receive(head, length)),
-                begun -> {
-                    fetched = begun;
+                () -> new Fetched(head, length, source, store.receive(head, length)),
+                opened -> {
+                    fetched = opened;
                     piece = new byte[SnapshotSource.PIECE_BYTES];
-                    goOn(begun);
+                    goOn(opened);
                 },
                 this::failed);
-        return true;
+    }
+
+    private void log(String event, SnapshotHead head, String details) {
+        Warnings.info(
+                LOG, Warnings.nameOf(target.raft()) + " " + event + " the snapshot at index " + head.index() + details);
+    }
+
+    private void abandon(String reason) {
+        if (fetched != null) {
+            log("gives up", fetched.head(), ", because " + reason);
+        }
+        giveUp();
+    }
+
+    /** The snapshot that is being fetched or restored; null for none. */
+    @Nullable
+    SnapshotHead head() {
+        return isIdle() ? null : begun;
+    }
+
+    /** Of the last snapshot that was installed; 0 for none. */
+    long installedIndex() {
+        return installedIndex;
+    }
+
+    /** Whether an offer may have been sent before the leader heard of the last install, or tried the log after it. */
+    public boolean hasJustInstalled() {
+        return installedIndex > 0 && target.nowNs() - installedAtNs < patienceNs / STALE_OFFER_SHARE;
+    }
+
+    /** Whether new bytes have arrived since the last call, or the disk or the state machine is at work on the snapshot. */
+    boolean takeProgress() {
+        boolean isProgress = hasAdvanced || state == State.BUSY || state == State.VERIFIED;
+        hasAdvanced = false;
+        return isProgress;
     }
 
     /** Gives up a transfer that waits for its next piece. A snapshot that is complete is still installed, because it is in the store. */
     public void cancel() {
         if (state == State.ASKING) {
-            giveUp();
+            abandon("a dispute has been or is being resolved");
         }
     }
 
@@ -192,6 +260,8 @@ public final class SnapshotFetch {
         }
         chunk.getBytes(piece, filled, length);
         filled += length;
+        hasAdvanced |= expected + length > furthest;
+        furthest = Math.max(furthest, expected + length);
         if (filled == wanted(present)) {
             if (!hasAskedAgain) {
                 waitNs = Math.clamp(2 * longestWaitNs, retryNs, MAX_WAIT_FACTOR * retryNs);
@@ -271,9 +341,14 @@ public final class SnapshotFetch {
         }
         unrestored = null;
         pauseNs = 0;
-        giveUp();
         if (present.head().index() > target.appliedIndex()) {
+            giveUp();
+            installedIndex = present.head().index();
+            installedAtNs = target.nowNs();
             target.install(present.head(), restored);
+            log("has installed", present.head(), ", after " + (installedAtNs - beganAtNs) / 1_000_000 + " ms");
+        } else {
+            abandon(LOG_WAS_FASTER);
         }
     }
 
@@ -291,7 +366,7 @@ public final class SnapshotFetch {
     private void discardAndRestore(Fetched present) {
         SnapshotHead head = present.head();
         if (head.index() <= target.appliedIndex()) {
-            giveUp();
+            abandon(LOG_WAS_FASTER);
             return;
         }
         state = State.BUSY;
@@ -328,8 +403,7 @@ public final class SnapshotFetch {
         turnedAtNs = nowNs;
         Fetched present = fetched;
         if (present != null && state == State.ASKING && present.head().index() <= target.appliedIndex()) {
-            // The log was faster.
-            giveUp();
+            abandon(LOG_WAS_FASTER);
         }
         if (unrestored != null && state == State.IDLE && target.appliedIndex() > appliedAtFailure) {
             putAside(unrestored);
@@ -364,6 +438,9 @@ public final class SnapshotFetch {
                 ? ". If the heap cannot hold the old state and the new one, override StateMachine.canRestoreBeside"
                 : "";
         Warnings.warn(LOG, "a snapshot was not fetched, and is tried again: " + cause + advice, cause);
+        if (fetched != null && furthest == fetched.length()) {
+            target.onUnusable();
+        }
         giveUp();
     }
 

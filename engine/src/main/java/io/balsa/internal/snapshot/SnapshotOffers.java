@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A leader names a snapshot to members whose log ended before its own begins, again and again until they have it: its newest, or the one that
- * a member has in part.
+ * a member has begun. That member gets no newer one until it has caught up, for as long as the log after its own is {@linkplain LogHolds held}.
  *
  * <p>It also offers one that is much shorter than the log that it would spare a member. That member is sent the log all the same, and goes on from
  * whichever arrives first. So nothing depends on whether it can use the snapshot. Loop thread.
@@ -103,11 +103,14 @@ public final class SnapshotOffers {
             if (raft.diskSpace().isPaused(member)) {
                 continue;
             }
+            SnapshotHead begun = source.fetchedBy(member);
             if (raft.needsSnapshot(member)) {
-                SnapshotHead begun = source.fetchedBy(member);
                 offer(raft, member, begun == null ? newest : begun);
-            } else if (newest.index() < keptFrom) {
-                offerIfShorter(raft, member, newest);
+                continue;
+            }
+            SnapshotHead optional = source.holdsLogFor(member) ? begun : newest;
+            if (optional != null && optional.index() < keptFrom) {
+                offerIfShorter(raft, member, optional);
             }
         }
     }

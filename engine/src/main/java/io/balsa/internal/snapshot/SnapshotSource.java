@@ -2,6 +2,7 @@ package io.balsa.internal.snapshot;
 
 import io.balsa.codec.SnapshotChunkEncoder;
 import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
@@ -11,9 +12,10 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntPredicate;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,24 +30,20 @@ public final class SnapshotSource {
 
     private static final int CHUNK_HEADER =
             Envelope.LENGTH + SnapshotChunkEncoder.BLOCK_LENGTH + SnapshotChunkEncoder.bytesHeaderLength();
-    /** A member that asks for nothing more for so long has what it needs, is gone, or cannot take it. */
-    private static final long IDLE_NS = 30_000_000_000L;
 
-    private final Int2ObjectHashMap<Piece> pieces = new Int2ObjectHashMap<>();
+    /** The member that has waited longest for a chunk comes first. */
+    private final List<Piece> pieces = new ArrayList<>(0);
+
+    private final Raft raft;
+    private final LogHolds holds;
     private final SnapshotStore store;
     private final BackgroundTasks tasks;
     private final Links links;
     private final UsableSnapshots usable;
     private final long bytesPerSecond;
     private final Runnable onDamaged;
-    private final ReadObserver observer;
     private long allowance;
     private long allowedAtNs;
-
-    /** Hears when a read for a member begins and ends, so that a leader notices a disk that hangs. */
-    public interface ReadObserver {
-        void onRead(int member, boolean isPending);
-    }
 
     /** For one piece on its way. */
     private static final class Buffers {
@@ -56,6 +54,7 @@ public final class SnapshotSource {
 
     /** What a member asked for last. */
     private static final class Piece {
+        private final int member;
         /** Null once all that was read is sent and the loop has released its buffers. */
         private @Nullable Buffers buffers;
 
@@ -76,6 +75,19 @@ public final class SnapshotSource {
 
         private long askedId;
         private long furthest = -1;
+        /** The member had all of the snapshot, and has no use for it. */
+        private boolean isRefused;
+
+        private boolean isAborted;
+        /** The last snapshot whose transfer was logged. */
+        private @Nullable SnapshotHead announced;
+
+        private long beganAtNs;
+        private boolean isEndLogged;
+
+        private Piece(int member) {
+            this.member = member;
+        }
 
         /** The loop calls this before a read begins, so the reading thread finds them there. */
         private Buffers buffers() {
@@ -90,64 +102,116 @@ public final class SnapshotSource {
             head = head == useless ? null : head;
         }
 
-        private void asked(SnapshotRequestDecoder request, long nowNs) {
-            if (request.snapshotId() != askedId || request.position() > furthest) {
-                askedId = request.snapshotId();
-                furthest = request.position();
-                gotOnAtNs = nowNs;
+        /** @return whether the request shows progress */
+        private boolean asked(SnapshotRequestDecoder request, long nowNs) {
+            if (request.snapshotId() == askedId && request.position() <= furthest) {
+                return false;
             }
+            isRefused &= request.snapshotId() == askedId;
+            askedId = request.snapshotId();
+            furthest = request.position();
+            gotOnAtNs = nowNs;
+            return true;
         }
     }
 
     /** @param onDamaged a snapshot turned out to be damaged and is gone */
     public SnapshotSource(
+            Raft raft,
             SnapshotStore store,
             BackgroundTasks tasks,
             Links links,
             UsableSnapshots usable,
+            LogHolds holds,
             long bytesPerSecond,
-            Runnable onDamaged,
-            ReadObserver observer) {
+            Runnable onDamaged) {
+        this.raft = raft;
+        this.holds = holds;
         this.store = store;
         this.tasks = tasks;
         this.links = links;
         this.usable = usable;
         this.bytesPerSecond = bytesPerSecond;
         this.onDamaged = onDamaged;
-        this.observer = observer;
     }
 
-    /** The lowest index that a snapshot under way reflects: the log behind it is needed when it has arrived. */
-    public long neededFrom() {
-        long needed = Long.MAX_VALUE;
-        if (pieces.isEmpty()) {
-            return needed;
-        }
-        for (Piece piece : pieces.values()) {
-            SnapshotHead head = piece.head;
-            needed = head == null ? needed : Math.min(needed, head.index() + 1);
-        }
-        return needed;
-    }
-
-    /** What a member got a part of a while ago, and can go on with after a restart; null when that is nothing, or gone. */
+    /**
+     * The snapshot that a member has begun. It may be restoring it, or go on with it after a restart.
+     *
+     * @return null if there is none, if the member could not use it, or if the log after it is gone
+     */
     @Nullable
     SnapshotHead fetchedBy(int member) {
-        Piece piece = pieces.get(member);
-        return piece == null || hadAll(piece) ? null : piece.head;
+        Piece piece = pieceOf(member);
+        SnapshotHead head = piece == null || (piece.isRefused && hadAll(piece)) ? null : piece.head;
+        return head == null || head.index() + 1 < raft.firstIndex() ? null : head;
+    }
+
+    private @Nullable Piece pieceOf(int member) {
+        for (int i = 0; i < pieces.size(); i++) {
+            if (pieces.get(i).member == member) {
+                return pieces.get(i);
+            }
+        }
+        return null;
     }
 
     /** A member asks for bytes. What it asked for before is of no use to it any more. */
     public void onRequest(int member, SnapshotRequestDecoder request, long nowNs) {
-        Piece piece = pieces.get(member);
+        Piece piece = pieceOf(member);
         if (piece == null) {
-            piece = new Piece();
-            pieces.put(member, piece);
+            piece = new Piece(member);
+            pieces.add(piece);
         }
-        piece.asked(request, nowNs);
+        boolean isProgress = piece.asked(request, nowNs);
         if (!piece.isReading) {
             checkIfRefused(piece, request);
             read(member, piece, request.snapshotId(), request.position(), Math.min(request.count(), PIECE_BYTES));
+        }
+        SnapshotHead head = piece.head;
+        if (head != null && head.id() == request.snapshotId() && (isProgress || piece.announced != head)) {
+            holds.renew(member, head.index(), nowNs);
+            announce(piece, head, nowNs);
+        }
+    }
+
+    private void announce(Piece piece, SnapshotHead head, long nowNs) {
+        if (piece.announced != head) {
+            piece.announced = head;
+            piece.beganAtNs = nowNs;
+            piece.isEndLogged = false;
+            log(piece, head, "begins to send", "");
+        }
+    }
+
+    private void log(Piece piece, SnapshotHead head, String event, String details) {
+        Warnings.info(
+                LOG,
+                Warnings.nameOf(raft) + " " + event + " the snapshot at index " + head.index() + " to node "
+                        + piece.member + details);
+    }
+
+    /** One of a member's {@link HoldRequests}. */
+    public void onHoldRequest(int member, SnapshotRequestDecoder request, long nowNs) {
+        Piece piece = pieceOf(member);
+        if (request.index() == HoldRequests.RELEASE) {
+            holds.release(member);
+            if (piece != null) {
+                piece.isRefused = true;
+            }
+            return;
+        }
+        holds.renew(member, request.index(), nowNs);
+        if (piece != null && piece.askedId == request.snapshotId()) {
+            piece.gotOnAtNs = nowNs;
+        }
+    }
+
+    /** The log after the member's snapshot is released, so the rest of that snapshot is of no use to it. */
+    public void abort(int member) {
+        Piece piece = pieceOf(member);
+        if (piece != null) {
+            piece.isAborted = true;
         }
     }
 
@@ -156,6 +220,7 @@ public final class SnapshotSource {
         SnapshotHead head = piece.head;
         if (hadAll(piece) && head != null && request.snapshotId() == piece.id && request.position() == 0) {
             piece.isLast = false;
+            piece.isRefused = true;
             tasks.submit(
                     () -> check(head),
                     isWell -> {
@@ -204,15 +269,15 @@ public final class SnapshotSource {
         }
         piece.buffers();
         piece.isReading = true;
-        observer.onRead(member, true);
+        raft.onSnapshotRead(member, true);
         tasks.submit(
                 () -> readHere(piece, head, position, count),
                 length -> {
-                    observer.onRead(member, false);
+                    raft.onSnapshotRead(member, false);
                     answer(piece, id, position, length);
                 },
                 e -> {
-                    observer.onRead(member, false);
+                    raft.onSnapshotRead(member, false);
                     failed(piece, head, e);
                     answer(piece, id, position, 0);
                 });
@@ -273,8 +338,32 @@ public final class SnapshotSource {
         long sinceNs = Math.min(nowNs - allowedAtNs, 1_000_000_000L);
         allowance = Math.min(PIECE_BYTES, allowance + (long) (sinceNs / 1e9 * bytesPerSecond));
         allowedAtNs = nowNs;
-        pieces.forEach((member, piece) -> send(piece, links.to(member)));
-        pieces.values().removeIf(piece -> isOver(piece, nowNs));
+        for (int i = 0, left = pieces.size(); left > 0; left--) {
+            Piece piece = pieces.get(i);
+            long allowed = allowance;
+            send(piece, links.to(piece.member));
+            logIfSent(piece, nowNs);
+            if (isOver(piece, nowNs)) {
+                pieces.remove(i);
+            } else if (allowance < allowed) {
+                pieces.add(pieces.remove(i));
+            } else {
+                i++;
+            }
+        }
+    }
+
+    private void logIfSent(Piece piece, long nowNs) {
+        SnapshotHead head = piece.head;
+        if (head != null && !piece.isEndLogged && !piece.isReading && hadAll(piece)) {
+            piece.isEndLogged = true;
+            log(piece, head, "has sent", ", in " + (nowNs - piece.beganAtNs) / 1_000_000 + " ms");
+        }
+    }
+
+    /** Whether the log is kept for that member until it has caught up. */
+    boolean holdsLogFor(int member) {
+        return holds.has(member);
     }
 
     /** Gives up the memory of pieces that were sent. */
@@ -282,7 +371,7 @@ public final class SnapshotSource {
         if (pieces.isEmpty()) {
             return;
         }
-        for (Piece piece : pieces.values()) {
+        for (Piece piece : pieces) {
             if (!piece.isReading && piece.sent == piece.length) {
                 piece.buffers = null;
             }
@@ -317,14 +406,11 @@ public final class SnapshotSource {
 
     /** Closes the files of members that need no snapshot any more, without waiting until they have been silent for long. */
     public void endTransfers(IntPredicate hasCaughtUp) {
-        pieces.entrySet().removeIf(entry -> {
-            Piece piece = entry.getValue();
-            return closeIf(piece, piece.sent == piece.length && hasCaughtUp.test(entry.getKey()));
-        });
+        pieces.removeIf(piece -> closeIf(piece, piece.sent == piece.length && hasCaughtUp.test(piece.member)));
     }
 
     private boolean isOver(Piece piece, long nowNs) {
-        return closeIf(piece, nowNs - piece.gotOnAtNs >= IDLE_NS);
+        return closeIf(piece, piece.isAborted || nowNs - piece.gotOnAtNs >= LogHolds.IDLE_NS);
     }
 
     private boolean closeIf(Piece piece, boolean isUseless) {
@@ -332,6 +418,10 @@ public final class SnapshotSource {
         SnapshotStore.Sending file = piece.file;
         if (isOver && file != null) {
             Warnings.closeOrWarn(LOG, tasks, file);
+        }
+        SnapshotHead head = piece.announced;
+        if (isOver && head != null && !piece.isEndLogged) {
+            log(piece, head, "stops sending", piece.isAborted ? ", for lack of room" : ", which asks for no more");
         }
         return isOver;
     }

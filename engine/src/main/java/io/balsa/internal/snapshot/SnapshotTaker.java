@@ -416,6 +416,11 @@ public final class SnapshotTaker {
         return !isWithout && usable.isReplacementPending();
     }
 
+    /** The length of the last snapshot that was written; 0 for none. */
+    public long newestBytes() {
+        return newestBytes;
+    }
+
     /** How many snapshots were written. */
     public long writtenCount() {
         return writtenCount;

@@ -57,6 +57,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             ResultsInLimit::new,
             FreshReads::new,
             SnapshotTruth::new,
+            SnapshotsEnd::new,
             DivergedFenced::new,
             ChosenStateStays::new,
             StateRecovery::new,

@@ -316,6 +316,16 @@ public final class SentFrame {
         return kind == Kind.SNAPSHOT_OFFER ? snapshotOffer.index() : snapshotRequest.index();
     }
 
+    /** False also for a request that only asks to keep the log. */
+    public boolean asksForSnapshotBytes() {
+        return kind == Kind.SNAPSHOT_REQUEST && snapshotRequest.count() > 0;
+    }
+
+    /** False also for a chunk that says that the snapshot is gone. */
+    public boolean hasSnapshotBytes() {
+        return kind == Kind.SNAPSHOT_CHUNK && snapshotChunk.bytesLength() > 0;
+    }
+
     /** Where in the snapshot the bytes begin that are asked for, or come. */
     public long snapshotPosition() {
         return kind == Kind.SNAPSHOT_REQUEST ? snapshotRequest.position() : snapshotChunk.position();

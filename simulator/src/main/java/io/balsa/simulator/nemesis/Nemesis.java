@@ -18,6 +18,7 @@ public final class Nemesis {
     private static final int LOST_SNAPSHOTS = SNAPSHOTS + 64;
     private static final int SNAPSHOT_LOSS = SNAPSHOTS + 65;
     private static final int PAUSES = SNAPSHOTS + 73;
+    private static final int SLOW_TRANSFERS = SNAPSHOTS + 92;
     private static final int MEMBERS = 1 << 9;
     private static final int SESSIONS = 1 << 10;
     private static final int LEASES = 1 << 11;
@@ -77,7 +78,8 @@ public final class Nemesis {
         Plan plan = DivergenceTrouble.draw(new Chance(seed).branch(DIVERGENCES), drawUnchecked(seed, nodes));
         plan = DisputeTrouble.draw(new Chance(seed).branch(DISPUTES), plan);
         plan = LongOutput.draw(new Chance(seed).branch(LONG_OUTPUT), plan);
-        return plan.and(new RepairTrouble(new Chance(seed).branch(REPAIRS), plan).draw());
+        plan = plan.and(new RepairTrouble(new Chance(seed).branch(REPAIRS), plan).draw());
+        return SlowTransfers.draw(new Chance(seed).branch(SLOW_TRANSFERS), plan);
     }
 
     /** The plan of a seed with a dispute that the operator ends, if it has snapshots and several nodes. */

@@ -1,0 +1,284 @@
+package io.balsa.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.CapturedLog;
+import io.balsa.codec.SnapshotRequestDecoder;
+import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.node.Counter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Under steady writes, a member that is behind gets one snapshot and then the log, however long that takes. A turn is a millisecond. */
+@Timeout(60)
+class SlowTransferTest {
+    private static final int RATE = 64 * 1024;
+    private static final int TURNS_PER_WRITE = 20;
+    /** Longer than a member keeps the log for one that is silent. */
+    private static final int LONG_TURNS = 40_000;
+
+    private static final long MIN_FREE_BYTES = 1 << 30;
+
+    private final List<Runnable> heldTasks = new ArrayList<>();
+    private TurnedCluster cluster = new TurnedCluster(3);
+    private boolean holdsTasks;
+    private int turns;
+
+    /** Returns a follower that needs a snapshot which takes so many seconds to send. */
+    private Node returning(int seconds) {
+        return cluster.start(stopFollowers(1, seconds).getFirst());
+    }
+
+    private List<Integer> stopFollowers(int count, int seconds) {
+        cluster.keepSnapshots(new SnapshotConfig(2048, 0, 0, RATE, MIN_FREE_BYTES));
+        for (Node node : List.copyOf(cluster.nodes.values())) {
+            cluster.kill(node);
+            cluster.start(node.id).adder.padding = seconds * RATE;
+        }
+        List<Integer> stopped = new ArrayList<>();
+        while (stopped.size() < count) {
+            stopped.add(cluster.follower().id);
+            cluster.kill(cluster.follower());
+        }
+        writeUntil("a purge", () -> leader().loop.raft().firstIndex() > 50);
+        cluster.background = task -> {
+            if (holdsTasks) {
+                heldTasks.add(task);
+            } else {
+                task.run();
+            }
+        };
+        return stopped;
+    }
+
+    private Node leader() {
+        return cluster.nodes.values().stream()
+                .filter(Node::isLeader)
+                .findFirst()
+                .orElse(cluster.nodes.values().iterator().next());
+    }
+
+    private void write(int count) {
+        for (int i = 0; i < count; i++) {
+            if (turns++ % TURNS_PER_WRITE == 0) {
+                leader().add(1);
+            }
+            cluster.turn();
+        }
+    }
+
+    private void writeUntil(String what, BooleanSupplier condition) {
+        for (int i = 0; i < 2 * LONG_TURNS && !condition.getAsBoolean(); i++) {
+            write(1);
+        }
+        assertThat(condition.getAsBoolean()).as(what).isTrue();
+    }
+
+    private void awaitCatchUp(Node node) {
+        writeUntil("the catch-up", () -> node.adder.sum() == leader().adder.sum());
+    }
+
+    private void assertCatchesUpWith(Node node, int snapshots) {
+        awaitCatchUp(node);
+        write(2000);
+        assertThat(node.count(Counter.SNAPSHOTS_INSTALLED)).isEqualTo(snapshots);
+        assertLogsAreCompacted();
+    }
+
+    private void assertLogsAreCompacted() {
+        cluster.nodes.values().stream().filter(node -> node.adder.padding > 0).forEach(node -> {
+            assertThat(heldEntries(node)).as("node %d", node.id).isNotPositive();
+        });
+    }
+
+    private long heldEntries(Node node) {
+        return cluster.store(node.id).list().getLast().index()
+                + 1
+                - node.loop.raft().firstIndex();
+    }
+
+    /** Appends carry one entry, and the next waits for the reply. */
+    private void useNarrowWindow() {
+        cluster = new TurnedCluster(
+                3,
+                TestConfigs.raft().toBuilder()
+                        .tailEntries(16)
+                        .maxAppendBytes(1)
+                        .windowMessages(1)
+                        .build(),
+                TestConfigs.limits());
+    }
+
+    private void runHeldTasks() {
+        holdsTasks = false;
+        heldTasks.forEach(Runnable::run);
+        heldTasks.clear();
+    }
+
+    /** The member has asked for a short snapshot, and its disk and state machine then stand still. */
+    private Node stalledAfterTransfer() {
+        Node back = returning(0);
+        cluster.network.link(back.id, leader().id).dropWhere(frame -> {
+            ReceivedFrame received = new ReceivedFrame();
+            holdsTasks |= received.wrap(frame, 0, frame.capacity())
+                    && received.template() == SnapshotRequestDecoder.TEMPLATE_ID;
+            return false;
+        });
+        writeUntil("a request", () -> holdsTasks);
+        cluster.network.heal();
+        return back;
+    }
+
+    @Test
+    void oneSnapshotSufficesWhileTheLeaderTakesSeveral() {
+        Node back = returning(5);
+        long taken = leader().count(Counter.SNAPSHOTS);
+
+        assertCatchesUpWith(back, 1);
+        assertThat(leader().count(Counter.SNAPSHOTS)).isGreaterThan(taken + 3);
+    }
+
+    @Test
+    void theLogIsKeptDuringASlowRestore() {
+        Node back = stalledAfterTransfer();
+        write(LONG_TURNS);
+        runHeldTasks();
+
+        assertCatchesUpWith(back, 1);
+    }
+
+    @Test
+    void theLogIsKeptWhileTheMemberCopiesItSlowly() {
+        useNarrowWindow();
+        Node back = returning(5);
+        writeUntil("a snapshot", () -> back.count(Counter.SNAPSHOTS_INSTALLED) == 1);
+        crawl(back, LONG_TURNS);
+
+        assertThat(back.adder.sum()).isLessThan(leader().adder.sum() - 200);
+        assertCatchesUpWith(back, 1);
+    }
+
+    /** The member acknowledges entries more slowly than they are written. */
+    private void crawl(Node node, int count) {
+        for (int i = 0; i < count; i += 2 * TURNS_PER_WRITE) {
+            node.journal.holdDurability(true);
+            write(2 * TURNS_PER_WRITE - 1);
+            node.journal.holdDurability(false);
+            write(1);
+        }
+    }
+
+    @Test
+    void aMemberThatRestartsAfterItsSnapshotNeedsNoOther() {
+        useNarrowWindow();
+        Node back = returning(5);
+        writeUntil("a snapshot", () -> back.count(Counter.SNAPSHOTS_INSTALLED) == 1);
+        cluster.kill(back);
+        write(3000);
+        Node again = cluster.start(back.id);
+        crawl(again, LONG_TURNS);
+
+        assertCatchesUpWith(again, 0);
+    }
+
+    @Test
+    void aNewLeaderHasTheLogToo() {
+        Node back = returning(8);
+        write(4000);
+        Node first = leader();
+        first.cluster.transfer(6 - first.id - back.id, Duration.ofSeconds(5));
+        writeUntil("another leader", () -> leader().isLeader() && leader() != first);
+
+        assertCatchesUpWith(back, 1);
+    }
+
+    @Test
+    void twoMembersShareTheRate() {
+        cluster = new TurnedCluster(5);
+        List<Node> back = stopFollowers(2, 8).stream().map(cluster::start).toList();
+        AtomicInteger[] frames = {new AtomicInteger(), new AtomicInteger()};
+        for (int i = 0; i < 2; i++) {
+            AtomicInteger chunks = frames[i];
+            cluster.network.link(leader().id, back.get(i).id).dropWhere(frame -> {
+                chunks.addAndGet(frame.capacity() > 1024 ? 1 : 0);
+                return false;
+            });
+        }
+        write(3500);
+
+        assertThat(frames).allMatch(chunks -> chunks.get() >= 3);
+        awaitCatchUp(back.getLast());
+        back.forEach(node -> assertCatchesUpWith(node, 1));
+    }
+
+    @Test
+    void theLogIsReleasedWhenTheMemberIsGone() {
+        Node back = returning(8);
+        write(5000);
+        assertThat(heldEntries(leader())).isPositive();
+        cluster.kill(back);
+        write(LONG_TURNS);
+
+        assertLogsAreCompacted();
+    }
+
+    @Test
+    void aFullDiskReleasesTheLog() {
+        Node back = returning(8);
+        write(4000);
+        Node source = leader();
+        assertThat(heldEntries(source)).isPositive();
+        source.journal.spareBytes(1 << 20);
+        write(100);
+
+        assertThat(heldEntries(source)).isNotPositive();
+        source.journal.spareBytes(Long.MAX_VALUE);
+        awaitCatchUp(back);
+    }
+
+    @Test
+    void theLogIsReleasedBeforeItFillsTheDisk() {
+        Node back = returning(12);
+        Node source = leader();
+        cluster.store(source.id).leaveFree(MIN_FREE_BYTES / 2);
+        write(5000);
+        assertThat(heldEntries(source)).as("a small disk still has room").isPositive();
+
+        cluster.store(source.id).leaveFree(MIN_FREE_BYTES / 5);
+        write(1100);
+        assertThat(heldEntries(source)).isNotPositive();
+        assertCatchesUpWith(back, 1);
+    }
+
+    @Test
+    void bothSidesLogTheTransfer() {
+        try (CapturedLog log = new CapturedLog("io.balsa.snapshot")) {
+            Node back = returning(2);
+            awaitCatchUp(back);
+            write(1000);
+
+            String member = "node " + back.id;
+            String source = "node " + leader().id;
+            for (String text : List.of(
+                    member + " begins to fetch the snapshot at index",
+                    member + " has installed the snapshot at index",
+                    member + " has caught up",
+                    source + " begins to send the snapshot at index",
+                    source + " has sent the snapshot at index")) {
+                // Other threads write the lines.
+                while (log.containing(text).isEmpty() && !Thread.currentThread().isInterrupted()) {
+                    LockSupport.parkNanos(1_000_000);
+                }
+                assertThat(log.containing(text)).as(text).isNotEmpty();
+            }
+        }
+    }
+}

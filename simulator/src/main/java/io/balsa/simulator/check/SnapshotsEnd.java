@@ -1,0 +1,112 @@
+package io.balsa.simulator.check;
+
+import io.balsa.simulator.Divergences;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.Storage;
+import io.balsa.simulator.frame.SentFrame;
+import org.agrona.collections.Int2ObjectHashMap;
+
+/**
+ * 56: a member that is behind does not fetch one snapshot after another. The count starts over when it has caught up, and with whatever may cost
+ * it a transfer: a restart, another term or sender, a fault of either disk, or a leap of the sender's clock.
+ */
+final class SnapshotsEnd extends Checker {
+    /** One should do. A delayed offer, or a partition that outlasts the sender's hold, adds another. */
+    private static final int MOST_IN_A_ROW = 3;
+
+    private static final long LEAP_NS = 10_000_000_000L;
+
+    private final Int2ObjectHashMap<Fetches> byNode = new Int2ObjectHashMap<>();
+
+    /** The snapshots of which a node has received bytes since it last caught up. */
+    private static final class Fetches {
+        int source;
+        long term;
+        long faults;
+        long clockOffsetNs;
+        long requestedIndex;
+        long fetchedIndex;
+        int count;
+        /** What the cluster had committed when the node reached {@link #fetchedIndex}. */
+        long goal = Long.MAX_VALUE;
+    }
+
+    SnapshotsEnd(ClusterView cluster) {
+        super(cluster);
+    }
+
+    @Override
+    void onEnd(NodeView node) {
+        byNode.remove(node.id());
+    }
+
+    @Override
+    void onSent(NodeView node, SentFrame frame) {
+        if (frame.asksForSnapshotBytes()) {
+            byNode.computeIfAbsent(node.id(), id -> new Fetches()).requestedIndex = frame.snapshotIndex();
+        }
+    }
+
+    @Override
+    void onTaken(NodeView node, SentFrame frame) {
+        Fetches fetches = byNode.get(node.id());
+        if (fetches == null) {
+            return;
+        }
+        if (frame.isAppend() && node.now().commit() >= frame.leaderCommit()) {
+            fetches.count = 0;
+        } else if (frame.hasSnapshotBytes() && fetches.requestedIndex != fetches.fetchedIndex) {
+            onAnother(node, fetches, frame.sender());
+        }
+    }
+
+    private void onAnother(NodeView node, Fetches fetches, int sender) {
+        Node member = node.node();
+        Node source = cluster.node(sender).node();
+        if (member == null || source == null || isExcused(member) || isExcused(source)) {
+            return;
+        }
+        long faults = member.storage().faultsInjected() + source.storage().faultsInjected();
+        long clockOffsetNs = source.monotonicNs() - source.virtualTimeNs();
+        boolean isUndisturbed = sender == fetches.source
+                && source.isLeader()
+                && source.term() == fetches.term
+                && faults == fetches.faults
+                && clockOffsetNs - fetches.clockOffsetNs < LEAP_NS;
+        fetches.count = isUndisturbed ? fetches.count + 1 : 1;
+        fetches.source = sender;
+        fetches.term = source.term();
+        fetches.faults = faults;
+        fetches.clockOffsetNs = clockOffsetNs;
+        fetches.fetchedIndex = fetches.requestedIndex;
+        fetches.goal = Long.MAX_VALUE;
+        require(
+                fetches.count <= MOST_IN_A_ROW,
+                node,
+                "fetches %d snapshots in a row from node %d, and does not catch up",
+                fetches.count,
+                sender);
+    }
+
+    /** Their snapshots may be useless, or their disk may have no room for the log. */
+    private static boolean isExcused(Node node) {
+        Storage disk = node.storage();
+        return disk.wasSnapshotHarmed()
+                || disk.reserve().wasEverFull()
+                || disk.needsRestart()
+                || Divergences.wasMadeToDiverge(node)
+                || Divergences.isFenced(node);
+    }
+
+    @Override
+    void onTurn(NodeView node) {
+        Fetches fetches = byNode.get(node.id());
+        if (fetches == null || node.now().commit() < fetches.fetchedIndex) {
+            return;
+        }
+        fetches.goal = Math.min(fetches.goal, cluster.committed().last());
+        if (node.now().commit() >= fetches.goal) {
+            fetches.count = 0;
+        }
+    }
+}
