@@ -69,6 +69,15 @@ public interface SnapshotStore extends Closeable {
         reject(head);
     }
 
+    /**
+     * Deletes an intact snapshot that is not needed. Transfers of it continue.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void delete(SnapshotHead head) throws IOException {
+        keepAsEvidence(head);
+    }
+
     /** Opens the raw bytes of a snapshot, to send them to another node. The snapshot stays on disk until the result is closed. */
     Sending send(SnapshotHead head) throws IOException;
 

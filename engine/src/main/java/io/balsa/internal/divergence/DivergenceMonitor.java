@@ -496,7 +496,7 @@ public final class DivergenceMonitor implements LoopPart {
         hasNews = true;
     }
 
-    private boolean isFenced(int member) {
+    public boolean isFenced(int member) {
         return member == context.raft().envelope().nodeId() ? service.isFenced() : votes.isFenced(member);
     }
 
@@ -549,9 +549,9 @@ public final class DivergenceMonitor implements LoopPart {
         if (dispute == null || snapshots == null || service.isDiscarded()) {
             return !service.isFenced() || awaitsState();
         }
-        if (!dispute.hasRequestedEvidence) {
+        if (!dispute.hasRequestedEvidence || (snapshots.awaitsRetry() && snapshots.areDeferred())) {
             dispute.hasRequestedEvidence = true;
-            snapshots.want();
+            snapshots.save();
         }
         return !snapshots.isTaking() && !snapshots.awaitsRetry();
     }

@@ -158,14 +158,21 @@ final class Fence {
         } else if (step == Step.STOPPING && isBetweenEntries && journal.hasKeptNotes()) {
             step = Step.KEEPING_EVIDENCE;
             snapshots.want();
-        } else if (step == Step.KEEPING_EVIDENCE
-                && !snapshots.isTaking()
-                && !(needsEvidence && snapshots.awaitsRetry())) {
-            step = Step.FETCHING;
+        } else if (step == Step.KEEPING_EVIDENCE) {
+            keepEvidence(snapshots, needsEvidence);
         } else if (step == Step.INSTALLED && head != null && !snapshots.isTaking()) {
             step = Step.SETTING_ASIDE;
             snapshots.setAsideBefore(head, () -> step = Step.DONE);
         }
         return step == Step.DONE;
+    }
+
+    /** An outvoted state is not worth a snapshot that would prevent a rollback. */
+    private void keepEvidence(Snapshots snapshots, boolean needsEvidence) {
+        if (needsEvidence && snapshots.awaitsRetry() && snapshots.areDeferred()) {
+            snapshots.save();
+        } else if (!snapshots.isTaking() && !(needsEvidence && snapshots.awaitsRetry())) {
+            step = Step.FETCHING;
+        }
     }
 }

@@ -40,7 +40,7 @@ final class Reports {
     private final Checks checks;
     private final Lineage lineage;
     private final Decisions decisions;
-    private final long stateHashFormat;
+    final long stateHashFormat;
 
     Reports(
             LoopContext context,

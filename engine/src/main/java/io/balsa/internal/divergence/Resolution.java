@@ -11,6 +11,7 @@ import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.wire.Decision;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.SnapshotHead;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,10 +139,25 @@ public final class Resolution {
             }
         }
         return votes.members()
-                .filter(peer -> peer.codeVersion != machine.codeVersion())
-                .map(peer -> "member " + peer.id + " has another codeVersion(); finish the upgrade first")
+                .map(this::incompatibility)
+                .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
+    }
+
+    private @Nullable String incompatibility(Peer peer) {
+        if (peer.codeVersion != machine.codeVersion()) {
+            return "member " + peer.id + " has another codeVersion(); finish the upgrade first";
+        }
+        if (monitor.snapshots != null && monitor.snapshots.areDeferred() && !peer.hasSameStateType) {
+            return "member " + peer.id + " has another type of state, and could not restore this one; upgrade it first";
+        }
+        return null;
+    }
+
+    /** Whether a member's last report showed the type of state that this replica has. */
+    public boolean hasSameStateType(int member) {
+        return votes.members().anyMatch(peer -> peer.id == member && peer.hasSameStateType);
     }
 
     private Attempt attemptOf(long token) {
@@ -175,13 +191,13 @@ public final class Resolution {
         SnapshotHead head = snapshots.newest();
         if (present.snapshotIndex == 0) {
             present.snapshotIndex = monitor.appliedIndex;
-            snapshots.want();
+            snapshots.save();
         } else if (head != null && holdsOwnState(head, present.snapshotIndex)) {
             return decide(present.token, head);
         } else if (snapshots.awaitsRetry()) {
             return refuse("it could not write a snapshot; its log says why");
         } else if (!snapshots.isTaking()) {
-            snapshots.want();
+            snapshots.save();
         }
         return reply(Step.WAITING, "it is writing a snapshot");
     }
@@ -219,6 +235,7 @@ public final class Resolution {
 
     /** Returns whether the member's state follows the same decision as this one. Only then are their checks compared. */
     boolean onReport(Peer peer, CheckReportDecoder report, Reports reports) {
+        peer.hasSameStateType = report.stateHashFormat() == reports.stateHashFormat;
         if (peer.decision.isAfter(decisions.followed())) {
             onLaterDecision(peer, report);
         } else if (isBehind(peer)) {

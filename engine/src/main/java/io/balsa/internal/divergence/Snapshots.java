@@ -12,6 +12,12 @@ public interface Snapshots {
     /** The next turn takes a snapshot. */
     void want();
 
+    /** As {@link #want}, also while snapshots are deferred for an upgrade: the state may be the right one, and must be saved. */
+    void save();
+
+    /** Whether snapshots are deferred, because the earlier release could not restore them. */
+    boolean areDeferred();
+
     /** Whether one that was wanted is still to be written. False after a failure. */
     boolean isTaking();
 

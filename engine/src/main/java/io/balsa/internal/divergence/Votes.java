@@ -50,6 +50,7 @@ final class Votes {
         long reportedIndex;
 
         long codeVersion;
+        boolean hasSameStateType;
         /** That its state follows. */
         Decision decision = Decision.NONE;
 

@@ -203,7 +203,7 @@ final class FrameRouter implements FrameReceiver {
             case SnapshotWantedDecoder.TEMPLATE_ID, SnapshotUnavailableDecoder.TEMPLATE_ID ->
                 snapshots.onLostState(received, frame);
             case BackfillRequestDecoder.TEMPLATE_ID, BackfillReplyDecoder.TEMPLATE_ID ->
-                snapshots.onBackfill(received, frame);
+                snapshots.backfills.onFrame(received, frame);
             case PauseRequestDecoder.TEMPLATE_ID, PauseReplyDecoder.TEMPLATE_ID ->
                 snapshots.taker.onPauseFrame(received, frame, context.clock().nowNs());
             default -> snapshots.onChunk(received.sender(), snapshotChunk.wrap(frame, body, block, received.version()));

@@ -1,7 +1,5 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.codec.BackfillReplyDecoder;
-import io.balsa.codec.BackfillRequestDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
@@ -18,13 +16,13 @@ import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
-import io.balsa.internal.snapshot.Backfill;
 import io.balsa.internal.snapshot.DivergedSnapshots;
 import io.balsa.internal.snapshot.FullDiskSnapshots;
 import io.balsa.internal.snapshot.HoldRequests;
 import io.balsa.internal.snapshot.LogHolds;
 import io.balsa.internal.snapshot.LostState;
 import io.balsa.internal.snapshot.PauseTurns;
+import io.balsa.internal.snapshot.RepairSnapshots;
 import io.balsa.internal.snapshot.SnapshotFetch;
 import io.balsa.internal.snapshot.SnapshotOffers;
 import io.balsa.internal.snapshot.SnapshotRequests;
@@ -78,6 +76,7 @@ final class NodeSnapshots
     private final DiskReport disk;
     private final boolean sharesDisk;
     final FeedSnapshots readers;
+    final Backfills backfills;
     private final UsableSnapshots usable;
     private long purgedBefore = 1;
     /** Null unless this node has no state. */
@@ -85,11 +84,11 @@ final class NodeSnapshots
     /** When a snapshot may next be taken for a member that has lost its state. */
     private long helpsAtNs = Long.MIN_VALUE;
 
-    /** Null unless the log is being filled up to the restored snapshot. */
-    private @Nullable Backfill backfill;
-
     /** Null unless this node has begun to fetch a snapshot, and has not caught up since. */
     private @Nullable HoldRequests holdRequests;
+
+    /** Null unless a snapshot that is deferred for an upgrade was taken for fenced members. */
+    private @Nullable RepairSnapshots forRepair;
 
     /** Null while the disk has room. */
     private @Nullable FullDiskSnapshots whileFull;
@@ -121,6 +120,7 @@ final class NodeSnapshots
         abortTransfer = source::abort;
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, this, heartbeatNs, setup.config());
         cursors = new CursorRetention(context.raft(), service, setup.config());
+        backfills = new Backfills(context, applier, cursors, versions);
         disk = new DiskReport(context, store, sharesDisk);
         readers = new FeedSnapshots(store, tasks, usable::onFailure);
         long patienceNs = PATIENCE * electionNs;
@@ -163,6 +163,18 @@ final class NodeSnapshots
         taker.want();
     }
 
+    /** The state is saved for good, so a snapshot that was taken for a repair stays too. */
+    @Override
+    public void save() {
+        forRepair = null;
+        taker.wantNow();
+    }
+
+    @Override
+    public boolean areDeferred() {
+        return service.schemas().defersSnapshots();
+    }
+
     @Override
     public boolean isTaking() {
         return taker.isTaking();
@@ -197,7 +209,15 @@ final class NodeSnapshots
     public void offerRepair(int member, long wantedIndex) {
         long leastIndex = resolution.leastOfferedIndex(wantedIndex);
         boolean isOffered = offers.offerFrom(context.raft(), member, leastIndex);
-        if (!isOffered && !taker.isWriting() && applier.appliedIndex() >= leastIndex) {
+        boolean isDue = !isOffered && !taker.isWriting() && applier.appliedIndex() >= leastIndex;
+        if (areDeferred() && resolution.hasSameStateType(member)) {
+            if (isDue && forRepair == null) {
+                forRepair = new RepairSnapshots(store, taker, tasks, applier.appliedIndex());
+            }
+            if (forRepair != null) {
+                forRepair.onRequest(member, leastIndex, nowNs());
+            }
+        } else if (isDue && forRepair == null) {
             taker.want();
         }
     }
@@ -207,6 +227,7 @@ final class NodeSnapshots
     public boolean mayOfferTo(int member) {
         Raft raft = context.raft();
         return raft.isTermDurable()
+                && (forRepair == null || forRepair.isFor(member))
                 && resolution.mayOffer()
                 && !service.isFenced()
                 && (!applier.divergence.isUndecided() || raft.needsSnapshot(member));
@@ -253,7 +274,7 @@ final class NodeSnapshots
     int poll() {
         long nowNs = context.clock().nowNs();
         int work = tasks.poll();
-        pollBackfill(nowNs);
+        backfills.poll(nowNs);
         long appliedBytes = applier.takeAppliedBytes();
         taker.onApplied(appliedBytes);
         compactIfFull(nowNs);
@@ -265,12 +286,13 @@ final class NodeSnapshots
         offers.keepLogFrom(applier.divergence.isUndecided() ? 0 : cursors.neededFrom());
 
         beginRequests();
-        if (context.raft().isTermDurable() && backfill == null) {
+        if (context.raft().isTermDurable() && backfills.isIdle()) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
             taker.poll(nowNs, turnPercent(), applier.appliedIndex());
         }
         requests.complete(taker);
+        pollRepair(nowNs);
         context.raft().members().onPauseStalled(taker.stalledNs(nowNs));
         source.poll(nowNs);
         pollFetch(nowNs);
@@ -319,34 +341,11 @@ final class NodeSnapshots
         }
     }
 
-    private void pollBackfill(long nowNs) {
-        Raft raft = context.raft();
-        SnapshotHead target = raft.backfillTarget();
-        if (backfill == null && target != null) {
-            backfill = new Backfill(raft, context.links(), context.raftConfig(), target);
-        }
-        if (backfill != null && !backfill.poll(nowNs, versions.of(raft.leaderId(), raft))) {
-            backfill = null;
-        }
-    }
-
-    /** A {@code BackfillRequest} or a {@code BackfillReply} (Rule 56). Both are rare, and so may allocate. */
-    void onBackfill(ReceivedFrame received, DirectBuffer frame) {
-        Raft raft = context.raft();
-        int body = received.bodyOffset();
-        int block = received.blockLength();
-        int version = received.version();
-        if (received.template() == BackfillRequestDecoder.TEMPLATE_ID && context.isLeader()) {
-            long index = new BackfillRequestDecoder()
-                    .wrap(frame, body, block, version)
-                    .snapshotIndex();
-            // A new leader may not have applied the entry that opened a cursor yet.
-            long heldFrom = applier.appliedIndex() < index ? raft.firstIndex() : cursors.neededFrom();
-            Backfill.reply(raft, context.links().to(received.sender()), index, heldFrom);
-        } else if (received.template() == BackfillReplyDecoder.TEMPLATE_ID
-                && backfill != null
-                && !HistoryId.differ(raft.envelope().history().id(), received.history())) {
-            backfill.onReply(received.sender(), new BackfillReplyDecoder().wrap(frame, body, block, version));
+    /** Once the schema is in force, the snapshot is one like any other. */
+    private void pollRepair(long nowNs) {
+        if (forRepair != null
+                && !(areDeferred() && forRepair.poll(nowNs, raft().firstIndex(), applier.divergence::isFenced))) {
+            forRepair = null;
         }
     }
 
@@ -386,7 +385,8 @@ final class NodeSnapshots
         return source.isIdle()
                 && fetch.isIdle()
                 && lost == null
-                && backfill == null
+                && backfills.isIdle()
+                && forRepair == null
                 && !taker.isReplacing()
                 && !taker.awaitsPause();
     }

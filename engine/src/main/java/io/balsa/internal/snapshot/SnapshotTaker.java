@@ -44,12 +44,16 @@ public final class SnapshotTaker {
     private long retryAtNs;
     private boolean awaitsRetry;
     private boolean isDeferring;
+    /** Until the next snapshot is written. */
+    private boolean overridesDeferral;
+
     private boolean isStarted;
     private volatile boolean isWanted;
     private boolean mayRepeatIndex;
     private boolean isWriting;
     private boolean isWithout;
     private long writtenCount;
+    private @Nullable SnapshotHead lastWritten;
     private long failedCount;
     private @Nullable Throwable lastFailure;
     private Listener listener = (_, _) -> {};
@@ -126,6 +130,18 @@ public final class SnapshotTaker {
         isWanted = true;
     }
 
+    /** As {@link #want}, also while snapshots are deferred for an upgrade. For a state that must be saved or sent before that can end. */
+    public void wantNow() {
+        isWanted = true;
+        awaitsRetry &= !service.schemas().defersSnapshots() || overridesDeferral;
+        overridesDeferral = service.schemas().defersSnapshots();
+    }
+
+    /** A snapshot that has failed since {@link #wantNow} is deferred again. */
+    void cancelWantNow() {
+        overridesDeferral = false;
+    }
+
     /** As {@link #want}, also if the newest snapshot is of the same index, and without the delay after a failure. */
     void wantAnother() {
         isWanted = true;
@@ -150,7 +166,7 @@ public final class SnapshotTaker {
         if (usable.poll(nowNs, isWriting || service.isDiscarded() ? 0 : appliedIndex)) {
             isWanted = true;
         }
-        if (service.schemas().defersSnapshots()) {
+        if (service.schemas().defersSnapshots() && !overridesDeferral) {
             defer(nowNs);
             return;
         }
@@ -200,6 +216,7 @@ public final class SnapshotTaker {
             turns().endWait();
         }
         if (head.index() < leastIndex) {
+            overridesDeferral = false;
             return;
         }
         ServiceSnapshot state;
@@ -364,6 +381,8 @@ public final class SnapshotTaker {
     private void written(Written written) {
         isWriting = false;
         output = null;
+        overridesDeferral = false;
+        lastWritten = written.head();
         writtenCount++;
         newestBytes = written.bytes();
         listener.onWritten(written.head(), written.bytes());
@@ -419,6 +438,11 @@ public final class SnapshotTaker {
     /** The length of the last snapshot that was written; 0 for none. */
     public long newestBytes() {
         return newestBytes;
+    }
+
+    @Nullable
+    SnapshotHead lastWritten() {
+        return lastWritten;
     }
 
     /** How many snapshots were written. */

@@ -85,6 +85,15 @@ final class KeptSnapshots {
         folder.setAside(kept.file, ending);
     }
 
+    /** Takes a snapshot off the list. Its file goes with its last reader. */
+    synchronized void delete(SnapshotHead head) throws IOException {
+        Kept kept = find(head);
+        newestFirst.remove(kept);
+        publish();
+        kept.isNeeded = false;
+        deleteUnlessRead(kept);
+    }
+
     /** Null if it is not kept any more. */
     synchronized @Nullable Path fileOf(SnapshotHead head) {
         for (Kept kept : newestFirst) {

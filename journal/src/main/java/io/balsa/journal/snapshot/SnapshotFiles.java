@@ -294,6 +294,11 @@ public final class SnapshotFiles implements SnapshotStore {
         kept.setAside(head, SnapshotName.DIVERGED);
     }
 
+    @Override
+    public void delete(SnapshotHead head) throws IOException {
+        kept.delete(head);
+    }
+
     private synchronized void noteRejected(long index) {
         // A file with a foreign name was never a snapshot of this node.
         if (index != Long.MAX_VALUE) {

@@ -54,6 +54,19 @@ class SnapshotFilesTest extends SnapshotStoreContract {
     }
 
     @Test
+    void aDeletedSnapshotGoesWithItsLastReader() throws IOException {
+        SnapshotFiles store = open();
+        write(store, 10);
+        write(store, 20);
+        try (InputStream twenty = store.read(head(20))) {
+            store.delete(head(20));
+            assertThat(store.list()).extracting(head -> head.index()).containsExactly(10L);
+            assertThat(twenty.readAllBytes()).isEqualTo(state(20, 100));
+        }
+        assertThat(names()).hasSize(1);
+    }
+
+    @Test
     void aSnapshotThatIsReadStaysUntilThatEnds() throws IOException {
         SnapshotFiles store = open();
         write(store, 10);

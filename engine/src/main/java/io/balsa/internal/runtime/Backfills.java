@@ -1,0 +1,66 @@
+package io.balsa.internal.runtime;
+
+import io.balsa.codec.BackfillReplyDecoder;
+import io.balsa.codec.BackfillRequestDecoder;
+import io.balsa.core.Raft;
+import io.balsa.internal.feed.CursorRetention;
+import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.request.MemberVersions;
+import io.balsa.internal.snapshot.Backfill;
+import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.spi.SnapshotHead;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs this node's {@link Backfill}, and answers those of other members. Loop thread. */
+final class Backfills {
+    private final LoopContext context;
+    private final Applier applier;
+    private final CursorRetention cursors;
+    private final MemberVersions versions;
+    /** Null unless the log is being filled up to the restored snapshot. */
+    private @Nullable Backfill backfill;
+
+    Backfills(LoopContext context, Applier applier, CursorRetention cursors, MemberVersions versions) {
+        this.context = context;
+        this.applier = applier;
+        this.cursors = cursors;
+        this.versions = versions;
+    }
+
+    void poll(long nowNs) {
+        Raft raft = context.raft();
+        SnapshotHead target = raft.backfillTarget();
+        if (backfill == null && target != null) {
+            backfill = new Backfill(raft, context.links(), context.raftConfig(), target);
+        }
+        if (backfill != null && !backfill.poll(nowNs, versions.of(raft.leaderId(), raft))) {
+            backfill = null;
+        }
+    }
+
+    /** A {@code BackfillRequest} or a {@code BackfillReply} (Rule 56). Both are rare, and so may allocate. */
+    void onFrame(ReceivedFrame received, DirectBuffer frame) {
+        Raft raft = context.raft();
+        int body = received.bodyOffset();
+        int block = received.blockLength();
+        int version = received.version();
+        if (received.template() == BackfillRequestDecoder.TEMPLATE_ID && context.isLeader()) {
+            long index = new BackfillRequestDecoder()
+                    .wrap(frame, body, block, version)
+                    .snapshotIndex();
+            // A new leader may not have applied the entry that opened a cursor yet.
+            long heldFrom = applier.appliedIndex() < index ? raft.firstIndex() : cursors.neededFrom();
+            Backfill.reply(raft, context.links().to(received.sender()), index, heldFrom);
+        } else if (received.template() == BackfillReplyDecoder.TEMPLATE_ID
+                && backfill != null
+                && !HistoryId.differ(raft.envelope().history().id(), received.history())) {
+            backfill.onReply(received.sender(), new BackfillReplyDecoder().wrap(frame, body, block, version));
+        }
+    }
+
+    boolean isIdle() {
+        return backfill == null;
+    }
+}
