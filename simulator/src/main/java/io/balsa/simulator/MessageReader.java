@@ -33,7 +33,7 @@ final class MessageReader {
             case REQUESTS -> MessageType.REQUESTS;
             case REPLIES -> MessageType.REPLIES;
             case SNAPSHOT_OFFER -> MessageType.SNAPSHOT_OFFER;
-            case SNAPSHOT_REQUEST -> MessageType.SNAPSHOT_REQUEST;
+            case SNAPSHOT_REQUEST -> frame.asksForSnapshotBytes() ? MessageType.SNAPSHOT_REQUEST : MessageType.OTHER;
             case SNAPSHOT_CHUNK -> MessageType.SNAPSHOT_CHUNK;
             case OTHER -> MessageType.OTHER;
         };
