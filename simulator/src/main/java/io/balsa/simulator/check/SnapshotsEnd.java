@@ -7,7 +7,7 @@ import io.balsa.simulator.frame.SentFrame;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * 56: a member that is behind does not fetch one snapshot after another. The count starts over when it has caught up, and with whatever may cost
+ * 57: a member that is behind does not fetch one snapshot after another. The count starts over when it has caught up, and with whatever may cost
  * it a transfer: a restart, another term or sender, a fault of either disk, or a leap of the sender's clock.
  */
 final class SnapshotsEnd extends Checker {

@@ -7,7 +7,7 @@ import io.balsa.simulator.nemesis.Plan;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Invariant 56: a member returns to a steady load, and the leader takes several snapshots during each transfer. */
+/** Invariant 57: a member returns to a steady load, and the leader takes several snapshots during each transfer. */
 class SlowTransferSeedsTest {
     private static final Plan PLAN = Plan.parse("seed=1 safety-ms=22000 think-ms=50 read-percent=0 segment-bytes=8192"
             + " heartbeat-percent=5 delay-spread-us=20000 max-sync-us=20000 append-bytes=512 window-messages=1"
