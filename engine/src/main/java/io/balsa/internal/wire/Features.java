@@ -96,6 +96,7 @@ public final class Features {
 
     /** {@code CLOCK_STEP} entries. */
     public static final int CLOCK_STEPS = 15;
+
     /** A {@code SnapshotRequest} for no bytes asks a member to keep its log. */
     public static final int LOG_HOLDS = 15;
 
