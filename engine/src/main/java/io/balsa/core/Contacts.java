@@ -290,6 +290,13 @@ final class Contacts {
         return term > ownTerm || term == ownTerm && index > ownIndex;
     }
 
+    /** Before the frames of a turn are read: after a pause, those of a removed member may have waited for any time. */
+    void onTurn() {
+        if (hasHeardEnoughOfLeavers()) {
+            state.connect();
+        }
+    }
+
     /** Once a turn: forgets who need not be spoken to any more, and finds out when this node itself is to go. */
     void poll() {
         if (state.leaderId() != 0 || !isBegun) {
@@ -305,7 +312,6 @@ final class Contacts {
             settled = null;
             changed = true;
         }
-        changed |= hasHeardEnoughOfLeavers();
         if (changed) {
             state.connect();
         }

@@ -81,6 +81,7 @@ public final class Raft {
     public void onTime(long nowNs) {
         state.nowNs(nowNs);
         state.pledge.onTurn(nowNs);
+        state.contacts.onTurn();
     }
 
     /**
