@@ -220,6 +220,20 @@ public final class OwnSession {
         return reservations != null && reservations.use(request, nowNs);
     }
 
+    /** The leader has refused a command of this session for lack of room. */
+    void onBusy() {
+        if (reservations != null) {
+            reservations.onBusy(nowNs);
+        }
+    }
+
+    /** A command of this session was applied. */
+    void onApplied() {
+        if (reservations != null) {
+            reservations.onApplied();
+        }
+    }
+
     /** Whether the node that would be asked answers requests about sessions, or the cluster. The first release drops them. */
     boolean isAnswered() {
         return isAnswered;

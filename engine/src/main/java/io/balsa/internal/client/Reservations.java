@@ -13,7 +13,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * Ids that callers have reserved. An open number retains the results of all later commands. So if one stays open, the cluster is asked to hold
- * it, and it is closed here (Rule 71). An id that is not used in time is settled as never applied. Loop thread.
+ * it, and it is closed here (Rule 71). An id that is not used in time is settled as never applied. So is one that keeps other commands out
+ * of a cluster that cannot hold it, because the leader has not heard every member or one runs an earlier release. Loop thread.
  */
 final class Reservations {
     /** An id that is used promptly needs no entry for a hold. */
@@ -21,6 +22,9 @@ final class Reservations {
 
     /** Half of the lowest {@code balsa.sessions.max-commands}. */
     private static final int HOLD_AFTER_COMMANDS = 512;
+
+    /** For so long other commands wait for an id that cannot be held. An id that is used promptly never expires early. */
+    private static final long MAX_STALL_NS = 1_000_000_000;
 
     private final Map<Long, Reservation> byNumber = new HashMap<>();
     private final TreeSet<Reservation> byDeadline = new TreeSet<>(Reservations::compareDeadlines);
@@ -32,6 +36,13 @@ final class Reservations {
     private final PendingCalls calls;
     private final OwnSession session;
     private long pausedUntilNs;
+    private boolean areHoldsRefused;
+    private boolean isLeaderOlder;
+
+    /** Whether the leader has refused a command for lack of room, and has applied none since. */
+    private boolean isStalled;
+
+    private long stalledSinceNs;
 
     private record Reservation(CommandId id, long reservedAtNs, long untilNs) {}
 
@@ -82,10 +93,9 @@ final class Reservations {
     /** Once a turn. {@code version}: of the leader, or 0. */
     void poll(long nowNs, int version) {
         while (!byDeadline.isEmpty() && nowNs - byDeadline.first().untilNs() >= 0) {
-            CommandId expired = byDeadline.removeFirst().id();
-            byNumber.remove(expired.number());
-            calls.unknownOutcomes().begin(expired);
+            expire(byDeadline.first());
         }
+        isLeaderOlder = version == 0 ? isLeaderOlder : version < Features.STRICT_ORDER;
         boolean mayAsk = version >= Features.STRICT_ORDER && nowNs - pausedUntilNs >= 0 && !calls.isClosed();
         while (!toHold.isEmpty()) {
             CommandId id = toHold.element().id();
@@ -100,6 +110,30 @@ final class Reservations {
                 return;
             }
         }
+    }
+
+    private void expire(Reservation unused) {
+        byDeadline.remove(unused);
+        byNumber.remove(unused.id().number());
+        calls.unknownOutcomes().begin(unused.id());
+    }
+
+    /** The leader has no room for a command of this session. */
+    void onBusy(long nowNs) {
+        Reservation oldest = byNumber.get(calls.numbers().lowest());
+        if (oldest == null || !(areHoldsRefused || isLeaderOlder)) {
+            return;
+        }
+        stalledSinceNs = isStalled ? stalledSinceNs : nowNs;
+        isStalled = true;
+        if (nowNs - stalledSinceNs >= MAX_STALL_NS && nowNs - oldest.reservedAtNs() >= MAX_STALL_NS) {
+            expire(oldest);
+        }
+    }
+
+    /** A command of this session was applied. */
+    void onApplied() {
+        isStalled = false;
     }
 
     private boolean needsHold(Reservation reservation, long nowNs) {
@@ -122,6 +156,7 @@ final class Reservations {
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             holds.onAnswered();
+            areHoldsRefused = false;
             if (length > 0 && result.getByte(offset) != 0) {
                 calls.numbers().close(reservation.id().number(), 1);
             }
@@ -132,6 +167,7 @@ final class Reservations {
             holds.onFailed();
             toHold.addFirst(reservation);
             boolean isLasting = reason == Reason.FAILED || OwnSession.isDenial(reason);
+            areHoldsRefused |= reason == Reason.FAILED;
             pausedUntilNs = session.nowNs() + (isLasting ? OwnSession.LONG_PAUSE_NS : OwnSession.PAUSE_NS);
         }
 

@@ -25,6 +25,9 @@ final class Retries {
     /** Handles the refusals that concern the order, and passes the others on. {@code expected}: as for {@link Sequencer#onGap}. */
     void onNotAppended(Request request, Reason reason, long expected, Listener listener) {
         boolean isAdmitted = request.stage == Sequencer.Stage.ADMITTED;
+        if (reason == Reason.BUSY && request.number != 0) {
+            session.onBusy();
+        }
         if (request.isVoid && reason != Reason.DISK_FULL && !OwnSession.isDenial(reason)) {
             sendAgain(request);
         } else if (!request.isChained()) {

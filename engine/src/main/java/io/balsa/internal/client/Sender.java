@@ -450,6 +450,9 @@ public final class Sender {
         if (!isNext || block.count() == 0 || block.count() > request.unanswered()) {
             return false;
         }
+        if (request.number != 0) {
+            session.onApplied();
+        }
         calls.applied(request, block);
         return true;
     }
