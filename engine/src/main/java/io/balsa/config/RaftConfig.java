@@ -75,6 +75,7 @@ public record RaftConfig(
                 .require(changes.learnerStartNs() > 0, "must be positive", "learner-start-limit")
                 .require(changes.slowDiskNs() >= 0, "must not be negative", "slow-disk-transfer-delay")
                 .require(changes.bootstrapWaitNs() >= 0, "must not be negative", "bootstrap-wait")
+                .require(changes.upgradeWaitNs() >= 0, "must not be negative", "upgrade-wait")
                 .require(leaseClockDriftNs >= 0, "must not be negative", "lease-clock-drift")
                 .require(isSkewLimit(maxClockSkewNs), "must be at least 1s, or 0s for no limit", "max-clock-skew")
                 .require(maxApplyLagNs > 0, "must be positive", "max-apply-lag")
@@ -198,7 +199,7 @@ public record RaftConfig(
     }
 
     /**
-     * The timeouts of membership changes, leadership transfers and bootstrap.
+     * The timeouts of membership changes, leadership transfers, bootstrap and upgrades.
      *
      * @param learnerTimeoutNs a change is refused if a new member has not caught up after this long
      * @param learnerSilenceNs a change is refused if a new member stops responding for this long
@@ -206,6 +207,7 @@ public record RaftConfig(
      * @param learnerStartNs a change is refused if a new member has never responded after this long
      * @param slowDiskNs a leader transfers leadership if its disk takes this long for a write that the others have committed; 0 for never
      * @param bootstrapWaitNs how long an empty node waits for all initial members before it bootstraps a cluster with a majority of them
+     * @param upgradeWaitNs how long a new version or schema waits for a member that is down and has not announced it
      */
     public record Changes(
             long learnerTimeoutNs,
@@ -213,14 +215,34 @@ public record RaftConfig(
             long priorityDelayNs,
             long learnerStartNs,
             long slowDiskNs,
-            long bootstrapWaitNs) {
+            long bootstrapWaitNs,
+            long upgradeWaitNs) {
         private static final long BOOTSTRAP_WAIT_NS = 5_000 * MS;
+        private static final long UPGRADE_WAIT_NS = 60_000 * MS;
 
         /** The defaults of {@code reference.conf}. */
         public static final Changes USUAL =
                 new Changes(1_800_000 * MS, 10_000 * MS, 10_000 * MS, 30_000 * MS, 500 * MS);
 
-        /** With the default bootstrap wait. */
+        /** With the default upgrade wait. */
+        public Changes(
+                long learnerTimeoutNs,
+                long learnerSilenceNs,
+                long priorityDelayNs,
+                long learnerStartNs,
+                long slowDiskNs,
+                long bootstrapWaitNs) {
+            this(
+                    learnerTimeoutNs,
+                    learnerSilenceNs,
+                    priorityDelayNs,
+                    learnerStartNs,
+                    slowDiskNs,
+                    bootstrapWaitNs,
+                    UPGRADE_WAIT_NS);
+        }
+
+        /** With the default bootstrap and upgrade waits. */
         public Changes(
                 long learnerTimeoutNs,
                 long learnerSilenceNs,
@@ -232,7 +254,26 @@ public record RaftConfig(
 
         /** A copy with another bootstrap wait. */
         public Changes bootstrapWaitNs(long value) {
-            return new Changes(learnerTimeoutNs, learnerSilenceNs, priorityDelayNs, learnerStartNs, slowDiskNs, value);
+            return new Changes(
+                    learnerTimeoutNs,
+                    learnerSilenceNs,
+                    priorityDelayNs,
+                    learnerStartNs,
+                    slowDiskNs,
+                    value,
+                    upgradeWaitNs);
+        }
+
+        /** A copy with another upgrade wait. */
+        public Changes upgradeWaitNs(long value) {
+            return new Changes(
+                    learnerTimeoutNs,
+                    learnerSilenceNs,
+                    priorityDelayNs,
+                    learnerStartNs,
+                    slowDiskNs,
+                    bootstrapWaitNs,
+                    value);
         }
 
         /** With {@code learnerStartNs} equal to {@code learnerSilenceNs}, and no leadership transfer because of a slow disk. */

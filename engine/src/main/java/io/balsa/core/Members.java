@@ -288,6 +288,11 @@ public final class Members {
         state.onOutdated(isOutdated);
     }
 
+    /** Whether a member is known to be too old for the log. */
+    public boolean isOutdated(int id) {
+        return state.isOutdated(id);
+    }
+
     /** Whether another member has not been heard for some election timeouts. */
     public boolean isSilent(int id) {
         return state.isSilent.test(id);

@@ -338,6 +338,10 @@ final class RaftState {
         onFenced(fenced);
     }
 
+    boolean isOutdated(int id) {
+        return outdated.test(id);
+    }
+
     /** Whether a member is known to be fenced or outdated, and so should not lead. */
     boolean isFenced(int id) {
         return fenced.test(id) || outdated.test(id);

@@ -44,7 +44,8 @@ class FormerMembersTest {
             Node paused = simulation.node(removed.id() % FOUNDERS + 1);
             simulation.network().isolate(removed.id());
             leader.changeMembers(
-                    MembershipChange.from(requireNonNull(leader.raft()).members().configurationIndex())
+                    MembershipChange.from(
+                                    requireNonNull(leader.raft()).members().configurationIndex())
                             .remove(removed.id()),
                     Duration.ofSeconds(10));
             simulation.advance(Duration.ofMillis(300));

@@ -53,7 +53,7 @@ final class Releases implements AutoCloseable {
         submit(1);
         assertThat(refusal(1, release)).isNull();
         assertThat(refusal(2, release)).isNull();
-        simulation.advance(Duration.ofSeconds(10));
+        simulation.advance(Duration.ofSeconds(70));
         for (int round = 0; round < 4; round++) {
             submit(1);
             simulation.node(1).takeSnapshot();

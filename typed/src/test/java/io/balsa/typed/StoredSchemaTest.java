@@ -133,7 +133,7 @@ class StoredSchemaTest {
         stopAll();
         start(simulation.node(1), second);
         start(simulation.node(2), second);
-        simulation.advance(Duration.ofSeconds(10));
+        simulation.advance(Duration.ofSeconds(70));
         submit(second, new Second.Credit(1, 100));
         Node older = simulation.node(3);
         start(older, first);
@@ -156,6 +156,21 @@ class StoredSchemaTest {
         start(older, second);
         settle();
         assertThat(balance()).isEqualTo(207);
+    }
+
+    @Test
+    void aRefusalSaysThatAMemberThatIsDownIsAwaited() {
+        Second large = new Second.Credit(1, 1L << 40);
+        begin(1, first);
+        upgrade(1);
+        upgrade(2);
+        simulation.node(3).crash();
+        simulation.advance(Duration.ofSeconds(10));
+        assertThatThrownBy(submit(second, large)::result)
+                .hasMessageContainingAll("member 3 is down and is awaited for up to 60 s", "balsa.raft.upgrade-wait");
+
+        simulation.advance(Duration.ofSeconds(60));
+        assertThat(submit(second, large).result()).isEqualTo(1L << 40);
     }
 
     @Test
@@ -304,7 +319,7 @@ class StoredSchemaTest {
         stopAll();
         start(simulation.node(2), renamed);
         start(simulation.node(3), renamed);
-        simulation.advance(Duration.ofSeconds(10));
+        simulation.advance(Duration.ofSeconds(70));
         Node older = simulation.node(1);
         start(older, first);
         settle();
@@ -352,7 +367,7 @@ class StoredSchemaTest {
         }
 
         simulation.node(1).crash();
-        simulation.advance(Duration.ofSeconds(10));
+        simulation.advance(Duration.ofSeconds(70));
         assertThat(submit(first, new First.Deposit(5)).result()).isEqualTo(5);
     }
 

@@ -73,6 +73,11 @@ public final class ClusterRequests implements LoopPart {
         return upgrades == null ? List.of() : upgrades.membersBehind();
     }
 
+    /** As {@link Upgrades#msUntilTurn}. */
+    public long msUntilUpgrade() {
+        return upgrades == null ? Long.MAX_VALUE : upgrades.msUntilTurn();
+    }
+
     boolean hasUpgrades() {
         return upgrades != null || Upgrades.areNeededBy(service);
     }

@@ -10,6 +10,7 @@ import io.balsa.codec.CodeReportEncoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.peer.Links.Link;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
@@ -22,9 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges {@code CodeReport}s, and knows what the members can apply (Rule 73). A report holds for one incarnation of its sender, because
- * the next may run other code. Only sending and receiving allocate. Loop thread.
+ * the next may run other code, and also while that member is down. Only sending and receiving allocate. Loop thread.
  */
 final class CodeReports {
+    /** A sleeping leader looks so often in each wait whether a member that is behind has gone down. */
+    private static final int LOOKS_PER_WAIT = 8;
+
     private final Int2ObjectHashMap<Report> reports = new Int2ObjectHashMap<>();
     private final Quorum.Score versionScore = this::versionOf;
     private final Quorum.Score schemaScore = this::schemaMatchOf;
@@ -32,6 +36,9 @@ final class CodeReports {
     private final Raft raft;
     private final MemberVersions wire;
     private final MemberCode own;
+    private final Absences absences;
+    private final AnnouncedCode announced;
+    private final Service service;
 
     private @Nullable Membership membership;
     private int[] memberIds = {};
@@ -41,7 +48,10 @@ final class CodeReports {
     /** @param isInformed whether the member has answered this node's report */
     private record Report(long incarnation, MemberCode code, boolean isOutdated, boolean isInformed) {}
 
-    CodeReports(LoopContext context, MemberVersions wire, MemberCode own) {
+    CodeReports(LoopContext context, Service service, MemberVersions wire, MemberCode own) {
+        this.service = service;
+        this.absences = new Absences(context);
+        this.announced = new AnnouncedCode(service.version().journal());
         this.context = context;
         this.raft = context.raft();
         this.wire = wire;
@@ -51,6 +61,7 @@ final class CodeReports {
 
     /** Sends this node's report to the running members that have not answered it. */
     void announce() {
+        absences.watch(memberIds());
         long nowNs = context.clock().nowNs();
         if (nowNs - nextAtNs < 0) {
             return;
@@ -101,12 +112,26 @@ final class CodeReports {
                         code,
                         isSenderOutdated,
                         isReply || (earlier != null && earlier.isInformed)));
+        if (isUpgrade(code)) {
+            announced.put(
+                    member,
+                    raft.envelope().lives().of(member),
+                    code,
+                    id -> raft.membership().find(id) != null);
+        }
         if (isSenderOutdated) {
             raft.members().onOutdated(this::isOutdated);
         }
         if (!isReply) {
             send(member, true);
         }
+    }
+
+    /** The members of a new log report too, which is not worth a note. */
+    private boolean isUpgrade(MemberCode code) {
+        String schema = service.schemas().committed();
+        return (raft.lastIndex() > 1 && code.version() > service.version().committed())
+                || (schema != null && code.schemaHash() != MemberCode.hashOf(schema));
     }
 
     /** This node is outdated, which the others must hear, or they would hand it the leadership. @return whether that is news */
@@ -125,12 +150,12 @@ final class CodeReports {
         return isSelf(member) ? isOutdated : report != null && report.isOutdated;
     }
 
-    /** The highest version that a majority has and no running member lacks. */
+    /** The highest version that a majority has and no awaited member lacks. */
     int commonVersion(boolean skipsUnheard) {
         return (int) common(versionScore, skipsUnheard);
     }
 
-    /** Whether a majority has this node's schema, and no running member lacks it. */
+    /** Whether a majority has this node's schema, and no awaited member lacks it. */
     boolean isSchemaCommon() {
         return common(schemaScore, false) > 0;
     }
@@ -138,7 +163,7 @@ final class CodeReports {
     private long common(Quorum.Score score, boolean skipsUnheard) {
         long common = Math.max(0, raft.members().quorum().reached(score));
         for (int member : memberIds()) {
-            if (isRunning(member) && !(skipsUnheard && wire.of(member, raft) == 0)) {
+            if (isAwaited(member) && !(skipsUnheard && wire.of(member, raft) == 0)) {
                 common = Math.min(common, score.of(member));
             }
         }
@@ -165,23 +190,42 @@ final class CodeReports {
         return false;
     }
 
-    /** Whether a running member is known to lack this node's version or schema. */
+    /** Whether an awaited member lacks this node's version or schema, or cannot report that it has them. */
     boolean isAnyBehind() {
         for (int member : memberIds()) {
             MemberCode code = codeOf(member);
-            if (code == null ? isRunning(member) && !mayAnswer(member) : !code.covers(own)) {
+            if (isAwaited(member) && (code == null ? !mayAnswer(member) : !code.covers(own))) {
                 return true;
             }
         }
         return false;
     }
 
-    /** The running members that are not known to have that code. */
+    /** When a leader that gets no other turn has to look at the members that are behind; {@link Long#MAX_VALUE} for never. */
+    long untilNextLookNs() {
+        // The end of this turn may have found a member silent.
+        absences.watch(memberIds());
+        long intervalNs = Math.max(
+                absences.waitNs() / LOOKS_PER_WAIT, context.raftConfig().electionTimeoutNs());
+        long untilNs = Long.MAX_VALUE;
+        for (int member : memberIds()) {
+            if (isBehind(member, own)) {
+                untilNs = Math.min(untilNs, isRunning(member) ? intervalNs : absences.remainingNs(member));
+            }
+        }
+        return untilNs;
+    }
+
+    private boolean isBehind(int member, MemberCode wanted) {
+        MemberCode code = codeOf(member);
+        return isAwaited(member) && (code == null || !code.covers(wanted));
+    }
+
+    /** The awaited members that are not known to have that code. */
     List<Integer> lacking(MemberCode wanted) {
         List<Integer> lacking = new ArrayList<>();
         for (int member : memberIds()) {
-            MemberCode code = codeOf(member);
-            if (isRunning(member) && (code == null || !code.covers(wanted))) {
+            if (isBehind(member, wanted)) {
                 lacking.add(member);
             }
         }
@@ -200,13 +244,18 @@ final class CodeReports {
         return others;
     }
 
-    /** Null if it is unknown, or the member is silent and may have been rolled back since. */
+    /** Null if it is unknown. A member that may be running has to report again after this node's restart. */
     private @Nullable MemberCode codeOf(int member) {
         if (isSelf(member)) {
             return own;
         }
         Report report = reportOf(member);
-        return report == null || !isRunning(member) ? null : report.code;
+        if (report != null) {
+            return report.code;
+        }
+        return isRunning(member)
+                ? null
+                : announced.of(member, raft.envelope().lives().of(member));
     }
 
     private @Nullable Report reportOf(int member) {
@@ -217,6 +266,16 @@ final class CodeReports {
     private boolean mayAnswer(int member) {
         int spoken = wire.of(member, raft);
         return !isSelf(member) && isRunning(member) && (spoken == 0 || spoken >= Features.UPGRADES);
+    }
+
+    /** The leader that began the log does not wait for a member that has never run. */
+    private boolean isAwaited(int member) {
+        boolean hasNeverRun = !isRunning(member) && wire.of(member, raft) == 0 && isFirstLeader();
+        return !hasNeverRun && absences.isAwaited(member);
+    }
+
+    private boolean isFirstLeader() {
+        return context.isLeader() && raft.firstIndex() == 1 && raft.lastIndex() > 0 && raft.termAt(1) == raft.term();
     }
 
     private boolean isRunning(int member) {

@@ -13,6 +13,7 @@ import io.balsa.spi.WarmUpAwareLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,7 @@ public final class Upgrades {
     }
 
     CodeReports reports() {
-        reports = reports == null ? new CodeReports(context, wire, own) : reports;
+        reports = reports == null ? new CodeReports(context, service, wire, own) : reports;
         return reports;
     }
 
@@ -178,6 +179,13 @@ public final class Upgrades {
                 || (polledIndex == service.reachedIndex() && !reports().isIncomplete());
     }
 
+    /** When a sleeping leader needs a turn, to end its wait for a member that is down; {@link Long#MAX_VALUE} for never. */
+    long msUntilTurn() {
+        long untilNs =
+                reports == null || !context.isLeader() || isOwnCommitted() ? Long.MAX_VALUE : reports.untilNextLookNs();
+        return untilNs == Long.MAX_VALUE ? untilNs : TimeUnit.NANOSECONDS.toMillis(untilNs) + 1;
+    }
+
     /** Whether no request waits. */
     boolean isQuiet() {
         return holds.isEmpty();
@@ -192,7 +200,7 @@ public final class Upgrades {
         }
     }
 
-    /** The running members that lack the newest code of which this node knows. */
+    /** The awaited members that lack the newest code of which this node knows. */
     List<Integer> membersBehind() {
         if (reports == null) {
             return List.of();
@@ -232,6 +240,13 @@ public final class Upgrades {
             StringJoiner ids = new StringJoiner(", ", "members ", " are not upgraded");
             behind.forEach(id -> ids.add(id.toString()));
             obstacles.add(ids.toString());
+        }
+        for (int member : behind) {
+            if (raft.members().isSilent(member)) {
+                obstacles.add("member " + member + " is down and is awaited for up to "
+                        + Math.ceilDiv(context.raftConfig().changes().upgradeWaitNs(), TimeUnit.SECONDS.toNanos(1))
+                        + " s (balsa.raft.upgrade-wait)");
+            }
         }
         if (service.version().isHeld()) {
             obstacles.add("the upgrade is held");

@@ -309,7 +309,9 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     @Override
     public long msUntilTimer() {
-        return parts.context.isLeader() ? parts.proposals.sessionClock.msUntilEntry() : Long.MAX_VALUE;
+        return parts.context.isLeader()
+                ? Math.min(parts.proposals.sessionClock.msUntilEntry(), parts.cluster.msUntilUpgrade())
+                : Long.MAX_VALUE;
     }
 
     /** The status between two turns. Loop thread. */

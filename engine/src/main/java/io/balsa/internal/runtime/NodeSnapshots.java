@@ -79,6 +79,8 @@ final class NodeSnapshots
     final Backfills backfills;
     private final UsableSnapshots usable;
     private long purgedBefore = 1;
+    /** Of the last snapshot that an outdated replica has stored without restoring it; 0 for none. */
+    private long skippedTo;
     /** Null unless this node has no state. */
     private @Nullable LostState lost;
     /** When a snapshot may next be taken for a member that has lost its state. */
@@ -286,7 +288,7 @@ final class NodeSnapshots
         offers.keepLogFrom(applier.divergence.isUndecided() ? 0 : cursors.neededFrom());
 
         beginRequests();
-        if (context.raft().isTermDurable() && backfills.isIdle()) {
+        if (context.raft().isTermDurable() && backfills.isIdle() && skippedTo == 0) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
             taker.poll(nowNs, turnPercent(), applier.appliedIndex());
@@ -299,7 +301,7 @@ final class NodeSnapshots
         if (!service.isFenced()) {
             offers.poll(context.raft(), nowNs);
         }
-        if (lost != null) {
+        if (lost != null && skippedTo == 0) {
             lost.poll(nowNs);
         }
         publishCounts();
@@ -353,6 +355,8 @@ final class NodeSnapshots
         if (lost != null) {
             requests.refuse(
                     "the node has lost its state; take the snapshot on another member, or once it has recovered");
+        } else if (skippedTo > 0) {
+            requests.refuse("the node is too old for the log; upgrade it, or take the snapshot on another member");
         } else if (service.isFenced()) {
             requests.refuse("the node has diverged; take the snapshot on another member, or after its repair");
         } else {
@@ -384,7 +388,7 @@ final class NodeSnapshots
     public boolean isIdle() {
         return source.isIdle()
                 && fetch.isIdle()
-                && lost == null
+                && (lost == null || skippedTo > 0)
                 && backfills.isIdle()
                 && forRepair == null
                 && !taker.isReplacing()
@@ -444,6 +448,11 @@ final class NodeSnapshots
         if (!context.raft().diskSpace().isFull()) {
             neededFrom = Math.min(neededFrom, cursors.limit(applier.divergence.neededFrom()));
         }
+        if (skippedTo > 0) {
+            // Its cursors and checks are those of a state that the log has left behind.
+            long heldFrom = holds.isEmpty() ? Long.MAX_VALUE : holds.neededFrom();
+            neededFrom = Math.min(Math.min(taker.neededFrom(), heldFrom), skippedTo + 1);
+        }
         // Snapshots that were fetched, and that the state machine does not have yet, may reach further than the log.
         if ((neededFrom > purgedBefore || isRepeated)
                 && neededFrom <= context.raft().commitIndex() + 1) {
@@ -459,9 +468,6 @@ final class NodeSnapshots
 
     /** What is fetched may end with an entry of this term, and so the term is durable first (Rule 1). */
     void onOffer(int member, SnapshotOfferDecoder offer) {
-        if (service.isOutdated()) {
-            return;
-        }
         Raft raft = context.raft();
         if (!resolution.onOffer(Decision.of(offer)) || raft.backfillTarget() != null) {
             return;
@@ -567,7 +573,13 @@ final class NodeSnapshots
     /** A state that has diverged counts as older than the right one of the same index. */
     @Override
     public long appliedIndex() {
-        return applier.appliedIndex() - (applier.divergence.awaitsState() ? 1 : 0);
+        return Math.max(skippedTo, applier.appliedIndex() - (applier.divergence.awaitsState() ? 1 : 0));
+    }
+
+    @Override
+    public void skipTo(SnapshotHead head) {
+        skippedTo = head.index();
+        context.raft().install(head);
     }
 
     @Override

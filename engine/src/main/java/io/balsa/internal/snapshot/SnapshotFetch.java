@@ -9,6 +9,7 @@ import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.statemachine.StoredSchemas.IncompatibleException;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
@@ -43,7 +44,9 @@ public final class SnapshotFetch {
         /** The disk, or the state machine, has to do something first. */
         BUSY,
         /** The snapshot is durable and verified, and the state machine is to discard its state before it reads it. */
-        VERIFIED
+        VERIFIED,
+        /** The snapshot is durable and verified, and the state machine is too old to read it (Rule 73). */
+        STORED
     }
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
@@ -109,6 +112,9 @@ public final class SnapshotFetch {
 
         /** The state machine takes the state over with {@code state}, and the log goes on behind the snapshot. */
         void install(SnapshotHead head, Runnable state);
+
+        /** The log goes on behind a snapshot that the outdated state machine does not get. */
+        void skipTo(SnapshotHead head);
 
         /** The state was discarded for a snapshot that then turned out to be damaged or gone. */
         void onStateLost();
@@ -295,7 +301,7 @@ public final class SnapshotFetch {
             hasAsked = false;
             return;
         }
-        if (service.canRestoreBeside(present.length())) {
+        if (!service.isOutdated() && service.canRestoreBeside(present.length())) {
             restoreBeside(present);
         } else {
             verify(present);
@@ -310,10 +316,30 @@ public final class SnapshotFetch {
                 },
                 restored -> install(present, restored),
                 e -> {
+                    if (isTooNew(present, e)) {
+                        state = State.STORED;
+                        return;
+                    }
                     unrestored = present.head();
                     appliedAtFailure = target.appliedIndex();
                     failed(e);
                 });
+    }
+
+    /** After a failed restore: whether the snapshot itself is intact, and this replica outdated. */
+    private boolean isTooNew(Fetched present, Throwable failure) {
+        return service.isOutdated()
+                && UsableSnapshots.causeOf(failure, IncompatibleException.class) != null
+                && store.list().stream().anyMatch(present.head()::isSame);
+    }
+
+    private void skipTo(SnapshotHead head) {
+        unrestored = null;
+        pauseNs = 0;
+        giveUp();
+        if (head.index() > target.appliedIndex()) {
+            target.skipTo(head);
+        }
     }
 
     /** The log gets on without that snapshot, and the next start would fail at it. No fetch begins meanwhile: it might be of the same one. */
@@ -358,7 +384,7 @@ public final class SnapshotFetch {
                     present.file().finish();
                     return present;
                 },
-                verified -> state = State.VERIFIED,
+                verified -> state = service.isOutdated() ? State.STORED : State.VERIFIED,
                 this::failed);
     }
 
@@ -373,6 +399,10 @@ public final class SnapshotFetch {
         service.discardState();
         tasks.submit(() -> restoreOrReject(head), restored -> install(present, restored), e -> {
             ProcessErrors.rethrow(e);
+            if (isTooNew(present, e)) {
+                state = State.STORED;
+                return;
+            }
             if (UsableSnapshots.isLoss(e) || service.isOutdated()) {
                 failed(e);
                 target.onStateLost();
@@ -410,6 +440,12 @@ public final class SnapshotFetch {
         }
         if (present != null && state == State.VERIFIED && !target.isWritingSnapshot()) {
             discardAndRestore(present);
+        }
+        if (present != null
+                && state == State.STORED
+                && !target.isWritingSnapshot()
+                && (service.isBetweenEntries() || service.isDiscarded())) {
+            skipTo(present.head());
         }
         if (present == null || state != State.ASKING || (hasAsked && nowNs - askedAtNs < waitNs)) {
             return;

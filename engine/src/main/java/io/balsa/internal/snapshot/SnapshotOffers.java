@@ -109,7 +109,9 @@ public final class SnapshotOffers {
                 continue;
             }
             SnapshotHead optional = source.holdsLogFor(member) ? begun : newest;
-            if (optional != null && optional.index() < keptFrom) {
+            if (newest.index() < keptFrom && raft.members().isOutdated(member)) {
+                offerToOutdated(raft, member, newest);
+            } else if (optional != null && optional.index() < keptFrom) {
                 offerIfShorter(raft, member, optional);
             }
         }
@@ -131,6 +133,13 @@ public final class SnapshotOffers {
         link.envelope(frame, SnapshotUnavailableEncoder.TEMPLATE_ID, SnapshotUnavailableEncoder.BLOCK_LENGTH);
         SnapshotUnavailableEncoder reply = new SnapshotUnavailableEncoder().wrap(frame, Envelope.LENGTH);
         link.send(frame, 0, reply.lastIndex(lastIndex).limit());
+    }
+
+    /** Rule 73: it takes no snapshots of its own, so it compacts its log with the leader's. It ignores one that it has. */
+    private void offerToOutdated(Raft raft, int member, SnapshotHead newest) {
+        if (raft.leaderId() == raft.envelope().nodeId() && !raft.members().isSilent(member)) {
+            offer(raft, member, newest);
+        }
     }
 
     private void offerIfShorter(Raft raft, int member, SnapshotHead newest) {

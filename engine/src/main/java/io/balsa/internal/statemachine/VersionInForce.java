@@ -86,6 +86,11 @@ public final class VersionInForce {
         return isHeld;
     }
 
+    /** For other notes about upgrades; null if the journal stores none. */
+    public @Nullable Journal journal() {
+        return journal;
+    }
+
     /** Why this replica applies nothing until it is upgraded; null if it does. */
     public @Nullable String outdatedReason() {
         return outdatedReason;

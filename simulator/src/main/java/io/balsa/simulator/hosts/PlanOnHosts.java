@@ -56,7 +56,8 @@ public final class PlanOnHosts {
     private static NodeOptions withoutPreferredLeaders(NodeOptions options) {
         RaftConfig.Changes usual = options.raft().changes();
         RaftConfig.Changes changes = new RaftConfig.Changes(usual.learnerTimeoutNs(), usual.learnerSilenceNs(), 0)
-                .bootstrapWaitNs(usual.bootstrapWaitNs());
+                .bootstrapWaitNs(usual.bootstrapWaitNs())
+                .upgradeWaitNs(usual.upgradeWaitNs());
         return options.raft(options.raft().toBuilder().changes(changes).build());
     }
 

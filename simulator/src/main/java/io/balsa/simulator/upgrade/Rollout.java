@@ -23,6 +23,9 @@ final class Rollout {
     private static final int COMMANDS_PER_STEP = 20;
     private static final double LOSS = 0.1;
 
+    /** In election timeouts: longer than it takes to find a member silent. */
+    private static final int SLOW_RESTART = 8;
+
     private enum Fault {
         POWER_CUT,
         PARTITION,
@@ -94,9 +97,9 @@ final class Rollout {
         List<Node> done = new ArrayList<>();
         while (!waiting.isEmpty()) {
             Node node = waiting.remove(chance.below(waiting.size()));
-            // With a majority upgraded, the release can come into force while an old member is down, which then cannot
-            // start.
-            boolean mayRestartOld = isHeld || done.isEmpty();
+            // With a majority upgraded and a short wait, the release can come into force while an old member is down,
+            // which then cannot start.
+            boolean mayRestartOld = isHeld || done.isEmpty() || waitsThroughRestarts();
             sharedIndex = done.size() <= 1 ? audit.committedIndex() : sharedIndex;
             node.takeSnapshot();
             load(1);
@@ -109,6 +112,24 @@ final class Rollout {
                 killLeader(node);
             }
             inject(pick(mayRestartOld ? simulation.nodes() : done));
+            if (waiting.size() == 1 && !isHeld && waitsThroughRestarts()) {
+                restartSlowly(waiting.getFirst());
+            }
+        }
+    }
+
+    private boolean waitsThroughRestarts() {
+        return simulation.options().node().raft().changes().upgradeWaitNs() > 2 * SLOW_RESTART * electionNs;
+    }
+
+    /** The last old member must still be able to run its release. */
+    private void restartSlowly(Node old) {
+        old.crash();
+        load(SLOW_RESTART);
+        old.start();
+        settle();
+        if (old.isOutdated()) {
+            throw new AssertionError("the release came into force while " + old + " was restarting");
         }
     }
 

@@ -46,6 +46,9 @@ public final class SchemaRun {
                     .build())
             .limits(NodeOptions.DEFAULT.limits().toBuilder().appliesPerTurn(1).build());
 
+    /** Of the seeds that wait for members that are down. The others have more outdated members. */
+    private static final Duration WAIT = SILENCE.multipliedBy(2);
+
     private final SplittableRandom random;
     private final Release initial;
     private final Map<Integer, Release> releases = new HashMap<>();
@@ -56,10 +59,11 @@ public final class SchemaRun {
 
     private SchemaRun(long seed) {
         random = new SplittableRandom(seed);
-        truth = new SchemaTruth(this::releaseOf, this::nowNs, seed % 2 == 0);
+        long waitNs = seed % 3 == 0 ? WAIT.toNanos() : 0;
+        truth = new SchemaTruth(this::releaseOf, this::nowNs, seed % 2 == 0, waitNs);
         initial = new Release(FAMILY, random.nextInt(1, Release.NEWEST));
         SimulationOptions options = SimulationOptions.of(random.nextInt(4) == 0 ? 5 : 3)
-                .node(random.nextBoolean() ? NodeOptions.DEFAULT : SMALL_STEPS);
+                .node(waiting(random.nextBoolean() ? NodeOptions.DEFAULT : SMALL_STEPS, waitNs));
         simulation = new Simulation(seed, options.stateMachine(() -> new VersionedMachine(initial, truth)));
         Checkers.all(simulation);
         simulation.observe(truth);
@@ -72,6 +76,12 @@ public final class SchemaRun {
         });
         simulation.nodes().forEach(node -> clients.add(simulation.client(node.id())));
         clients.add(simulation.remoteClient());
+    }
+
+    private static NodeOptions waiting(NodeOptions node, long waitNs) {
+        return node.raft(node.raft().toBuilder()
+                .changes(node.raft().changes().upgradeWaitNs(waitNs))
+                .build());
     }
 
     /**
@@ -158,6 +168,12 @@ public final class SchemaRun {
                 node.crash();
                 start(node, next);
             }
+        }
+        if (truth.waits() && behind.isUp()) {
+            // The last old member restarts slowly, or stays away for longer than the wait.
+            advance(SILENCE.dividedBy(2), () -> false);
+            behind.crash();
+            advance(SILENCE.multipliedBy(1 + random.nextInt(4)), () -> false);
         }
     }
 

@@ -19,15 +19,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Every replica, at every replay, interprets a command under the schema and the version that precede it in the log. No log has two
- * conflicting schemas. A newer schema or version is appended only without a hold, and when the members have it. No running member stops
+ * conflicting schemas. A newer schema or version is appended only without a hold, and when the members have it or have been down for the whole wait. No running member stops
  * at a command. All of that is judged from the entries and the releases that the run started, not from the engine's records.
  */
 final class SchemaTruth implements NodeObserver {
     private static final int NOT_HELD = -1;
     private static final long TIMEOUT_NS = NodeOptions.DEFAULT.raft().electionTimeoutNs();
-
-    /** A leader may believe a member's report until it finds that member silent. */
-    private static final long STALE_NS = 8 * TIMEOUT_NS;
 
     /** Whether each release also has its number as its highest version. */
     final boolean hasVersions;
@@ -36,7 +33,8 @@ final class SchemaTruth implements NodeObserver {
     private final LongSupplier clock;
     private final Map<Position, InForce> afterEntry = new HashMap<>();
     private final Map<Integer, Run> running = new HashMap<>();
-    private final List<Run> ended = new ArrayList<>();
+    private final long waitNs;
+    private final List<Ended> ended = new ArrayList<>();
     private long connectedSinceNs;
 
     private record Position(long index, long term) {}
@@ -48,13 +46,20 @@ final class SchemaTruth implements NodeObserver {
     private record InForce(
             @Nullable Release schema, @Nullable Release begun, int version, int heldAt) {}
 
-    /** @param atNs when it started, or when it ended */
     private record Run(int node, Release release, long atNs, long lastIndexAtStart) {}
 
-    SchemaTruth(IntFunction<Release> releaseOfNode, LongSupplier clock, boolean hasVersions) {
+    /** @param wasHeard whether every running member must have heard it at its end */
+    private record Ended(Run run, long atNs, boolean wasHeard) {}
+
+    SchemaTruth(IntFunction<Release> releaseOfNode, LongSupplier clock, boolean hasVersions, long waitNs) {
+        this.waitNs = waitNs;
         this.releaseOfNode = releaseOfNode;
         this.clock = clock;
         this.hasVersions = hasVersions;
+    }
+
+    boolean waits() {
+        return waitNs > 0;
     }
 
     void onNetwork(boolean isWhole) {
@@ -78,7 +83,7 @@ final class SchemaTruth implements NodeObserver {
     @Override
     public void onEnd(Node node) {
         if (running.remove(node.id()) instanceof Run run) {
-            ended.add(new Run(run.node, run.release, clock.getAsLong(), run.lastIndexAtStart));
+            ended.add(new Ended(run, clock.getAsLong(), isHeard(run)));
         }
     }
 
@@ -133,9 +138,8 @@ final class SchemaTruth implements NodeObserver {
     }
 
     private void requireReady(Node leader, boolean isHeld, int release) {
-        long nowNs = clock.getAsLong();
         require(!isHeld, "%s appends release %d during a hold", leader, release);
-        long ready = Stream.concat(running.values().stream(), ended.stream().filter(run -> nowNs - run.atNs < STALE_NS))
+        long ready = Stream.concat(running.values().stream(), ended.stream().map(Ended::run))
                 .filter(run -> run.release.version() >= release)
                 .map(Run::node)
                 .distinct()
@@ -146,14 +150,36 @@ final class SchemaTruth implements NodeObserver {
                 leader,
                 release);
         for (Run run : running.values()) {
-            boolean wasHeard = Math.max(run.atNs, connectedSinceNs) < nowNs - 2 * TIMEOUT_NS;
             require(
-                    run.release.version() >= release || !wasHeard,
+                    run.release.version() >= release || !isHeard(run),
                     "%s appends release %d, which %s lacks",
                     leader,
                     release,
                     run);
         }
+        for (Ended end : ended) {
+            require(
+                    !mustAwait(leader, end, release),
+                    "%s appends release %d without waiting for %s",
+                    leader,
+                    release,
+                    end);
+        }
+    }
+
+    private boolean isHeard(Run run) {
+        return Math.max(run.atNs, connectedSinceNs) < clock.getAsLong() - 2 * TIMEOUT_NS;
+    }
+
+    /** A leader may believe a later run of that member, or an earlier one if it missed the rollback. */
+    private boolean mustAwait(Node leader, Ended end, int release) {
+        boolean hasSeenIt = Objects.requireNonNull(running.get(leader.id())).atNs < end.atNs - 2 * TIMEOUT_NS;
+        return end.wasHeard
+                && end.run.release.version() < release
+                && clock.getAsLong() - end.atNs < waitNs
+                && Stream.concat(running.values().stream(), ended.stream().map(Ended::run))
+                        .filter(run -> run.node == end.run.node && (run.atNs >= end.atNs || !hasSeenIt))
+                        .noneMatch(run -> run.release.version() >= release);
     }
 
     @Override

@@ -32,6 +32,9 @@ class VersionInForceTest {
     private static final Duration TIMEOUT =
             Duration.ofNanos(NodeOptions.DEFAULT.raft().electionTimeoutNs());
 
+    private static final Duration WAIT =
+            Duration.ofNanos(NodeOptions.DEFAULT.raft().changes().upgradeWaitNs());
+
     private boolean restoresBeside = true;
     private final Simulation simulation =
             new Simulation(1, SimulationOptions.of(3).stateMachine(() -> new Machine(1)));
@@ -69,6 +72,58 @@ class VersionInForceTest {
         restart(2, 3);
 
         assertThat(submit()).isEqualTo("1 after 0>1");
+    }
+
+    @Test
+    void theLastOldNodeCanRestartWithItsOldRelease() {
+        restart(2, 1, 2);
+        simulation.node(3).crash();
+        simulation.advance(WAIT.minusSeconds(5));
+        assertThat(submit()).isEqualTo("1 after 0>1");
+        restart(1, 3, 2, 1);
+
+        assertThat(submit()).isEqualTo("1 after 0>1");
+    }
+
+    @Test
+    void aMemberThatAnnouncedTheReleaseIsNotAwaitedAfterAllOthersHaveRestarted() {
+        restart(2, 3);
+        simulation.node(3).crash();
+        restart(2, 1, 2);
+        simulation.advance(TIMEOUT.multipliedBy(6));
+
+        assertThat(submit()).isEqualTo("2 after 0>1 1>2");
+    }
+
+    @Test
+    void anAnnouncementEndsWithARollback() {
+        restart(2, 3);
+        restart(1, 3);
+        simulation.node(3).crash();
+        restart(2, 1, 2);
+        simulation.advance(WAIT.dividedBy(2));
+
+        assertThat(submit()).isEqualTo("1 after 0>1");
+    }
+
+    @Test
+    void anOutdatedMemberCompactsItsLogAndStillCounts() {
+        upgradeWithoutMember3();
+        simulation.network().heal();
+        settle();
+        Node old = simulation.node(3);
+        simulation.node(3 - simulation.leader().id()).crash();
+        long outdatedAt = old.lastIndex();
+        for (int i = 0; i < 300; i++) {
+            assertThat(submit()).isEqualTo("2 after 0>1 1>2");
+            if (i % 50 == 0) {
+                snapshotAll();
+            }
+        }
+
+        assertThat(old.isOutdated()).isTrue();
+        assertThat(old.firstIndex()).isGreaterThan(outdatedAt);
+        requireRefusal(1);
     }
 
     @Test
@@ -134,7 +189,7 @@ class VersionInForceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anOldMemberSurvivesANewerSnapshot(boolean hasRoom) {
+    void anOldMemberThatNeedsANewerSnapshotStillCounts(boolean hasRoom) {
         restoresBeside = hasRoom;
         upgradeWithoutMember3();
         Node old = simulation.node(3);
@@ -154,14 +209,22 @@ class VersionInForceTest {
                 .isGreaterThan(old.lastIndex() + 1);
         simulation.network().heal();
         simulation.advance(TIMEOUT.multipliedBy(20));
+        Node other = simulation.node(3 - simulation.leader().id());
+        other.crash();
+        assertThat(submit()).isEqualTo("2 after 0>1 1>2");
+        // Only the old member has that entry, so it has to lead, and to hand over.
+        simulation.leader().crash();
+        other.start();
+        simulation.advance(TIMEOUT.multipliedBy(20));
 
+        assertThat(submit()).isEqualTo("2 after 0>1 1>2");
         requireRefusal(1);
     }
 
     private void upgradeWithoutMember3() {
         restart(2, 1, 2);
         simulation.network().partition(List.of(3));
-        simulation.advance(TIMEOUT.multipliedBy(10));
+        simulation.advance(WAIT.plus(TIMEOUT.multipliedBy(10)));
         assertThat(submit()).isEqualTo("2 after 0>1 1>2");
     }
 

@@ -167,7 +167,8 @@ public final class Shard implements Loop {
                         0,
                         changes.learnerStartNs(),
                         changes.slowDiskNs(),
-                        0))
+                        0,
+                        changes.upgradeWaitNs()))
                 .build();
     }
 
