@@ -41,7 +41,7 @@ public record RaftConfig(
 
     /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public RaftConfig {
-        new Rules("balsa.raft")
+        Rules rules = new Rules("balsa.raft")
                 .require(electionTimeoutNs > 0, "must be positive", "election-timeout")
                 .require(heartbeatIntervalNs > 0, "must be positive", "heartbeat-interval")
                 .require(
@@ -68,18 +68,22 @@ public record RaftConfig(
                         "max-append-bytes")
                 .require(maxUncommittedBytes > 0, "must be positive", "max-uncommitted-bytes")
                 .require(Integer.bitCount(tailBytes) == 1, "must be a power of two", "tail-bytes")
-                .require(Integer.bitCount(tailEntries) == 1, "must be a power of two", "tail-entries")
-                .require(changes.learnerTimeoutNs() > 0, "must be positive", "learner-timeout")
+                .require(Integer.bitCount(tailEntries) == 1, "must be a power of two", "tail-entries");
+        requireValid(changes, rules)
+                .require(leaseClockDriftNs >= 0, "must not be negative", "lease-clock-drift")
+                .require(isSkewLimit(maxClockSkewNs), "must be at least 1s, or 0s for no limit", "max-clock-skew")
+                .require(maxApplyLagNs > 0, "must be positive", "max-apply-lag")
+                .enforce();
+    }
+
+    private static Rules requireValid(Changes changes, Rules rules) {
+        return rules.require(changes.learnerTimeoutNs() > 0, "must be positive", "learner-timeout")
                 .require(changes.learnerSilenceNs() > 0, "must be positive", "learner-silence-limit")
                 .require(changes.priorityDelayNs() >= 0, "must not be negative", "priority-transfer-delay")
                 .require(changes.learnerStartNs() > 0, "must be positive", "learner-start-limit")
                 .require(changes.slowDiskNs() >= 0, "must not be negative", "slow-disk-transfer-delay")
                 .require(changes.bootstrapWaitNs() >= 0, "must not be negative", "bootstrap-wait")
-                .require(changes.upgradeWaitNs() >= 0, "must not be negative", "upgrade-wait")
-                .require(leaseClockDriftNs >= 0, "must not be negative", "lease-clock-drift")
-                .require(isSkewLimit(maxClockSkewNs), "must be at least 1s, or 0s for no limit", "max-clock-skew")
-                .require(maxApplyLagNs > 0, "must be positive", "max-apply-lag")
-                .enforce();
+                .require(changes.upgradeWaitNs() >= 0, "must not be negative", "upgrade-wait");
     }
 
     /** With the default limit of the apply lag. */

@@ -382,20 +382,15 @@ public final class Raft {
         if (state.log.tail().isElastic()) {
             // A member that is silent must not make the tail of every group grow to its limit.
             long heardSinceNs = state.nowNs() - state.config.electionTimeoutNs();
-            long done = passedIndex(index);
+            long done = state.passedIndex(index);
             long sent = role == roles.leader ? roles.leader.progress().slowestMatch(heardSinceNs) : done;
             state.log.keepAfter(Math.min(done, sent));
         }
     }
 
-    /** An outdated member applies nothing more, so its tail keeps nothing for that. */
-    private long passedIndex(long appliedIndex) {
-        return state.isFenced && state.isOutdated(state.nodeId) ? state.commitIndex() : appliedIndex;
-    }
-
     /** Between turns: gives up memory that is not in use. Entries up to {@code appliedIndex} are read from the journal if a peer needs them. */
     public void releaseBuffers(long appliedIndex) {
-        state.log.releaseBuffers(passedIndex(appliedIndex));
+        state.log.releaseBuffers(state.passedIndex(appliedIndex));
         state.incoming.shrink();
         roles.leader.progress().releaseBuffers(role == roles.leader, state.log.lastIndex());
     }

@@ -338,6 +338,11 @@ final class RaftState {
         onFenced(fenced);
     }
 
+    /** An outdated member applies nothing more, so its tail keeps nothing for that. */
+    long passedIndex(long appliedIndex) {
+        return isFenced && isOutdated(nodeId) ? commitIndex() : appliedIndex;
+    }
+
     boolean isOutdated(int id) {
         return outdated.test(id);
     }

@@ -162,13 +162,11 @@ class StoredSchemaTest {
     void aRefusalSaysThatAMemberThatIsDownIsAwaited() {
         Second large = new Second.Credit(1, 1L << 40);
         begin(1, first);
-        upgrade(1);
-        upgrade(2);
+        List.of(1, 2).forEach(this::upgrade);
         simulation.node(3).crash();
         simulation.advance(Duration.ofSeconds(10));
         assertThatThrownBy(submit(second, large)::result)
                 .hasMessageContainingAll("member 3 is down and is awaited for up to 60 s", "balsa.raft.upgrade-wait");
-
         simulation.advance(Duration.ofSeconds(60));
         assertThat(submit(second, large).result()).isEqualTo(1L << 40);
     }

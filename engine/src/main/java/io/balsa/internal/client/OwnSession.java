@@ -227,8 +227,7 @@ public final class OwnSession {
         }
     }
 
-    /** A command of this session was applied. */
-    void onApplied() {
+    void onCommandApplied() {
         if (reservations != null) {
             reservations.onApplied();
         }

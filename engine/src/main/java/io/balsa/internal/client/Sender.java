@@ -451,7 +451,7 @@ public final class Sender {
             return false;
         }
         if (request.number != 0) {
-            session.onApplied();
+            session.onCommandApplied();
         }
         calls.applied(request, block);
         return true;

@@ -287,7 +287,7 @@ final class NodeSnapshots
         // A member that catches up from the log can decide a dispute. One that copies this state only repeats it.
         offers.keepLogFrom(applier.divergence.isUndecided() ? 0 : cursors.neededFrom());
 
-        beginRequests();
+        requests.beginOrRefuse(taker, service, applier.appliedIndex(), lost != null);
         if (context.raft().isTermDurable() && backfills.isIdle() && skippedTo == 0) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
@@ -348,19 +348,6 @@ final class NodeSnapshots
         if (forRepair != null
                 && !(areDeferred() && forRepair.poll(nowNs, raft().firstIndex(), applier.divergence::isFenced))) {
             forRepair = null;
-        }
-    }
-
-    private void beginRequests() {
-        if (lost != null) {
-            requests.refuse(
-                    "the node has lost its state; take the snapshot on another member, or once it has recovered");
-        } else if (skippedTo > 0) {
-            requests.refuse("the node is too old for the log; upgrade it, or take the snapshot on another member");
-        } else if (service.isFenced()) {
-            requests.refuse("the node has diverged; take the snapshot on another member, or after its repair");
-        } else {
-            requests.begin(taker, applier.appliedIndex());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.internal.snapshot;
 
+import io.balsa.internal.statemachine.Service;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,6 +46,19 @@ public final class SnapshotRequests {
         if (!waiting.isEmpty()) {
             waiting.removeIf(request ->
                     request.index == UNSEEN && request.done.completeExceptionally(new IllegalStateException(reason)));
+        }
+    }
+
+    /** As {@link #begin}, unless the replica has no state that is worth a snapshot. */
+    public void beginOrRefuse(SnapshotTaker taker, Service service, long appliedIndex, boolean isStateLost) {
+        if (isStateLost) {
+            refuse("the node has lost its state; take the snapshot on another member, or once it has recovered");
+        } else if (service.isOutdated() && taker.newestIndex() > appliedIndex) {
+            refuse("the node is too old for the log; upgrade it, or take the snapshot on another member");
+        } else if (service.isFenced()) {
+            refuse("the node has diverged; take the snapshot on another member, or after its repair");
+        } else {
+            begin(taker, appliedIndex);
         }
     }
 
