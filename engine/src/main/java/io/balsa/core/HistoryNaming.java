@@ -2,6 +2,7 @@ package io.balsa.core;
 
 import io.balsa.internal.membership.HistoryId;
 import org.agrona.collections.IntHashSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A leader gives an id to a log that an earlier release began (Rule 34). Two ids for one log would split the cluster, and members of earlier
@@ -10,7 +11,9 @@ import org.agrona.collections.IntHashSet;
  */
 final class HistoryNaming {
     private final RaftState state;
-    private final IntHashSet withoutId = new IntHashSet();
+    /** Null while there are none, as in every log that has had an id from its start. */
+    private @Nullable IntHashSet withoutId;
+
     private long term;
 
     HistoryNaming(RaftState state) {
@@ -23,6 +26,7 @@ final class HistoryNaming {
         if (HistoryId.isCommitted(history)) {
             state.history.name(history);
         } else if (history == HistoryId.UNNAMED) {
+            withoutId = withoutId == null ? new IntHashSet() : withoutId;
             withoutId.add(member);
         }
     }
@@ -31,7 +35,7 @@ final class HistoryNaming {
     void poll(Progress[] members) {
         forgetEarlierTerms();
         for (Progress member : members) {
-            if (!withoutId.contains(member.id)) {
+            if (withoutId == null || !withoutId.contains(member.id)) {
                 return;
             }
         }
@@ -43,7 +47,7 @@ final class HistoryNaming {
     private void forgetEarlierTerms() {
         if (term != state.term()) {
             term = state.term();
-            withoutId.clear();
+            withoutId = null;
         }
     }
 }

@@ -32,7 +32,7 @@ public final class Clients implements LoopPart {
 
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
     // By link as well, but kept behind a goodbye: frames may come once more until the link is gone.
-    private final Long2ObjectHashMap<DuplicateFilter> seen = new Long2ObjectHashMap<>();
+    private @Nullable Long2ObjectHashMap<DuplicateFilter> seen;
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final WelcomeEncoder welcome = new WelcomeEncoder();
     private final GoodbyeEncoder goodbye = new GoodbyeEncoder();
@@ -97,7 +97,7 @@ public final class Clients implements LoopPart {
             return;
         }
         mayHoldBuffers = false;
-        if (!seen.isEmpty()) {
+        if (seen != null && !seen.isEmpty()) {
             seen.forEachLong((link, filter) -> filter.shrink(service::hasReleased));
         }
         if (clients.isEmpty()) {
@@ -250,6 +250,7 @@ public final class Clients implements LoopPart {
     /** What came over a client's link. */
     public DuplicateFilter seenFrom(long link) {
         mayHoldBuffers = true;
+        seen = seen == null ? new Long2ObjectHashMap<>() : seen;
         DuplicateFilter fromClient = seen.get(link);
         if (fromClient == null) {
             fromClient = new DuplicateFilter();
@@ -260,7 +261,9 @@ public final class Clients implements LoopPart {
 
     /** A client's link is no more. */
     public void onGone(long link) {
-        seen.remove(link);
+        if (seen != null) {
+            seen.remove(link);
+        }
         context.authorizer().remove(link);
     }
 
