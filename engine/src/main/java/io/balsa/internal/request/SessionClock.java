@@ -160,7 +160,8 @@ public final class SessionClock implements ClockSteps {
 
     /** Whether the clocks were set back by more than members may differ. After a smaller step, sessions just last so much longer. */
     private boolean isBehind(long timeMs, long error) {
-        return Math.max(lastMs - timeMs, -error) > context.raftConfig().maxClockSkewNs() / NS_PER_MS;
+        return Math.max(lastMs - timeMs, -error)
+                > Math.max(TOLERANCE_MS, context.raftConfig().maxClockSkewNs() / NS_PER_MS);
     }
 
     /** A member of an earlier release stops at the entry. One that no leader has heard is taken for new only if this release began the log. */

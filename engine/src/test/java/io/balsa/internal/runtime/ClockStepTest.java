@@ -182,6 +182,24 @@ class ClockStepTest {
         assertThat(nodes.leader().loop.raft().lastIndex()).isEqualTo(lastIndex + 2);
     }
 
+    /** The step is too small for an entry of its own. */
+    @Test
+    void theSessionOfADeadClientExpiresAfterATinyStepBackWithoutALimitOfTheSkew() {
+        SessionCluster unlimited = new SessionCluster(
+                TestConfigs.raft().toBuilder().maxClockSkewNs(0).build());
+        unlimited.nodes.clock.jump(BEGIN_MS);
+        Remote client = unlimited.keptAlive();
+        Name session = client.session();
+        unlimited.pass(300);
+        unlimited.nodes.clock.jump(-50);
+        unlimited.pass(1_500);
+
+        client.crash();
+        unlimited.pass(2 * SESSION_MS);
+
+        assertThat(unlimited.nodes.leader().sessions.of(session.id())).containsExactly("OPENED", "EXPIRED");
+    }
+
     private void failOver() {
         Node leader = nodes.leader();
         nodes.kill(leader);
