@@ -155,10 +155,14 @@ public final class Members {
         return roles.leader.transfer().begin(target);
     }
 
-    /** Whether a member answers this leader has kept up and is ready, so that a {@link #transfer} to it would be quick. */
-    public boolean mayFollow(int member) {
+    /**
+     * Whether a member answers this leader has kept up and is ready, so that a {@link #transfer} to it would be quick.
+     *
+     * @param mayStay whether this leader could as well go on, so that a member with a slow disk is not worth it
+     */
+    public boolean mayFollow(int member, boolean mayStay) {
         checkLeads();
-        return roles.leader.transfer().isReady(member);
+        return roles.leader.transfer().isReady(member, mayStay);
     }
 
     /** This node shuts down. It still votes and replicates, but does not campaign, not even when a leader hands over to it. */

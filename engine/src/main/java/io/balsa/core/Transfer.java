@@ -131,9 +131,12 @@ final class Transfer {
     }
 
     /** Whether a transfer to that member could begin, and commands would not wait long for it. */
-    boolean isReady(int member) {
+    boolean isReady(int member, boolean mayStay) {
         Progress peer = progress.find(member);
-        return peer != null && mayFollow(peer) && hasKeptUp(peer) && isHealthy(peer);
+        return peer != null
+                && mayFollow(peer)
+                && hasKeptUp(peer)
+                && (mayStay ? isHealthy(peer) : peer.applyState == ApplyState.READY);
     }
 
     /** Whether enough members answer to elect anybody. */

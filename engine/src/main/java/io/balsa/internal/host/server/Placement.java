@@ -176,7 +176,7 @@ final class Placement {
             boolean isBetter = voter.priority() > bestPriority
                     && (takesAnyFitHost ? hosts.isFit(voter.id()) : mayLead(raft, voter.id()))
                     && (!mayStay || hosts.isSteady(voter.id()))
-                    && raft.members().mayFollow(voter.id());
+                    && raft.members().mayFollow(voter.id(), mayStay);
             if (isBetter) {
                 best = voter.id();
                 bestPriority = voter.priority();
