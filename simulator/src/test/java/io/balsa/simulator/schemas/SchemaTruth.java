@@ -140,7 +140,7 @@ final class SchemaTruth implements NodeObserver {
     private void requireReady(Node leader, boolean isHeld, int release) {
         require(!isHeld, "%s appends release %d during a hold", leader, release);
         long ready = Stream.concat(running.values().stream(), ended.stream().map(Ended::run))
-                .filter(run -> run.release.version() >= release)
+                .filter(run -> run.release.version() >= release && !hasSeenRollback(leader, run, release))
                 .map(Run::node)
                 .distinct()
                 .count();
@@ -165,6 +165,17 @@ final class SchemaTruth implements NodeObserver {
                     release,
                     end);
         }
+    }
+
+    /** A member that is down counts with its last release, but not once the leader has heard a later run without it. */
+    private boolean hasSeenRollback(Node leader, Run run, int release) {
+        long ledSinceNs = Objects.requireNonNull(running.get(leader.id())).atNs;
+        return ended.stream()
+                .anyMatch(end -> end.run.node == run.node
+                        && end.run.atNs > run.atNs
+                        && end.run.release.version() < release
+                        && end.wasHeard
+                        && ledSinceNs < end.atNs - 2 * TIMEOUT_NS);
     }
 
     private boolean isHeard(Run run) {
