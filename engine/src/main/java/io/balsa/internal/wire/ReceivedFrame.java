@@ -195,6 +195,12 @@ public final class ReceivedFrame {
         if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.appliedIndexSinceVersion()) {
             return AppendReplyDecoder.appliedIndexEncodingOffset();
         }
+        if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.applyStateSinceVersion()) {
+            return AppendReplyDecoder.applyStateEncodingOffset();
+        }
+        if (templateId == VoteReplyDecoder.TEMPLATE_ID && version < VoteReplyDecoder.syncNsSinceVersion()) {
+            return inVersion(version, templateId, VoteReplyDecoder.syncNsEncodingOffset());
+        }
         if (templateId == CheckReportDecoder.TEMPLATE_ID
                 && version < CheckReportDecoder.stateHashFormatSinceVersion()) {
             return CheckReportDecoder.historyEncodingOffset() + Long.BYTES;
