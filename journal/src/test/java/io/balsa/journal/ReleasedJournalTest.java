@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.codec.EntryType;
 import io.balsa.spi.EntryBatch;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -146,7 +145,7 @@ class ReleasedJournalTest {
         try (Journal opened = ChronicleJournal.open(identity, Directories.config(journal))) {
             before = new Log(opened);
             EntryBatch.from(before.recovered.lastIndex() + 1)
-                    .commands(before.recovered.term(), "one more")
+                    .commands(Math.max(1, before.recovered.term()), "one more")
                     .appendTo(opened);
         }
         try (Journal opened = ChronicleJournal.open(identity, Directories.config(journal))) {
@@ -185,8 +184,9 @@ class ReleasedJournalTest {
         public void onRead(long token, long firstIndex, long lastIndex, DirectBuffer frames, int offset, int length) {
             for (int at = offset; at < offset + length; at += frame.frameLength()) {
                 frame.wrap(frames, at);
-                assertThat(frame.index()).isEqualTo(next++);
-                if (frame.type() == EntryType.COMMAND || frame.type() == EntryType.ONCE) {
+                assertThat(frame.index()).isEqualTo(next);
+                next = frame.lastIndex() + 1;
+                if (frame.isCommand() || frame.isOnce()) {
                     commands.add(frames.getStringWithoutLengthUtf8(frame.offset(), frame.length()));
                 }
             }
