@@ -144,6 +144,8 @@ class StorageTest {
                 for (int i = 0; i < 10; i++) {
                     many.await(client.propose(Registers.write(1, i)));
                 }
+                // The followers can commit an entry before the leader has synced it.
+                many.until("the last sync", () -> node.durableIndex() == node.lastIndex());
                 if (byPowerCut) {
                     node.powerCut();
                 } else {

@@ -3,15 +3,13 @@ package io.balsa.simulator.check;
 import io.balsa.api.Command;
 import io.balsa.api.Member;
 import io.balsa.api.StateMachine.SessionEnd;
-import io.balsa.codec.SessionChange;
-import io.balsa.codec.SessionEntryDecoder;
-import io.balsa.codec.SessionTermsDecoder;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.simulator.frame.SessionRenewal;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,13 +30,13 @@ final class SessionsLast extends Checker {
 
     private final Int2ObjectHashMap<Process> processes = new Int2ObjectHashMap<>();
     /** By term, and by the last index that its leader made in a turn. */
-    private final Map<Long, TreeMap<Long, Moment>> made = new HashMap<>();
+    private final Map<Long, TreeMap<Long, Moment>> made = new LinkedHashMap<>();
 
-    private final Map<Position, Long> timeoutsMs = new HashMap<>();
+    private final Map<Position, Long> timeoutsMs = new LinkedHashMap<>();
     /** By session: the entries that renew it if they are committed. */
-    private final Map<Long, List<Position>> renewals = new HashMap<>();
+    private final Map<Long, List<Position>> renewals = new LinkedHashMap<>();
 
-    private final Map<Long, Position> lastCommands = new HashMap<>();
+    private final Map<Long, Position> lastCommands = new LinkedHashMap<>();
     /** Keep-alives under their first id renew nothing. */
     private final LongHashSet resumed = new LongHashSet();
 
@@ -117,24 +115,15 @@ final class SessionsLast extends Checker {
 
     @Override
     void onAppend(NodeView view, EntryFrame entry) {
-        int length = SessionEntryDecoder.BLOCK_LENGTH;
-        if (!SentFrame.changesSessions(entry) || entry.length() < length + SessionTermsDecoder.BLOCK_LENGTH) {
+        SessionRenewal change = SessionRenewal.of(entry);
+        if (change == null) {
             return;
         }
         Position at = new Position(entry.index(), entry.term());
-        SessionEntryDecoder change = new SessionEntryDecoder()
-                .wrap(entry.buffer(), entry.offset(), length, SessionEntryDecoder.SCHEMA_VERSION);
-        long idleMs = new SessionTermsDecoder()
-                .wrap(
-                        entry.buffer(),
-                        entry.offset() + length,
-                        SessionTermsDecoder.BLOCK_LENGTH,
-                        SessionTermsDecoder.SCHEMA_VERSION)
-                .idleMs();
-        timeoutsMs.put(at, idleMs > 0 ? idleMs : change.timeoutMs());
-        if (change.change() == SessionChange.KEEP_ALIVE) {
+        timeoutsMs.put(at, change.timeoutMs());
+        if (change.isKeepAlive()) {
             renewals.computeIfAbsent(change.session(), _ -> new ArrayList<>()).add(at);
-        } else if (change.change() == SessionChange.RESUME) {
+        } else if (change.isResumption()) {
             resumed.add(change.session());
         }
     }
