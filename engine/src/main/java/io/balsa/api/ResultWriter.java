@@ -70,7 +70,7 @@ public interface ResultWriter {
      * @return false if this implementation cannot do that
      * @hidden Internal, not part of the API.
      */
-    default boolean clear() {
+    default boolean discardWritten() {
         return false;
     }
 

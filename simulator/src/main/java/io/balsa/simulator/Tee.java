@@ -94,9 +94,9 @@ final class Tee implements ResultWriter {
     }
 
     @Override
-    public boolean clear() {
+    public boolean discardWritten() {
         length = 0;
-        return target == null || target.clear();
+        return target == null || target.discardWritten();
     }
 
     @Override

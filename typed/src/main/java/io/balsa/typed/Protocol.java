@@ -416,7 +416,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         try {
             writeResult(reply, gate, entry.buffer(), entry.offset(), entry.length(), result);
         } catch (IllegalArgumentException e) {
-            if (!result.clear()) {
+            if (!result.discardWritten()) {
                 throw e;
             }
             byte[] cause = String.valueOf(e.getMessage()).getBytes(StandardCharsets.UTF_8);

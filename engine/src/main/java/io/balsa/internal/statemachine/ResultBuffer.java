@@ -133,13 +133,13 @@ public final class ResultBuffer implements ResultWriter {
 
     /** Puts other bytes in place of the last result, which has ended. */
     void replaceLast(byte[] substitute) {
-        clear();
+        discardWritten();
         putBytes(substitute);
         bytes.putInt(start - Integer.BYTES, substitute.length, ByteOrder.LITTLE_ENDIAN);
     }
 
     @Override
-    public boolean clear() {
+    public boolean discardWritten() {
         truncate(0);
         cutBytes = 0;
         cutChecksum = null;
