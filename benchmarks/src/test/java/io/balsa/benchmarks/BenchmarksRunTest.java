@@ -97,6 +97,7 @@ class BenchmarksRunTest {
                 .param("logged", "100")
                 .param("profile", "low-latency")
                 .param("rows", "1000")
+                .param("shape", "record")
                 .param("window", Integer.toString(window))
                 .addProfiler(GCProfiler.class)
                 .shouldFailOnError(true)
