@@ -25,7 +25,7 @@ public final class ReadBack {
     private final Set<String> unusualRestored = new TreeSet<>();
     private final StateHash written;
     private final StateHash restored = new StateHash(unusualRestored, Long.MAX_VALUE);
-    private final RestoredSize size = new RestoredSize();
+    final RestoredSize size = new RestoredSize();
     private final boolean omitsIgnored;
     private @Nullable StateHash original;
 
@@ -188,7 +188,7 @@ public final class ReadBack {
                 Object item = reader.read(table.child(position));
                 items++;
                 if (!isPacked[position % 2]) {
-                    size.add(table.child(position), item);
+                    size.addInTable(table.child(position), item);
                 }
                 if (position % 2 == 0) {
                     key = item;

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.state;
 
+import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.table.Tables;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -41,21 +42,32 @@ final class RestoredSize {
 
     /** Adds a decoded value with all that it holds. */
     void add(Part part, @Nullable Object value) {
+        add(part, value, false);
+    }
+
+    /** Adds a decoded key or value of a table, which will replace its lists by immutable ones. */
+    void addInTable(Part part, @Nullable Object value) {
+        add(part, value, true);
+    }
+
+    private void add(Part part, @Nullable Object value, boolean isInTable) {
         if (value == null || part.type.raw().isPrimitive()) {
             return;
         }
         switch (part.kind) {
             case LEAF -> bytes += ofLeaf(value);
-            case SEALED -> add(part.child(part.variantOf(value)), value);
+            case SEALED -> add(part.child(part.variantOf(value)), value, isInTable);
             default -> {
-                addWithoutItems(part, part.itemCount(value));
+                boolean isImmutableList = part.container == Container.LIST
+                        && (isInTable || CollectionClasses.categoryOf(value) == CollectionClasses.Category.IMMUTABLE);
+                addWithoutItems(part, part.itemCount(value), isImmutableList);
                 boolean hasPackedKeys = packedBytes(part, 0) > 0;
                 boolean hasPackedValues = packedBytes(part, 1) > 0;
                 Iterator<?> items = part.items(value);
                 for (int i = 0; !(hasPackedKeys && hasPackedValues) && items.hasNext(); i++) {
                     Object item = items.next();
                     if (!(i % 2 == 0 ? hasPackedKeys : hasPackedValues) && !part.ignores(i)) {
-                        add(part.child(i), item);
+                        add(part.child(i), item, isInTable || part.isTable());
                     }
                 }
             }
@@ -68,6 +80,10 @@ final class RestoredSize {
     }
 
     void addWithoutItems(Part part, long items) {
+        addWithoutItems(part, items, false);
+    }
+
+    private void addWithoutItems(Part part, long items, boolean isImmutableList) {
         if (part.kind != Part.Kind.RECORD && items > mostItems) {
             mostItems = items;
             largestPath = part.path;
@@ -77,23 +93,31 @@ final class RestoredSize {
             case RECORD -> records.computeIfAbsent(part, RestoredSize::ofRecord);
             case OPTIONAL -> items * object(REFERENCE);
             case ARRAY -> array(items * widthOf(part.child(0)));
-            case COLLECTION -> ofContainer(part, items);
+            case COLLECTION -> isImmutableList ? ofImmutableList(items) : ofContainer(part, items);
             case MAP -> ofContainer(part, items / 2);
         };
     }
 
+    /** {@code List.copyOf} shares the empty list, and keeps up to two elements in fields. */
+    private static long ofImmutableList(long size) {
+        return size == 0 ? 0 : object(2L * REFERENCE) + (size > 2 ? array(size * REFERENCE) : 0);
+    }
+
+    /** A list or hash table allocates its array for the first item. */
     private long ofContainer(Part part, long size) {
         return switch (Objects.requireNonNull(part.container)) {
-            case LIST, DEQUE -> object(12) + array(Math.max(10, size * 5 / 4) * REFERENCE);
+            case LIST -> object(12) + (size == 0 ? 0 : array(Math.max(10, size * 5 / 4) * REFERENCE));
+            case DEQUE -> object(12) + array(Math.max(17, size * 5 / 4) * REFERENCE);
             case SORTED_SET, SORTED_MAP -> (size + 1) * MAP_ENTRY;
-            case SET, MAP, LINKED_SET, LINKED_MAP -> (size + 2) * MAP_ENTRY + array(Math.max(16, 2 * size) * REFERENCE);
+            case SET, MAP, LINKED_SET, LINKED_MAP ->
+                (size + 2) * MAP_ENTRY + (size == 0 ? 0 : array(Math.max(16, 2 * size) * REFERENCE));
             case TABLE ->
                 6 * MAP_ENTRY
                         + size
                                 * (1
                                         + Math.max(REFERENCE, packedBytes(part, 0))
                                         + Math.max(REFERENCE, packedBytes(part, 1)));
-            case PERSISTENT_LIST -> (size + 1) * MAP_ENTRY;
+            case PERSISTENT_LIST -> size == 0 ? 0 : (size + 1) * MAP_ENTRY;
             case PERSISTENT_SET, PERSISTENT_MAP -> {
                 temporaryBytes = Math.max(temporaryBytes, size * MAP_ENTRY);
                 yield (size + 1) * MAP_ENTRY;
@@ -119,7 +143,8 @@ final class RestoredSize {
             case Long _, Integer _, Short _ ->
                 isCached(((Number) value).longValue()) ? 0 : object(value instanceof Long ? Long.BYTES : Integer.BYTES);
             case Double _, Float _, Character _ -> object(Long.BYTES);
-            case String text -> object(REFERENCE + 6L) + array((isLatin1(text) ? 1L : 2L) * text.length());
+            case String text ->
+                object(REFERENCE + 6L) + (text.isEmpty() ? 0 : array((isLatin1(text) ? 1L : 2L) * text.length()));
             case byte[] array -> array(array.length);
             case BigInteger number -> object(24) + array(number.bitLength() / Byte.SIZE + 1L);
             case BigDecimal number ->
@@ -147,6 +172,10 @@ final class RestoredSize {
 
     private static long array(long contentBytes) {
         return object(Integer.BYTES + contentBytes);
+    }
+
+    long bytes() {
+        return bytes;
     }
 
     /** Whatever needs no more than the process uses now is accepted, so the estimate's error refuses no state that shares nothing. */
