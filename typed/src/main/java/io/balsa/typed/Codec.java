@@ -58,7 +58,7 @@ public interface Codec<T> {
     enum Use {
         /** Commands and queries. They are untrusted input: reject anything unknown, missing or null. */
         REQUEST,
-        /** Results and messages. An older client may read them: skip what is unknown. */
+        /** Results and messages. An older client may read them: skip what is unknown. The codec gets null if the state machine replies with it. */
         REPLY,
         /** Snapshots. The state that is read must behave exactly like the one that was written, including its iteration order. */
         STATE

@@ -132,6 +132,12 @@ final class CommandGate<C> {
         return stored != null && stored.schema().keepsReplyOrder();
     }
 
+    /** As {@link Schema#marksReplyOrder}, of the schema in force. */
+    boolean marksReplyOrder() {
+        OwnSchema.Stored stored = inForce();
+        return stored != null && stored.schema().marksReplyOrder();
+    }
+
     /** Replicas compare their messages, so the schema in force chooses the format for all of them. */
     boolean sendsBinary() {
         OwnSchema.Stored stored = inForce();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import io.balsa.typed.internal.json.DefaultComponents;
 import io.balsa.typed.internal.json.JsonPartReader;
 import io.balsa.typed.internal.json.JsonValidator;
+import io.balsa.typed.internal.json.MarkedRecords;
 import io.balsa.typed.internal.json.PersistentCollections;
 import io.balsa.typed.internal.json.SealedInterfaces;
 import io.balsa.typed.internal.json.SortedReplies;
@@ -88,7 +89,7 @@ public final class JacksonCodecs implements Codec.Factory {
             mapper.readerFor(declared);
             mapper.writerFor(declared);
         }
-        return new JacksonCodec<>(mapper.readerFor(type), mapper.writerFor(type), use == Codec.Use.REQUEST);
+        return new JacksonCodec<>(mapper.readerFor(type), mapper.writerFor(type), use);
     }
 
     private static JavaType toJackson(DeclaredType type, TypeFactory factory) {
@@ -107,7 +108,7 @@ public final class JacksonCodecs implements Codec.Factory {
                 .addModule(new DefaultComponents(use == Codec.Use.STATE))
                 .addModule(new SimpleModule()
                         .setDeserializers(new PersistentCollections())
-                        .setSerializerModifier(new StableOrder(use == Codec.Use.STATE))
+                        .setSerializerModifier(new StableOrder(use == Codec.Use.STATE, use == Codec.Use.REPLY))
                         .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
                         .addAbstractTypeMapping(SequencedSet.class, LinkedHashSet.class)
                         .addAbstractTypeMapping(SequencedMap.class, LinkedHashMap.class)
@@ -128,13 +129,15 @@ public final class JacksonCodecs implements Codec.Factory {
                 // used.
                 .changeDefaultPropertyInclusion(
                         _ -> JsonInclude.Value.construct(JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS));
-        addReaders(builder, use);
+        addModules(builder, use);
         return builder.build();
     }
 
-    private static void addReaders(MapperBuilder<?, ?> builder, Codec.Use use) {
+    private static void addModules(MapperBuilder<?, ?> builder, Codec.Use use) {
         if (use == Codec.Use.REPLY) {
-            builder.addModule(new SimpleModule("sorted replies").setDeserializers(new SortedReplies()));
+            builder.addModule(new SimpleModule("sorted replies").setDeserializers(new SortedReplies()))
+                    .addModule(new MarkedRecords())
+                    .addHandler(new StableOrder.NullKeys());
         } else if (use == Codec.Use.STATE) {
             // A snapshot of release 0.2.0 has no schema, so only its tokens can show that a type has changed.
             builder.addModule(new SimpleModule("textual times").setDeserializerModifier(new TextualTimes()))
@@ -161,8 +164,7 @@ public final class JacksonCodecs implements Codec.Factory {
         return builder.build();
     }
 
-    private record JacksonCodec<T>(ObjectReader reader, ObjectWriter writer, boolean isRequest)
-            implements ValidatingCodec<T> {
+    private record JacksonCodec<T>(ObjectReader reader, ObjectWriter writer, Use use) implements ValidatingCodec<T> {
         @Override
         public String format() {
             return reader.parserFactory().getFormatName().toLowerCase(Locale.ROOT);
@@ -189,6 +191,11 @@ public final class JacksonCodecs implements Codec.Factory {
         }
 
         @Override
+        public byte[] encodeUnmarked(T reply) {
+            return new JacksonCodec<T>(reader, writer.withAttribute(MarkedRecords.UNMARKED, true), use).encode(reply);
+        }
+
+        @Override
         public void write(T value, OutputStream out) throws IOException {
             try {
                 writer.writeValue(out, value);
@@ -200,7 +207,7 @@ public final class JacksonCodecs implements Codec.Factory {
         @Override
         public T read(InputStream in) throws IOException {
             try {
-                if (isRequest) {
+                if (use == Use.REQUEST) {
                     byte[] bytes = in.readAllBytes();
                     return decode(bytes, 0, bytes.length);
                 }
@@ -213,7 +220,7 @@ public final class JacksonCodecs implements Codec.Factory {
         @Override
         public T decode(byte[] bytes, int offset, int length) {
             try {
-                if (isRequest) {
+                if (use == Use.REQUEST) {
                     try (JsonParser parser = reader.createParser(bytes, offset, length)) {
                         Surrogates.requirePaired(parser);
                     }
@@ -224,8 +231,9 @@ public final class JacksonCodecs implements Codec.Factory {
             }
         }
 
+        @SuppressWarnings("NullAway") // a reply is null if the state machine returned that
         private T present(@Nullable T value) {
-            if (value == null) {
+            if (value == null && use != Use.REPLY) {
                 throw new IllegalArgumentException(
                         "null is not a value of " + reader.getValueType().toCanonical());
             }

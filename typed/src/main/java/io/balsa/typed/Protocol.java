@@ -61,6 +61,10 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     private final DualCodec<R> replies;
     /** For schemas without {@link Schema#keepsReplyOrder}; null if that makes no difference. */
     private final @Nullable BinaryCodec<R> resortedReplies;
+    /** The same for {@link Schema#marksReplyOrder}. */
+    private final @Nullable BinaryCodec<R> unmarkedReplies;
+
+    private final boolean hasSortedReplies;
 
     private final Limits limits;
     private final int breakingChange;
@@ -77,8 +81,10 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         this.commands = new DualCodec<>(commands, Codec.Use.REQUEST, codecs, isBinary);
         this.queries = new DualCodec<>(queries, Codec.Use.REQUEST, codecs, isBinary);
         this.replies = new DualCodec<>(replies, Codec.Use.REPLY, codecs, isBinary);
+        this.hasSortedReplies = this.replies.isBuiltIn() && SortOrder.occursIn(replies);
         this.resortedReplies =
-                this.replies.hasBinary() && SortOrder.occursIn(replies) ? BinaryCodec.ofResortedReplies(replies) : null;
+                hasSortedReplies && this.replies.hasBinary() ? BinaryCodec.ofResortedReplies(replies) : null;
+        this.unmarkedReplies = resortedReplies == null ? null : BinaryCodec.ofUnmarkedReplies(replies);
         this.limits = Limits.DEFAULT;
         this.breakingChange = 0;
         this.requests = codecs == null || codecs instanceof JacksonCodecs
@@ -95,6 +101,8 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         this.queries = base.queries;
         this.replies = base.replies;
         this.resortedReplies = base.resortedReplies;
+        this.unmarkedReplies = base.unmarkedReplies;
+        this.hasSortedReplies = base.hasSortedReplies;
         this.limits = limits;
         this.breakingChange = breakingChange;
         this.requests = describe(null, 1).schema();
@@ -378,9 +386,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     /** One that a built-in codec cannot encode becomes empty. No listener can decode that, so it reports a gap. */
     byte[] encodeMessage(R message, CommandGate<C> gate) {
         try {
-            return gate.sendsBinary()
-                    ? binaryReplies(gate).encode(message)
-                    : replies.other().encode(message);
+            return gate.sendsBinary() ? binaryReplies(gate).encode(message) : encodeOther(message, gate);
         } catch (IllegalArgumentException e) {
             if (requests == null) {
                 throw e;
@@ -391,7 +397,16 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     }
 
     private BinaryCodec<R> binaryReplies(CommandGate<C> gate) {
-        return resortedReplies == null || gate.keepsReplyOrder() ? replies.binary() : resortedReplies;
+        if (resortedReplies == null || unmarkedReplies == null || gate.marksReplyOrder()) {
+            return replies.binary();
+        }
+        return gate.keepsReplyOrder() ? unmarkedReplies : resortedReplies;
+    }
+
+    private byte[] encodeOther(R reply, @Nullable CommandGate<C> gate) {
+        return hasSortedReplies && gate != null && !gate.marksReplyOrder()
+                ? ((ValidatingCodec<R>) replies.other()).encodeUnmarked(reply)
+                : replies.other().encode(reply);
     }
 
     /**
@@ -403,7 +418,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
             R reply, @Nullable CommandGate<C> gate, DirectBuffer request, int offset, int length, ResultWriter result) {
         result.putByte(ACCEPTED);
         if (!replies.isBinary(request, offset, length)) {
-            result.putBytes(replies.other().encode(reply));
+            result.putBytes(encodeOther(reply, gate));
         } else if (gate == null) {
             replies.binary().write(reply, result);
         } else {
@@ -491,6 +506,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
                         breakingChange,
                         revision,
                         resortedReplies != null,
+                        hasSortedReplies,
                         roots,
                         shapes.definitions()),
                 shapes.classes());

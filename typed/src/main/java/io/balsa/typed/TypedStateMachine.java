@@ -81,7 +81,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
      */
     protected abstract R apply(C command, Command entry);
 
-    /** Answers a read. Must not change the state. The answer is encoded at once, so it may refer to mutable parts of the state. */
+    /** Answers a read. Must not change the state. The answer is encoded at once, so it may refer to mutable parts of the state. It may be null. */
     protected abstract R query(Q query);
 
     /** Answers a read for a caller. Override it to authorize reads; by default it calls {@link #query(Object)}. */

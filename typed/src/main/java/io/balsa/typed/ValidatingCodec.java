@@ -15,6 +15,9 @@ interface ValidatingCodec<T> extends Codec<T> {
     /** As {@link #decode}, without the checks that {@link #validate} has made. */
     T decodeValidated(byte[] bytes);
 
+    /** As {@link #encode}, without the marks for the order of a reply's sorted collections. */
+    byte[] encodeUnmarked(T reply);
+
     /** Reads a state that this codec wrote, piece by piece. */
     PartReader partReader(InputStream in);
 }

@@ -327,7 +327,7 @@ class BinaryCodecTest {
 
     private static <T> Optional<T> tryDecode(BinaryCodec<T> codec, byte[] bytes) {
         try {
-            return Optional.of(decode(codec, bytes));
+            return Optional.ofNullable(decode(codec, bytes));
         } catch (IllegalArgumentException rejected) {
             return Optional.empty();
         }

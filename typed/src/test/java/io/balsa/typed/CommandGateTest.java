@@ -203,11 +203,34 @@ class CommandGateTest {
         var protocol = Protocol.binary(Long.class, Long.class, Prices.class);
         var ascending = new TreeSet<>(List.of(99L, 101L));
         var current = gate(protocol, textOf(protocol));
-        var released = gate(protocol, textOf(protocol).replace("reply-order kept\n", ""));
+        var released = gate(protocol, textOf(protocol).replaceAll("reply-.*\n", ""));
 
         assertThat(protocol.encodeMessage(new Prices(ascending), current))
                 .isEqualTo(protocol.encodeMessage(new Prices(ascending.descendingSet()), released))
                 .isNotEqualTo(protocol.encodeMessage(new Prices(ascending.descendingSet()), current));
+    }
+
+    record Quote(@Default NavigableSet<Long> all, long at) {}
+
+    /** Skips the set and its marks, as an earlier client skips the marks. */
+    record Stamp(long at) {}
+
+    @Test
+    void marksWaitForTheirSchemaAndAreSkippedLikeAnUnknownComponent() {
+        for (var protocol : List.of(
+                Protocol.binary(Long.class, Long.class, Quote.class),
+                Protocol.of(Long.class, Long.class, Quote.class))) {
+            var one = new TreeSet<>(List.of(99L));
+            var current = gate(protocol, textOf(protocol));
+            var released = gate(protocol, textOf(protocol).replace("reply-comparators marked\n", ""));
+            byte[] marked = protocol.encodeMessage(new Quote(one.descendingSet(), 7), current);
+
+            assertThat(protocol.encodeMessage(new Quote(one, 7), current))
+                    .isEqualTo(protocol.encodeMessage(new Quote(one.descendingSet(), 7), released))
+                    .isNotEqualTo(marked);
+            assertThat(Protocol.binary(Long.class, Long.class, Stamp.class).decodeMessage(marked))
+                    .isEqualTo(new Stamp(7));
+        }
     }
 
     private static String textOf(Protocol<?, ?, ?> protocol) {

@@ -27,12 +27,17 @@ public final class BinaryCodec<T> {
 
     /** @throws IllegalArgumentException if the type is not supported */
     public BinaryCodec(Class<T> type, Purpose purpose) {
-        this(type, purpose, new Coders());
+        this(type, purpose, new Coders(true, purpose == Purpose.REPLY));
     }
 
     /** Writes sorted collections in their natural order whatever their comparator, as release 0.3.0 did. */
     public static <T> BinaryCodec<T> ofResortedReplies(Class<T> type) {
-        return new BinaryCodec<>(type, Purpose.REPLY, new Coders(false));
+        return new BinaryCodec<>(type, Purpose.REPLY, new Coders(false, false));
+    }
+
+    /** Writes sorted collections in their own order but without marks, as release 0.4.0 did. */
+    public static <T> BinaryCodec<T> ofUnmarkedReplies(Class<T> type) {
+        return new BinaryCodec<>(type, Purpose.REPLY, new Coders());
     }
 
     private BinaryCodec(Class<T> type, Purpose purpose, Coders coders) {
@@ -165,10 +170,10 @@ public final class BinaryCodec<T> {
         }
     }
 
-    @SuppressWarnings("unchecked")
+    @SuppressWarnings({"unchecked", "NullAway"}) // a reply is null if the state machine returned that
     private T read(Input in) {
         in.expect(Tags.MARKER);
-        Object value = root.read(in);
+        Object value = purpose == Purpose.REPLY ? root.readNullable(in) : root.read(in);
         in.expectEnd();
         return (T) value;
     }

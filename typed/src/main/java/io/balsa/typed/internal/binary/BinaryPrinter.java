@@ -69,6 +69,9 @@ public final class BinaryPrinter {
     }
 
     private String print(Shape shape) {
+        if (in.take(Tags.NULL)) {
+            return "null";
+        }
         return switch (shape) {
             case Scalar scalar -> printScalar(ScalarCoder.of(scalar).read(in));
             case Shape.Generic generic -> printItems(generic);

@@ -34,6 +34,9 @@ public final class BinaryValidator {
     }
 
     private void validate(Shape shape) {
+        if (!in.isRequest() && in.take(Tags.NULL)) {
+            return;
+        }
         in.enter();
         switch (shape) {
             case Scalar narrow
@@ -79,6 +82,9 @@ public final class BinaryValidator {
     }
 
     static Definition.Member readMember(Definition definition, Input in) {
+        if (!in.isRequest() && in.takeKey(Tags.ORDER_KEY)) {
+            in.skip();
+        }
         Definition.Member member = definition.member(in.readInt());
         if (member == null) {
             throw new IllegalArgumentException("a type, component or constant is unknown");

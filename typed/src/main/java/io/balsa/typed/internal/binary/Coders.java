@@ -2,6 +2,7 @@ package io.balsa.typed.internal.binary;
 
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.DeclaredType;
+import io.balsa.typed.internal.model.OrderMarks;
 import io.balsa.typed.internal.model.SortOrder;
 import io.balsa.typed.internal.model.StoredNames;
 import io.balsa.typed.internal.schema.Definition;
@@ -18,13 +19,18 @@ final class Coders {
     private final Map<DeclaredType, Coder> started = new HashMap<>();
 
     private final boolean keepsOrder;
+    private final boolean marksOrder;
 
     Coders() {
-        this(true);
+        this(true, false);
     }
 
-    /** @param keepsOrder false to ignore the comparators in calls, as release 0.3.0 did */
-    Coders(boolean keepsOrder) {
+    /**
+     * @param keepsOrder false to ignore the comparators in calls, as release 0.3.0 did
+     * @param marksOrder whether records have {@link OrderMarks}
+     */
+    Coders(boolean keepsOrder, boolean marksOrder) {
+        this.marksOrder = marksOrder;
         this.keepsOrder = keepsOrder;
     }
 
@@ -77,10 +83,14 @@ final class Coders {
         for (int i = 0; i < keys.length; i++) {
             DeclaredType.Component component = components.get(i);
             slots.add(new RecordCoder.Slot(
-                    coder, component.source(), keys[i], of(component.type()), component.defaultValue()));
+                    coder, component.source(), keys[i], ofComponent(component.type()), component.defaultValue()));
         }
         coder.link(slots);
         return coder;
+    }
+
+    private Coder ofComponent(DeclaredType type) {
+        return marksOrder && OrderMarks.applyTo(type) ? new MarkedCoder(type, of(type)) : of(type);
     }
 
     private Coder ofSealed(DeclaredType type) {

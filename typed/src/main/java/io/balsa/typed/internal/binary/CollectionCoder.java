@@ -31,6 +31,7 @@ record CollectionCoder(Container container, KeyOrder order, Coder element) imple
         for (int left = in.readLength(Tags.LIST); left > 0; left--) {
             int at = in.position();
             Object next = element.readNullable(in);
+            Input.require(next != null || container != Container.DEQUE, "a Deque cannot hold a null");
             order.check(in, previous, previousAt, next, at);
             // Elements of a reply may differ only in components that this reader skips.
             Input.require(elements.add(next) || in.purpose == Purpose.REPLY, "a set has an element twice");

@@ -3,6 +3,7 @@ package io.balsa.typed.internal.binary;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.typed.internal.model.OrderMarks;
 import io.balsa.typed.internal.schema.Limits;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +27,11 @@ final class Input {
 
     final Purpose purpose;
     final Limits limits;
+
+    /** Of the component of a reply that is being read. */
+    OrderMarks marks = OrderMarks.NONE;
+
+    String marksOfNextComponent = "";
 
     private final DirectBuffer buffer;
     private @Nullable InputStream stream;
@@ -104,7 +110,13 @@ final class Input {
     }
 
     void expect(int tag) {
-        require(take(tag), "a value has the wrong type");
+        if (!take(tag)) {
+            throw wrongType(peek(), "a value has the wrong type");
+        }
+    }
+
+    private static IllegalArgumentException wrongType(int tag, String problem) {
+        return new IllegalArgumentException(tag == Tags.NULL ? "a value is null" : problem);
     }
 
     void expectEnd() {
@@ -159,7 +171,9 @@ final class Input {
     }
 
     long integerAfter(int tag) {
-        require(tag < Tags.BYTES, "a value is not an integer");
+        if (tag >= Tags.BYTES) {
+            throw wrongType(tag, "a value is not an integer");
+        }
         long number = numberOf(tag);
         return tag < Tags.NEGATIVE ? number : ~number;
     }
@@ -179,7 +193,9 @@ final class Input {
     }
 
     private int lengthAfter(int tag, int kind) {
-        require((tag & Tags.KIND_MASK) == kind, "a value has the wrong type");
+        if ((tag & Tags.KIND_MASK) != kind) {
+            throw wrongType(tag, "a value has the wrong type");
+        }
         long length = numberOf(tag);
         require(length <= (stream == null ? end - position : Integer.MAX_VALUE), "a length exceeds the bytes");
         return (int) length;

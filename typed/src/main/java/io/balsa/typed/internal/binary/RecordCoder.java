@@ -59,7 +59,8 @@ final class RecordCoder implements Coder {
             if (absent != null && value != null && (coder instanceof CollectionCoder || coder instanceof MapCoder)) {
                 out.beforeCalling(value); // the default asks whether it is empty
             }
-            if (absent == null || value == null || !absent.matches(value)) {
+            boolean isMarked = coder instanceof MarkedCoder marked && marked.writeMarks(value, out);
+            if (absent == null || value == null || isMarked || !absent.matches(value)) {
                 out.putInt(key);
                 coder.writeNullable(value, out);
             } else if (out.purpose == Purpose.STATE) {
@@ -280,7 +281,12 @@ final class RecordCoder implements Coder {
         if (in.isRequest() || (in.purpose == Purpose.STATE && !removedKeys.contains(key))) {
             throw new IllegalArgumentException("the bytes have a component that " + type.getSimpleName() + " lacks");
         }
-        in.skip();
+        if (key == Tags.ORDER_KEY) {
+            in.marksOfNextComponent = in.readText();
+        } else {
+            in.marksOfNextComponent = "";
+            in.skip();
+        }
     }
 
     /** An error, such as a lack of memory, is not a property of the bytes, and must not become a rejection. */

@@ -20,6 +20,6 @@ record SortedCoder(Container container, Coder natural, Coder linked) implements 
 
     @Override
     public Object read(Input in) {
-        return in.purpose == Purpose.REPLY ? SortOrder.restore(container, linked.read(in)) : natural.read(in);
+        return in.purpose == Purpose.REPLY ? SortOrder.restore(container, linked.read(in), in.marks) : natural.read(in);
     }
 }

@@ -29,5 +29,8 @@ final class Tags {
     /** Follows the last component of a record, in the place of a key. */
     static final int END = 0x00;
 
+    /** Holds the order marks of the next component. It is even, unlike the key of a name, and so low that every reader skips it. */
+    static final int ORDER_KEY = 0x8000_0002;
+
     private Tags() {}
 }

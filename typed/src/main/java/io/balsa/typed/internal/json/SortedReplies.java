@@ -1,12 +1,14 @@
 package io.balsa.typed.internal.json;
 
 import io.balsa.typed.internal.model.Container;
+import io.balsa.typed.internal.model.OrderMarks;
 import io.balsa.typed.internal.model.SortOrder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ValueDeserializer;
@@ -51,7 +53,12 @@ public final class SortedReplies extends SimpleDeserializers {
         return new StdConvertingDeserializer<>(new StdConverter<Object, Object>() {
             @Override
             public Object convert(Object linked) {
-                return SortOrder.restore(container, linked);
+                return SortOrder.restore(container, linked, OrderMarks.NONE);
+            }
+
+            @Override
+            public Object convert(DeserializationContext context, Object linked) {
+                return SortOrder.restore(container, linked, MarkedRecords.current(context));
             }
 
             @Override

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -14,10 +15,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.std.DelegatingSerializer;
 import tools.jackson.databind.type.CollectionType;
@@ -30,10 +36,18 @@ import tools.jackson.databind.type.MapType;
 public final class StableOrder extends ValueSerializerModifier {
     private static final long serialVersionUID = 1;
 
-    private final boolean isState;
+    /** Written in the place of such a map in a reply. */
+    private static final String NULL_KEY = "a map has a null key, which JSON cannot hold";
 
-    /** @param isState whether to refuse what a snapshot would not restore, such as a comparator */
-    public StableOrder(boolean isState) {
+    private final boolean isState;
+    private final boolean isReply;
+
+    /**
+     * @param isState whether to refuse what a snapshot would not restore, such as a comparator
+     * @param isReply whether a null key fails the reader instead of the writer, which is a replica
+     */
+    public StableOrder(boolean isState, boolean isReply) {
+        this.isReply = isReply;
         this.isState = isState;
     }
 
@@ -49,6 +63,17 @@ public final class StableOrder extends ValueSerializerModifier {
         return TableArrays.isArray(type) ? new TableArrays.Writer(type) : new Sorting(plain);
     }
 
+    /** Makes a reader report why a map was not written. */
+    public static final class NullKeys extends DeserializationProblemHandler {
+        @Override
+        public Object handleUnexpectedToken(
+                DeserializationContext context, JavaType type, JsonToken token, JsonParser parser, String problem) {
+            return token == JsonToken.VALUE_STRING && NULL_KEY.equals(parser.getString())
+                    ? context.reportInputMismatch(type, NULL_KEY)
+                    : NOT_HANDLED;
+        }
+    }
+
     private final class Sorting extends DelegatingSerializer {
         Sorting(ValueSerializer<?> plain) {
             super(plain);
@@ -61,6 +86,12 @@ public final class StableOrder extends ValueSerializerModifier {
 
         @Override
         public void serialize(Object value, JsonGenerator out, SerializationContext context) {
+            if (isReply
+                    && value instanceof Map<?, ?> map
+                    && map.keySet().stream().anyMatch(Objects::isNull)) {
+                out.writeString(NULL_KEY);
+                return;
+            }
             if (isState && value instanceof Map<?, ?> map) {
                 // A snapshot that fails is better than one that cannot be restored.
                 for (Object key : map.keySet()) {

@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The order of sorted sets and maps in calls. The bytes hold no comparator, so a request must have none, and that of a reply is inferred. */
+/**
+ * The order of sorted sets and maps in calls. The bytes hold no comparator, so a request must have none. That of a reply is inferred from
+ * its keys, or read from its {@link OrderMarks}.
+ */
 public final class SortOrder {
     private static final String ADVICE = "; to keep its order, declare it as a SequencedSet or SequencedMap";
 
@@ -40,21 +43,41 @@ public final class SortOrder {
      *
      * @throws IllegalArgumentException if that is neither ascending nor descending
      */
-    public static Object restore(Container declared, Object linked) {
+    public static Object restore(Container declared, Object linked, OrderMarks marks) {
         if (linked instanceof Map<?, ?> entries) {
-            Map<Object, @Nullable Object> map = new TreeMap<>(comparatorOf(entries.keySet()));
+            Map<Object, @Nullable Object> map = new TreeMap<>(comparatorOf(entries.keySet(), marks.next()));
             map.putAll(entries);
             return declared.finish(map);
         }
         Collection<?> elements = (Collection<?>) linked;
-        Collection<Object> set = new TreeSet<>(comparatorOf(elements));
+        Collection<Object> set = new TreeSet<>(comparatorOf(elements, marks.next()));
         set.addAll(elements);
         return declared.finish(set);
     }
 
     /** Null for the natural order. */
+    private static @Nullable Comparator<Object> comparatorOf(Collection<?> keys, char mark) {
+        for (Object key : keys) {
+            if (key == null) {
+                throw new IllegalArgumentException("a sorted set or map has a null key" + ADVICE);
+            }
+        }
+        return switch (mark) {
+            case OrderMarks.ASCENDING -> inferredFrom(keys);
+            case OrderMarks.DESCENDING -> keys.size() > 1 ? inferredFrom(keys) : Collections.reverseOrder();
+            case OrderMarks.BY_COMPONENTS -> KeyComparator.INSTANCE;
+            case OrderMarks.BY_COMPONENTS_DESCENDING -> KeyComparator.INSTANCE.reversed();
+            default -> throw unknownOrder();
+        };
+    }
+
+    private static IllegalArgumentException unknownOrder() {
+        return new IllegalArgumentException("a sorted set or map has a Comparator that a reply cannot hold, such as"
+                + " any but the natural order and Comparator.reverseOrder()" + ADVICE);
+    }
+
     @SuppressWarnings("unchecked")
-    private static @Nullable Comparator<Object> comparatorOf(Collection<?> keys) {
+    private static @Nullable Comparator<Object> inferredFrom(Collection<?> keys) {
         boolean rises = false;
         boolean falls = false;
         Object previous = null;
@@ -65,8 +88,7 @@ public final class SortOrder {
             previous = key;
         }
         if (rises && falls) {
-            throw new IllegalArgumentException(
-                    "a sorted set or map has a Comparator that is neither the natural order nor its reverse" + ADVICE);
+            throw unknownOrder();
         }
         return falls ? Collections.reverseOrder() : null;
     }

@@ -14,6 +14,7 @@ import java.util.Objects;
  * @param stateRevision 1, and one more for each conversion of the state
  * @param keepsReplyOrder whether binary replies hold sorted collections in the order of their comparator. Release 0.3.0 wrote the natural
  *     order, and replicas compare their results
+ * @param marksReplyOrder whether replies of any format mark the comparators that their keys do not show. Release 0.4.0 wrote no marks
  * @param definitions by the name of their {@link Shape.Named}
  */
 public record Schema(
@@ -22,6 +23,7 @@ public record Schema(
         int breakingChange,
         int stateRevision,
         boolean keepsReplyOrder,
+        boolean marksReplyOrder,
         Map<Root, Shape> roots,
         Map<String, Definition> definitions) {
     public static final String BINARY = "binary";
@@ -60,16 +62,19 @@ public record Schema(
     }
 
     Schema withDefinitions(Map<String, Definition> others) {
-        return new Schema(formats, limits, breakingChange, stateRevision, keepsReplyOrder, roots, others);
+        return new Schema(
+                formats, limits, breakingChange, stateRevision, keepsReplyOrder, marksReplyOrder, roots, others);
     }
 
     Schema withState(Shape state) {
         Map<Root, Shape> others = new EnumMap<>(roots);
         others.put(Root.STATE, state);
-        return new Schema(formats, limits, breakingChange, stateRevision, keepsReplyOrder, others, definitions);
+        return new Schema(
+                formats, limits, breakingChange, stateRevision, keepsReplyOrder, marksReplyOrder, others, definitions);
     }
 
     public Schema withLimits(Limits others) {
-        return new Schema(formats, others, breakingChange, stateRevision, keepsReplyOrder, roots, definitions);
+        return new Schema(
+                formats, others, breakingChange, stateRevision, keepsReplyOrder, marksReplyOrder, roots, definitions);
     }
 }

@@ -28,6 +28,7 @@ public final class SchemaText {
     private static final String REMOVED = "removed";
     private static final String REVISION = "state-revision";
     private static final String REPLY_ORDER = "reply-order kept";
+    private static final String REPLY_MARKS = "reply-comparators marked";
     private static final Pattern DEFINITION = Pattern.compile("(record|sealed|enum) .+");
     private static final Pattern MEMBER = Pattern.compile("[\\w.*+%-]+( \\S+( default=\\S*)?)?");
 
@@ -45,6 +46,9 @@ public final class SchemaText {
         }
         if (schema.keepsReplyOrder()) {
             text.add(REPLY_ORDER);
+        }
+        if (schema.marksReplyOrder()) {
+            text.add(REPLY_MARKS);
         }
         schema.roots().forEach((root, shape) -> text.add(word(root) + " " + print(shape)));
         schema.definitions().forEach((name, definition) -> {
@@ -135,6 +139,7 @@ public final class SchemaText {
                         ? Integer.parseInt(setting(settings, REVISION))
                         : 1,
                 settings.contains(REPLY_ORDER),
+                settings.contains(REPLY_MARKS),
                 roots,
                 definitions);
     }
