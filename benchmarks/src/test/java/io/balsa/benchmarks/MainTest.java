@@ -113,6 +113,7 @@ class MainTest {
             ledger  | --peers ratis               | there is no peer 'ratis'; there are balsa, aeron
             ledger  | --scenario reboot           | there is no scenario 'reboot'
             ledger  | --scenario rolling-restart --peers aeron | runs only Balsa
+            ledger  | --keys uid                  | did you mean 'uuid'?
             ledger  | --durability fsink          | did you mean 'fsync'?
             ledger  | --aeron-mode fast           | there is no mode of aeron 'fast'
             compare | --row x                     | there is no option '--row'; did you mean '--rows'?

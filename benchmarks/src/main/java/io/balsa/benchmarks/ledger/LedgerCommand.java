@@ -41,7 +41,12 @@ public final class LedgerCommand extends MeasureCommand {
 
     @Override
     protected int run(PrintWriter out) throws Exception {
-        out.printf(Locale.ROOT, "%,d accounts, latencies at %,d commands/s%n", options.accounts, options.ratePerSec);
+        out.printf(
+                Locale.ROOT,
+                "%,d accounts%s, latencies at %,d commands/s%n",
+                options.accounts,
+                options.hasNames() ? " with UUIDs and names" : "",
+                options.ratePerSec);
         Report report = new Report(Machine.describe(), options.accounts, options.ratePerSec, new LinkedHashMap<>());
         for (int repetition = 1; repetition <= options.runs; repetition++) {
             for (String durability : options.durabilities) {

@@ -5,6 +5,7 @@ import io.balsa.benchmarks.command.PeerOptions;
 import io.balsa.benchmarks.peer.Accounts;
 import io.balsa.benchmarks.peer.Choice;
 import io.balsa.benchmarks.peer.DistributedPeer;
+import io.balsa.benchmarks.peer.NamedAccounts;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.aeron.AeronClusterPeer;
 import io.balsa.benchmarks.peer.balsa.TypedPeer;
@@ -23,6 +24,7 @@ final class LedgerOptions extends MeasureOptions {
 
     enum Scenario {
         FIGURES,
+        FAULTS,
         ROLLING_RESTART;
 
         String word() {
@@ -33,8 +35,14 @@ final class LedgerOptions extends MeasureOptions {
     @Option(
             names = "--scenario",
             paramLabel = "NAME",
-            description = "figures, or for Balsa alone rolling-restart (default: figures).")
+            description = "figures, or for Balsa alone faults or rolling-restart (default: figures).")
     private String scenario = Scenario.FIGURES.word();
+
+    @Option(
+            names = "--keys",
+            paramLabel = "KIND",
+            description = "dense, or uuid for accounts that also have a name and an index on it (default: dense).")
+    private String keys = "dense";
 
     @Option(names = "--priority", description = "Gives Balsa's member 1 a higher priority.")
     boolean hasPriority;
@@ -86,12 +94,17 @@ final class LedgerOptions extends MeasureOptions {
         if (runs < 1 || ratePerSec < 1) {
             throw new IllegalArgumentException("--runs and --rate are 1 or more");
         }
+        Choice.of("kind of keys", keys, List.of("dense", "uuid"), Function.identity());
         peers().forEach(name -> Choice.of("peer", name, PEERS, Function.identity()));
         if (scenario() != Scenario.FIGURES && peers().contains("aeron")) {
             throw new IllegalArgumentException("--scenario " + scenario + " runs only Balsa; leave out --peers");
         }
         durabilities.forEach(name -> Choice.of("durability", name, DURABILITIES, Function.identity()));
         Choice.of("mode of aeron", aeronMode, peer("aeron").modes(), Function.identity());
+    }
+
+    boolean hasNames() {
+        return keys.equals("uuid");
     }
 
     Scenario scenario() {
@@ -115,11 +128,12 @@ final class LedgerOptions extends MeasureOptions {
         return new Spec(
                 isBalsa ? peer.usualMode() : aeronMode,
                 durability.equals(PeerOptions.FSYNC),
-                Accounts.COMMAND_BYTES,
+                hasNames() ? NamedAccounts.TRANSFER_BYTES : Accounts.COMMAND_BYTES,
                 directory,
                 isBalsa ? (peer.usualSettings() + preferred + "\n" + settings).strip() : "",
                 0,
-                accounts);
+                accounts,
+                hasNames());
     }
 
     @Override

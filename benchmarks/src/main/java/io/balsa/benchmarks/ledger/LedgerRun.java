@@ -46,7 +46,7 @@ final class LedgerRun {
         this.options = options;
         this.cluster = cluster;
         this.findings = findings;
-        this.transfers = new Transfers(options.accounts);
+        this.transfers = new Transfers(options.accounts, options.hasNames());
         this.connector = transfers.over(replies -> cluster.connect(Place.REMOTE, replies));
     }
 
@@ -146,7 +146,12 @@ final class LedgerRun {
         try (SteadyLoad load =
                 new SteadyLoad(Pace.open(options.ratePerSec), Accounts.COMMAND_BYTES, connector, timeline::record)) {
             load.awaitDueBy(settledNs);
-            new Disruptions(cluster, load, findings).restartInTurn(options.hasPriority);
+            Disruptions disruptions = new Disruptions(cluster, load, findings);
+            if (options.scenario() == LedgerOptions.Scenario.FAULTS) {
+                disruptions.snapshotKillAndReplace();
+            } else {
+                disruptions.restartInTurn(options.hasPriority);
+            }
             cluster.settle();
             load.awaitDueBy(load.elapsedNs() + options.seconds() * SECOND_NS);
             load.drain();

@@ -2,9 +2,11 @@ package io.balsa.benchmarks.ledger;
 
 import io.balsa.benchmarks.load.Connector;
 import io.balsa.benchmarks.peer.Accounts;
+import io.balsa.benchmarks.peer.NamedAccounts;
 import io.balsa.benchmarks.peer.Replies;
 import io.balsa.benchmarks.peer.Session;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
@@ -12,23 +14,32 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Turns the generator's tokens into the ledger's commands, and predicts the checksum of the balances. The first commands open the accounts
- * in ranges. All others are transfers between random accounts, the same for every peer. One session at a time.
+ * in ranges. All others are transfers between random accounts, the same for every peer, except that every tenth renames an
+ * account if they have names. One session at a time.
  */
 final class Transfers {
     private static final int ACCOUNTS_PER_OPEN = 1000;
     private static final int MAX_AMOUNT = 100;
+    private static final int RENAME_EVERY = 10;
 
-    private final UnsafeBuffer command = new UnsafeBuffer(new byte[Accounts.COMMAND_BYTES]);
+    /** A prime above any number of accounts, so its multiples visit each account once in a round. */
+    private static final long RENAME_STRIDE = 1_000_000_007;
+
+    private final UnsafeBuffer command = new UnsafeBuffer(new byte[NamedAccounts.RENAME_BYTES]);
     private final AtomicLong failed = new AtomicLong();
     private final int accounts;
+    private final boolean hasNames;
     private volatile String lastFailure = "";
     private long sent;
+    private long renamed;
     private long checksum;
 
-    Transfers(int accounts) {
+    Transfers(int accounts, boolean hasNames) {
+        this.hasNames = hasNames;
         this.accounts = accounts;
         this.checksum = LongStream.range(0, accounts)
-                .map(id -> Accounts.checksum(id, Accounts.OPENING_BALANCE, 0))
+                .map(id -> Accounts.checksum(id, Accounts.OPENING_BALANCE, 0)
+                        + (hasNames ? NamedAccounts.checksum(id, NamedAccounts.name(id)) : 0))
                 .sum();
     }
 
@@ -81,23 +92,59 @@ final class Transfers {
             command.putLong(0, numbered.getLong(0));
             long opened = sent * ACCOUNTS_PER_OPEN;
             if (opened < accounts) {
-                return send(opened, Math.min(opened + ACCOUNTS_PER_OPEN, accounts), Accounts.OPEN);
+                return send(
+                        opened, Math.min(opened + ACCOUNTS_PER_OPEN, accounts), Accounts.OPEN, Accounts.COMMAND_BYTES);
+            }
+            if (hasNames && sent % RENAME_EVERY == 0) {
+                return rename();
             }
             long from = Math.floorMod(Accounts.mix(2 * sent), accounts);
             long to = Math.floorMod(Accounts.mix(2 * sent + 1), accounts);
             long amount = 1 + sent % MAX_AMOUNT;
-            if (!send(from, to, amount)) {
+            if (!transfer(from, to, amount)) {
                 return false;
             }
             checksum += Accounts.checksum(from, -amount, 1) + Accounts.checksum(to, amount, 1);
             return true;
         }
 
-        private boolean send(long from, long to, long amount) {
+        private boolean transfer(long from, long to, long amount) {
+            if (!hasNames) {
+                return send(from, to, amount, Accounts.COMMAND_BYTES);
+            }
+            UUID payer = NamedAccounts.key(from);
+            UUID payee = NamedAccounts.key(to);
+            command.putLong(NamedAccounts.FROM_LOW, payer.getLeastSignificantBits());
+            command.putLong(NamedAccounts.TO_LOW, payee.getLeastSignificantBits());
+            return send(
+                    payer.getMostSignificantBits(),
+                    payee.getMostSignificantBits(),
+                    amount,
+                    NamedAccounts.TRANSFER_BYTES);
+        }
+
+        /** Each round renames every account once, so an account's earlier name follows from the count. */
+        private boolean rename() {
+            long account = renamed % accounts * RENAME_STRIDE % accounts;
+            long oldName = renamed / accounts * accounts + account;
+            String name = NamedAccounts.name(oldName + accounts);
+            UUID key = NamedAccounts.key(account);
+            command.putLong(NamedAccounts.FROM_LOW, key.getLeastSignificantBits());
+            command.putStringAscii(NamedAccounts.NAME, name);
+            if (!send(key.getMostSignificantBits(), 0, NamedAccounts.RENAME, NamedAccounts.RENAME_BYTES)) {
+                return false;
+            }
+            renamed++;
+            checksum += NamedAccounts.checksum(account, name)
+                    - NamedAccounts.checksum(account, NamedAccounts.name(oldName));
+            return true;
+        }
+
+        private boolean send(long from, long to, long amount, int length) {
             command.putLong(Accounts.FROM, from);
             command.putLong(Accounts.TO, to);
             command.putLong(Accounts.AMOUNT, amount);
-            boolean isTaken = session.offer(command, Accounts.COMMAND_BYTES);
+            boolean isTaken = session.offer(command, length);
             sent += isTaken ? 1 : 0;
             return isTaken;
         }

@@ -13,15 +13,23 @@ import java.nio.file.Path;
  * @param settings  further settings of the peer, in its own words; may be empty
  * @param stateBytes of snapshots, for rows about them; 0 for none, so that logs are kept from the first command on
  * @param accounts of the ledger, which replaces the {@link Tape} as the state machine; 0 for no ledger
+ * @param hasNames whether the ledger is that of {@link NamedAccounts}
  */
 public record Spec(
-        String mode, boolean fsync, int payload, Path directory, String settings, long stateBytes, int accounts) {
+        String mode,
+        boolean fsync,
+        int payload,
+        Path directory,
+        String settings,
+        long stateBytes,
+        int accounts,
+        boolean hasNames) {
     /** Nodes of every cluster. */
     public static final int NODES = 3;
 
     /** Without snapshots. */
     public Spec(String mode, boolean fsync, int payload, Path directory, String settings) {
-        this(mode, fsync, payload, directory, settings, 0, 0);
+        this(mode, fsync, payload, directory, settings, 0, 0, false);
     }
 
     /** The same with snapshots of that length, and further settings. */
@@ -33,7 +41,8 @@ public record Spec(
                 directory,
                 further.isEmpty() ? settings : settings + "\n" + further,
                 bytes,
-                accounts);
+                accounts,
+                hasNames);
     }
 
     /** The class of durability, as in every table. */

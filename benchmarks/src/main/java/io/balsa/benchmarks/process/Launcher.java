@@ -46,12 +46,17 @@ public final class Launcher implements AutoCloseable {
         if (isRemote(node)) {
             command.addAll(List.of(program, NodeMain.FROM_INPUT));
         } else {
-            Path file = Files.write(directory.resolve("task-" + node + ".json"), JSON.writeValueAsBytes(task));
+            Path file = writeTask(node, task);
             command.addAll(ground.prefix(node));
             command.addAll(BenchProgram.command(flags, List.of(program, file.toString())));
         }
         nodes.add(new BenchNode(node, command, directory.resolve(program + "-" + node + ".log")));
         return nodes.getLast();
+    }
+
+    /** A process on this machine reads it at every start. */
+    Path writeTask(int node, Object task) throws IOException {
+        return Files.write(directory.resolve("task-" + node + ".json"), JSON.writeValueAsBytes(task));
     }
 
     boolean isRemote(int node) {

@@ -22,6 +22,7 @@ record NodeTask(
         String settings,
         long stateBytes,
         int accounts,
+        boolean hasNames,
         Members members,
         int node) {
     static NodeTask of(DistributedPeer peer, Spec spec, Ground ground, int node) {
@@ -34,12 +35,13 @@ record NodeTask(
                 spec.settings(),
                 spec.stateBytes(),
                 spec.accounts(),
+                spec.hasNames(),
                 ground.members(),
                 node);
     }
 
     Spec spec() {
-        return new Spec(mode, fsync, payload, Path.of(directory), settings, stateBytes, accounts);
+        return new Spec(mode, fsync, payload, Path.of(directory), settings, stateBytes, accounts, hasNames);
     }
 
     DistributedPeer distributedPeer() {

@@ -21,6 +21,8 @@ public final class ProcessCluster implements Cluster {
     /** Room for hash maps while they grow, or for a table with its frozen version and its read-back. */
     private static final long HEAP_BYTES_PER_ACCOUNT = 144;
 
+    private static final long HEAP_BYTES_PER_NAMED_ACCOUNT = 400;
+
     private static final long PATIENCE_NS = 120_000_000_000L;
     private static final long PAUSE_NS = 5_000_000;
 
@@ -48,7 +50,8 @@ public final class ProcessCluster implements Cluster {
     }
 
     private static long heapMib(Spec spec) {
-        return HEAP_MIB + (spec.accounts() * HEAP_BYTES_PER_ACCOUNT >> 20);
+        return HEAP_MIB
+                + (spec.accounts() * (spec.hasNames() ? HEAP_BYTES_PER_NAMED_ACCOUNT : HEAP_BYTES_PER_ACCOUNT) >> 20);
     }
 
     /** A ledger's heap is touched at the start, so that page faults do not count as pauses. */
@@ -88,6 +91,16 @@ public final class ProcessCluster implements Cluster {
             cluster.close();
             throw e;
         }
+    }
+
+    public Spec spec() {
+        return spec;
+    }
+
+    /** Adds settings for the next starts of one node on this machine. */
+    public void reconfigure(BenchNode node, String settings) throws IOException {
+        Spec changed = spec.withState(spec.stateBytes(), settings);
+        launcher.writeTask(node.node(), NodeTask.of(peer, changed, ground(), node.node()));
     }
 
     /** All, in order. */

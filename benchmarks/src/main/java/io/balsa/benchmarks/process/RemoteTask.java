@@ -31,6 +31,7 @@ record RemoteTask(NodeTask task, Map<String, String> certificates) {
                 task.settings().replace(task.directory(), directory.toString()),
                 task.stateBytes(),
                 task.accounts(),
+                task.hasNames(),
                 new Members(
                         given.hosts(),
                         given.ports(),

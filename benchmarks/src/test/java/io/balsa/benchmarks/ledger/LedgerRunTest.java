@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -21,12 +22,12 @@ class LedgerRunTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"balsa", "aeron"})
-    void theBalancesSurviveASnapshotAndARestart(String peer) throws Exception {
+    @CsvSource({"balsa, dense", "aeron, dense", "balsa, uuid", "aeron, uuid"})
+    void theBalancesSurviveASnapshotAndARestart(String peer, String keys) throws Exception {
         Path file = directory.resolve("ledger.json");
         StringWriter out = new StringWriter();
         String arguments = "--accounts 60500 --rate 500 --warmup 1 --seconds 1 --durability page-cache"
-                + " --aeron-mode shared-backoff --peers " + peer + " --report " + file;
+                + " --aeron-mode shared-backoff --peers " + peer + " --keys " + keys + " --report " + file;
 
         int exit = new CommandLine(new LedgerCommand())
                 .setOut(new PrintWriter(out))
@@ -58,6 +59,14 @@ class LedgerRunTest {
                 .containsKeys("member 1 ready after, s", "member 3 ready after, s", "waits, max ms", "failed commands")
                 .containsEntry("replicas verified", 3.0);
         assertThat(values.get("elections")).isGreaterThanOrEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dense", "uuid"})
+    void theReplicasAgreeAfterSnapshotsAKilledLeaderAndAReplacedMember(String keys) throws Exception {
+        assertThat(run("--scenario faults --keys " + keys))
+                .containsKeys("killed leader back after, s", "member replaced after, s", "failed commands")
+                .containsEntry("replicas verified", 3.0);
     }
 
     private Map<String, Double> run(String scenario) throws Exception {

@@ -18,7 +18,7 @@ class TransfersTest {
     private static final int ACCOUNTS = 2500;
     private static final long SECOND_NS = 1_000_000_000;
 
-    private final Transfers transfers = new Transfers(ACCOUNTS);
+    private final Transfers transfers = new Transfers(ACCOUNTS, false);
     private final long[] balances = new long[ACCOUNTS];
     private final long[] counts = new long[ACCOUNTS];
 

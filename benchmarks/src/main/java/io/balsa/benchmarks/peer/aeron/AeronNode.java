@@ -66,7 +66,7 @@ final class AeronNode implements LedgerNode {
                         .clusterDir(home.resolve("cluster").toFile())
                         .fileSyncLevel(spec.fsync() ? 1 : 0));
         try {
-            TapeService service = spec.accounts() > 0 ? new LedgerService(tape) : new TapeService(tape);
+            TapeService service = serviceOf(spec, tape);
             ClusteredServiceContainer container =
                     ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                             .aeronDirectoryName(driverDirectory)
@@ -80,6 +80,13 @@ final class AeronNode implements LedgerNode {
             driver.close();
             throw e;
         }
+    }
+
+    private static TapeService serviceOf(Spec spec, Tape tape) {
+        if (spec.accounts() == 0) {
+            return new TapeService(tape);
+        }
+        return spec.hasNames() ? new NamedLedgerService(tape) : new LedgerService(tape);
     }
 
     /** The same after an earlier life that may have been killed: its marks look alive for some seconds. */
@@ -200,7 +207,7 @@ final class AeronNode implements LedgerNode {
 
     @Override
     public long checksum(int accounts) {
-        return ((LedgerService) service).checksum();
+        return ((SnapshottingService) service).checksum();
     }
 
     @Override

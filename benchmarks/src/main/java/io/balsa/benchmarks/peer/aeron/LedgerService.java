@@ -1,31 +1,24 @@
 package io.balsa.benchmarks.peer.aeron;
 
 import io.aeron.ExclusivePublication;
-import io.aeron.Image;
-import io.aeron.Publication;
-import io.aeron.cluster.service.Cluster;
-import io.aeron.logbuffer.Header;
 import io.balsa.benchmarks.peer.Accounts;
 import io.balsa.benchmarks.peer.Tape;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The ledger as a user of Aeron Cluster writes it: primitive maps, and no allocation for a command. A snapshot is a header, and then the
  * entries of one map after the other, in messages that fill a frame.
  */
-final class LedgerService extends TapeService {
+final class LedgerService extends SnapshottingService {
     private static final long MISSING = Long.MIN_VALUE;
     private static final int ENTRY_BYTES = 2 * Long.BYTES;
-    private static final int FRAGMENT_LIMIT = 16;
 
     private Long2LongHashMap balances = new Long2LongHashMap(MISSING);
     private Long2LongHashMap transfers = new Long2LongHashMap(MISSING);
     private int restoredAccounts = -1;
-    private long restoredCommands;
 
     LedgerService(Tape tape) {
         super(tape);
@@ -56,9 +49,7 @@ final class LedgerService extends TapeService {
     @Override
     public void onTakeSnapshot(ExclusivePublication snapshot) {
         UnsafeBuffer message = new UnsafeBuffer(new byte[snapshot.maxPayloadLength()]);
-        message.putLong(0, tape().applied());
-        message.putInt(Long.BYTES, balances.size());
-        offer(snapshot, message, ENTRY_BYTES);
+        offerHeader(snapshot, message, balances.size());
         write(balances, snapshot, message);
         write(transfers, snapshot, message);
     }
@@ -77,49 +68,29 @@ final class LedgerService extends TapeService {
         }
     }
 
-    private void offer(ExclusivePublication snapshot, DirectBuffer message, int length) {
-        idleStrategy().reset();
-        for (long result;
-                (result = snapshot.offer(message, 0, length)) < 0;
-                idleStrategy().idle()) {
-            if (result != Publication.BACK_PRESSURED && result != Publication.ADMIN_ACTION) {
-                throw new IllegalStateException("the snapshot failed: " + Publication.errorString(result));
-            }
-        }
+    @Override
+    boolean isRestored() {
+        return transfers.size() == restoredAccounts;
     }
 
     @Override
-    public void onStart(Cluster started, @Nullable Image snapshot) {
-        if (snapshot != null) {
-            while (transfers.size() != restoredAccounts) {
-                int fragments = snapshot.poll(this::restore, FRAGMENT_LIMIT);
-                if (fragments == 0 && (snapshot.isClosed() || snapshot.isEndOfStream())) {
-                    throw new IllegalStateException("the snapshot is incomplete");
-                }
-                started.idleStrategy().idle(fragments);
-            }
-            tape().rewind(restoredCommands, 0);
-        }
-        super.onStart(started, snapshot);
+    void beginRestore(int accounts) {
+        restoredAccounts = accounts;
+        // Entries arrive in hash order, which would make a growing map quadratic.
+        int capacity = (int) (accounts / Hashing.DEFAULT_LOAD_FACTOR) + 1;
+        balances = new Long2LongHashMap(capacity, Hashing.DEFAULT_LOAD_FACTOR, MISSING);
+        transfers = new Long2LongHashMap(capacity, Hashing.DEFAULT_LOAD_FACTOR, MISSING);
     }
 
-    private void restore(DirectBuffer message, int offset, int length, Header header) {
-        if (restoredAccounts < 0) {
-            restoredCommands = message.getLong(offset);
-            restoredAccounts = message.getInt(offset + Long.BYTES);
-            // Entries arrive in hash order, which would make a growing map quadratic.
-            int capacity = (int) (restoredAccounts / Hashing.DEFAULT_LOAD_FACTOR) + 1;
-            balances = new Long2LongHashMap(capacity, Hashing.DEFAULT_LOAD_FACTOR, MISSING);
-            transfers = new Long2LongHashMap(capacity, Hashing.DEFAULT_LOAD_FACTOR, MISSING);
-            return;
-        }
+    @Override
+    void restore(DirectBuffer message, int offset, int length) {
         Long2LongHashMap map = balances.size() < restoredAccounts ? balances : transfers;
         for (int at = offset; at < offset + length; at += ENTRY_BYTES) {
             map.put(message.getLong(at), message.getLong(at + Long.BYTES));
         }
     }
 
-    /** On any thread that has seen the last command in {@link Tape#applied}. */
+    @Override
     long checksum() {
         long[] sum = {0};
         balances.forEachLong((id, balance) -> sum[0] += Accounts.checksum(id, balance, transfers.get(id)));

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine as a clustered service: answers the token. */
-sealed class TapeService implements ClusteredService permits LedgerService {
+sealed class TapeService implements ClusteredService permits SnapshottingService {
     private final Tape tape;
     private final UnsafeBuffer answer = new UnsafeBuffer(new byte[Long.BYTES]);
     private final Leadership leadership = new Leadership();

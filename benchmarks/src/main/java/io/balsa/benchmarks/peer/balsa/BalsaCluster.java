@@ -149,6 +149,10 @@ public final class BalsaCluster implements Cluster {
 
     static Session remoteTyped(Spec spec, List<String> addresses, Replies replies) {
         RaftClient client = connected(client(spec, addresses).profile(profile(spec)));
+        if (spec.hasNames()) {
+            return new TypedSession<>(
+                    NamedLedger.PROTOCOL.client(client), NamedLedger::command, client::close, replies);
+        }
         return spec.accounts() > 0
                 ? new TypedSession<>(TypedLedger.PROTOCOL.client(client), TypedLedger::command, client::close, replies)
                 : new TypedSession<>(TypedTape.PROTOCOL.client(client), TypedTape::command, client::close, replies);

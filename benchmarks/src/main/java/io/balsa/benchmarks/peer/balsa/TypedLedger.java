@@ -20,7 +20,7 @@ final class TypedLedger extends TypedStateMachine<TypedLedger.Operation, TypedLe
             Protocol.binary(Operation.class, Checksum.class, Long.class);
 
     /** One query over millions of accounts would block the loop for an election timeout. */
-    private static final int ACCOUNTS_PER_QUERY = 50_000;
+    private static final int ACCOUNTS_PER_QUERY = 10_000;
 
     private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(1);
 
@@ -87,7 +87,7 @@ final class TypedLedger extends TypedStateMachine<TypedLedger.Operation, TypedLe
         return amount == Accounts.OPEN ? new Open(token, from, to) : new Transfer(token, from, to, amount);
     }
 
-    /** Reads the node's own replica. */
+    /** Reads the node's own replica of either ledger, which have the same queries. */
     static long checksum(RaftNode node, int accounts) {
         var client = PROTOCOL.client(node);
         Freshness local = Freshness.since(node.status().appliedIndex());

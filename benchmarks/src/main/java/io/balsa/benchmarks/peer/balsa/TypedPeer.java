@@ -42,6 +42,9 @@ public final class TypedPeer extends BalsaPeer {
 
     @Override
     public Node startNode(Spec spec, Members members, int node) {
+        if (spec.hasNames()) {
+            return BalsaNode.start(spec, members, node, NamedLedger::new);
+        }
         return BalsaNode.start(
                 spec, members, node, spec.accounts() > 0 ? TypedLedger::new : tape -> new TypedTape(tape, spec));
     }
