@@ -21,8 +21,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -94,6 +97,54 @@ class StoredStateTest {
         assertThatThrownBy(() ->
                         SchemaFile.check(file, withState(protocol.withBreakingChange(1), new ByTime(new Table<>()))))
                 .hasMessageContaining("how a Table sorts");
+    }
+
+    enum Side {
+        BUY,
+        SELL
+    }
+
+    enum SwappedSide {
+        SELL,
+        BUY
+    }
+
+    record Level<E>(long price, E side) {}
+
+    record InKey(Table<Level<Side>, Long> rows) {}
+
+    record SwappedInKey(Table<Level<SwappedSide>, Long> rows) {}
+
+    record Sorted(Table<Side, Long> table, TreeMap<Side, Long> map, TreeSet<Side> set) {}
+
+    record SwappedTable(Table<SwappedSide, Long> table, TreeMap<Side, Long> map, TreeSet<Side> set) {}
+
+    record SwappedMap(Table<Side, Long> table, TreeMap<SwappedSide, Long> map, TreeSet<Side> set) {}
+
+    record SwappedSet(Table<Side, Long> table, TreeMap<Side, Long> map, TreeSet<SwappedSide> set) {}
+
+    record Unsorted(Table<Long, Side> rows, LinkedHashMap<Side, Long> linked) {}
+
+    record SwappedUnsorted(Table<Long, SwappedSide> rows, LinkedHashMap<SwappedSide, Long> linked) {}
+
+    @Test
+    void aBreakingChangeDoesNotReorderAnEnumThatSomethingIsSortedBy(@TempDir Path directory) {
+        Path file = directory.resolve("book.schema");
+        SchemaFile.check(file, withState(protocol, new InKey(new Table<>())));
+        var swapped = withState(protocol.withBreakingChange(1), new SwappedInKey(new Table<>()));
+
+        assertThatThrownBy(() -> SchemaFile.check(file, swapped)).hasMessageContainingAll("SwappedSide", "convertedTo");
+        for (Object next : List.of(
+                new SwappedTable(new Table<>(), new TreeMap<>(), new TreeSet<>()),
+                new SwappedMap(new Table<>(), new TreeMap<>(), new TreeSet<>()),
+                new SwappedSet(new Table<>(), new TreeMap<>(), new TreeSet<>()))) {
+            assertThat(afterBreakingChange(new Sorted(new Table<>(), new TreeMap<>(), new TreeSet<>()), next))
+                    .hasMessageContaining("the constants of SwappedSide were reordered");
+        }
+        assertThat(afterBreakingChange(
+                        new Unsorted(new Table<>(), new LinkedHashMap<>()),
+                        new SwappedUnsorted(new Table<>(), new LinkedHashMap<>())))
+                .isNull();
     }
 
     @Test

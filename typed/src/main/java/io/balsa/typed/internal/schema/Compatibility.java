@@ -23,6 +23,7 @@ public final class Compatibility {
     private final boolean comparesJsonCommands;
     private final Set<List<Shape>> compared = new HashSet<>();
     private final Set<List<Shape>> comparedKeys = new HashSet<>();
+    private final Set<List<Shape>> comparedSorted = new HashSet<>();
     private final boolean isState;
 
     final List<String> changes = new ArrayList<>();
@@ -128,6 +129,9 @@ public final class Compatibility {
         if (before.kind().isMap() && after.kind().isMap()) {
             compareKeys(before.item(0), after.item(0));
         }
+        if (after.kind().isSorted()) {
+            compareSortedConstants(before.item(0), after.item(0));
+        }
         // Keys are not widened, because JSON stores them as names.
         return before.kind() == after.kind()
                 && (before.kind().isMap() && before.item(0) instanceof Scalar key
@@ -157,6 +161,29 @@ public final class Compatibility {
             if (newKey.member(member.name()) instanceof Member kept) {
                 compareKeys(member.valueShape(), kept.valueShape());
             }
+        }
+    }
+
+    /** The order of an enum's constants is also the order of the collections that are sorted by it, or by a record that holds it. */
+    private void compareSortedConstants(Shape before, Shape after) {
+        if (!(before instanceof Shape.Named oldName && after instanceof Shape.Named newName)
+                || !comparedSorted.add(List.of(before, after))) {
+            return;
+        }
+        Definition oldType = stored.definitionOf(oldName);
+        Definition newType = current.definitionOf(newName);
+        if (oldType.kind() != newType.kind()) {
+            return;
+        }
+        if (newType.kind() != Definition.Kind.ENUM) {
+            for (Member member : oldType.members()) {
+                if (newType.member(member.name()) instanceof Member kept) {
+                    compareSortedConstants(member.valueShape(), kept.valueShape());
+                }
+            }
+        } else if (!shared(oldType, newType).equals(shared(newType, oldType))) {
+            misreadings.add("the constants of " + newName.name()
+                    + " were reordered, which changes how a Table, map or set sorts" + CONVERT);
         }
     }
 
