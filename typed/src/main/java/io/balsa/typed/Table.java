@@ -1,20 +1,27 @@
 package io.balsa.typed;
 
 import io.balsa.typed.internal.table.TableView;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A sorted map for a large replicated state. Declare it in the state of a {@link TypedStateMachine}, and modify it in place. The event
  * loop's work for a snapshot or a state hash does not depend on the number of rows.
  *
- * <p><b>Keys</b> are strings, enums, {@code Short}, {@code Integer}, {@code Long}, {@code BigInteger}, {@code BigDecimal}, {@code UUID},
- * {@code Instant} and {@code LocalDate} in their natural order, and records of them. A record is ordered component by component, with null
- * first, even if it is {@link Comparable}. The key itself must not be null.
+ * <p><b>Keys</b> are strings, enums, {@code Boolean}, {@code Short}, {@code Integer}, {@code Long}, {@code BigInteger}, {@code BigDecimal},
+ * {@code UUID}, {@code Instant}, {@code Duration}, {@code LocalDate}, {@code LocalTime} and {@code LocalDateTime} in their natural order,
+ * and records of them. A record is ordered component by component, with null first, even if it is {@link Comparable}. The key itself must
+ * not be null.
  *
- * <p><b>Values</b> are immutable: scalars, enums, and records, sealed interfaces, optionals and lists of them. The table stores an
- * unmodifiable copy of a list that could change. It may return an equal value instead of the object that was put, so never compare values
- * by identity. A write hashes the old and the new value.
+ * <p><b>Values</b> are scalars, enums and byte arrays, and records, sealed interfaces, optionals and lists of them. A row changes only when
+ * it is written: the table stores an unmodifiable copy of a list, and copies a byte array both when it is written and when it is read. It
+ * may return equal keys and values instead of the objects that were put, so never compare them by identity. A write hashes the old and the
+ * new value.
  *
  * <p>Otherwise it behaves like a {@link java.util.TreeMap}, and is stored like one. It is not thread safe, and its iterators fail fast.
  *
@@ -28,5 +35,22 @@ public final class Table<K, V> extends TableView<K, V> implements NavigableMap<K
     /** Creates a table with the rows of a map. Copying a table takes constant time, and neither sees the later changes of the other. */
     public Table(Map<? extends K, ? extends V> rows) {
         putAll(rows);
+    }
+
+    /**
+     * A view of the rows whose key, a record, starts with these components. With keys {@code record Owned(String owner, long id)},
+     * {@code prefixMap("ann")} has the rows of one owner in the order of their ids. Like {@link #subMap}, it reflects later changes, and can
+     * be narrowed and written to.
+     *
+     * @param first the key's first component
+     * @param more the following ones, in their order
+     * @throws IllegalArgumentException if the keys are not records with such components; for an empty table, when the view meets a key
+     */
+    public NavigableMap<K, V> prefixMap(@Nullable Object first, @Nullable Object @Nullable ... more) {
+        List<@Nullable Object> components = new ArrayList<>();
+        components.add(first);
+        // A call with a literal null as its last argument passes no array.
+        components.addAll(more == null ? Collections.singletonList(null) : Arrays.asList(more));
+        return viewOfPrefix(components);
     }
 }

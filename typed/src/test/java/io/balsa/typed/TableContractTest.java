@@ -8,34 +8,53 @@ import com.google.common.collect.testing.TestSortedMapGenerator;
 import com.google.common.collect.testing.features.CollectionFeature;
 import com.google.common.collect.testing.features.CollectionSize;
 import com.google.common.collect.testing.features.MapFeature;
-import java.lang.reflect.Array;
+import io.balsa.typed.internal.model.KeyComparator;
+import io.balsa.typed.internal.table.Shapes;
+import io.balsa.typed.internal.table.Shapes.Keys;
+import io.balsa.typed.internal.table.Shapes.Named;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Map.Entry;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import junit.framework.TestFailure;
 import junit.framework.TestResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Guava's suite for a {@code NavigableMap} and its views. It runs as one test, because reporting its cases takes longer than they do. */
 class TableContractTest {
     @Test
     void numericKeysAndPackedValues() {
-        run(new Generator<>(Long.class, number -> number), CollectionSize.SEVERAL);
+        run(new Generator(Keys.DENSE, number -> number, Table::new), CollectionSize.SEVERAL);
     }
 
     @Test
     @Tag("thorough")
-    void everySizeAndLayout() {
-        run(new Generator<>(Long.class, number -> number), CollectionSize.ANY);
-        run(new Generator<>(String.class, Long::toString), CollectionSize.ANY);
+    void everySize() {
+        run(new Generator(Keys.DENSE, number -> number, Table::new), CollectionSize.ANY);
+        run(new Generator(Keys.NAME, Long::toString, Table::new), CollectionSize.ANY);
+        run(new Generator(Keys.NAME, Long::toString, Shapes::flatTable), CollectionSize.ANY);
     }
 
-    private static <T extends Comparable<T>> void run(Generator<T> generator, CollectionSize size) {
+    /** The suite needs nine keys. Some rows are within the size limit and some above it. */
+    @ParameterizedTest
+    @EnumSource(
+            names = {"BOOLEAN", "ENUM"},
+            mode = EnumSource.Mode.EXCLUDE)
+    @Tag("thorough")
+    void everyShape(Keys keys) {
+        LongFunction<Object> rows = number -> new Named("\u4e16".repeat(15 * (int) number), number);
+        run(new Generator(keys, rows, Shapes::flatTable), CollectionSize.SEVERAL);
+    }
+
+    private static void run(Generator generator, CollectionSize size) {
         TestResult result = new TestResult();
         NavigableMapTestSuiteBuilder.using(generator)
                 .named("Table")
@@ -58,65 +77,79 @@ class TableContractTest {
     }
 
     @SuppressWarnings("unchecked")
-    private record Generator<T extends Comparable<T>>(Class<T> type, LongFunction<T> item)
-            implements TestSortedMapGenerator<T, T> {
-        private Entry<T, T> row(long number) {
-            return Map.entry(item.apply(number), item.apply(100 - number));
+    private record Generator(List<Object> keys, LongFunction<Object> values, Supplier<Table<Object, Object>> tables)
+            implements TestSortedMapGenerator<Object, Object> {
+        Generator(Keys shape, LongFunction<Object> values, Supplier<Table<Object, Object>> tables) {
+            this(sortedKeys(shape), values, tables);
+        }
+
+        private static List<Object> sortedKeys(Keys shape) {
+            TreeSet<Object> keys = new TreeSet<>(KeyComparator.INSTANCE);
+            for (int number = 0; keys.size() < 10; number++) {
+                keys.add(shape.of(number));
+            }
+            return List.copyOf(keys);
+        }
+
+        private Entry<Object, Object> row(int number) {
+            return Map.entry(keys.get(number), values.apply(10 - number));
         }
 
         @Override
-        public SortedMap<T, T> create(Object... rows) {
-            Table<T, T> table = new Table<>();
+        public SortedMap<Object, Object> create(Object... rows) {
+            Table<Object, Object> table = tables.get();
             for (Object each : rows) {
-                Entry<T, T> row = (Entry<T, T>) each;
+                Entry<Object, Object> row = (Entry<Object, Object>) each;
                 table.put(row.getKey(), row.getValue());
             }
             return table;
         }
 
         @Override
-        public SampleElements<Entry<T, T>> samples() {
+        public SampleElements<Entry<Object, Object>> samples() {
             return new SampleElements<>(row(4), row(3), row(5), row(6), row(7));
         }
 
         @Override
-        public Entry<T, T> belowSamplesLesser() {
+        public Entry<Object, Object> belowSamplesLesser() {
             return row(1);
         }
 
         @Override
-        public Entry<T, T> belowSamplesGreater() {
+        public Entry<Object, Object> belowSamplesGreater() {
             return row(2);
         }
 
         @Override
-        public Entry<T, T> aboveSamplesLesser() {
+        public Entry<Object, Object> aboveSamplesLesser() {
             return row(8);
         }
 
         @Override
-        public Entry<T, T> aboveSamplesGreater() {
+        public Entry<Object, Object> aboveSamplesGreater() {
             return row(9);
         }
 
         @Override
-        public Entry<T, T>[] createArray(int length) {
-            return (Entry<T, T>[]) new Entry<?, ?>[length];
+        public Entry<Object, Object>[] createArray(int length) {
+            return (Entry<Object, Object>[]) new Entry<?, ?>[length];
         }
 
         @Override
-        public T[] createKeyArray(int length) {
-            return (T[]) Array.newInstance(type, length);
+        public Object[] createKeyArray(int length) {
+            return new Object[length];
         }
 
         @Override
-        public T[] createValueArray(int length) {
+        public Object[] createValueArray(int length) {
             return createKeyArray(length);
         }
 
         @Override
-        public List<Entry<T, T>> order(List<Entry<T, T>> rows) {
-            return new ArrayList<>(rows.stream().sorted(Entry.comparingByKey()).toList());
+        public List<Entry<Object, Object>> order(List<Entry<Object, Object>> rows) {
+            return new ArrayList<>(rows.stream()
+                    .sorted(Entry.comparingByKey(KeyComparator.INSTANCE))
+                    .toList());
         }
     }
 }

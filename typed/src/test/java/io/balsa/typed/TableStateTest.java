@@ -8,10 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.api.StateSnapshot;
 import io.balsa.typed.Scripted.Format;
 import io.balsa.typed.annotation.Default;
+import io.balsa.typed.internal.table.Shapes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -156,7 +160,7 @@ class TableStateTest {
     @EnumSource
     void unsuitableTypesAreRefusedWithTheComponentAndTheFix(Format format) {
         record Lists(Table<Long, Box<ArrayList<Long>>> rows) {}
-        record Blobs(Table<Long, List<byte[]>> rows) {}
+        record Numbers(Table<Long, List<long[]>> rows) {}
         record Nested(Table<Long, Box<Table<Long, Long>>> rows) {}
         record Floats(Table<Box<Double>, Long> rows) {}
         record Copied(Table<Long, StateSnapshotsTest.Ranking> rows) {}
@@ -164,7 +168,7 @@ class TableStateTest {
 
         assertRefused(format, new Table<Long, Long>(), "Table", "make it a component of a record");
         assertRefused(format, new Lists(new Table<>()), "Lists.rows[].content", "declare it as a List");
-        assertRefused(format, new Blobs(new Table<>()), "Blobs.rows", "byte[]", "String");
+        assertRefused(format, new Numbers(new Table<>()), "Numbers.rows", "long[]", "List");
         assertRefused(format, new Nested(new Table<>()), "Nested.rows[].content", "a record of both keys");
         assertRefused(format, new Floats(new Table<>()), "Box.content in the key of Floats.rows", "BigDecimal");
         assertRefused(format, new Copied(new Table<>()), "Ranking copies scores", "List.copyOf");
@@ -181,8 +185,6 @@ class TableStateTest {
 
         notes.add("b");
 
-        assertThatThrownBy(() -> table.put(1L, new StateSnapshotsTest.Ranking(List.of())))
-                .hasMessageContaining("List.copyOf");
         assertThat(table).hasToString(before);
         assertThatThrownBy(() -> Objects.requireNonNull(
                                 new Table<Long, List<Long>>().computeIfAbsent(1L, _ -> new ArrayList<>()))
@@ -191,7 +193,7 @@ class TableStateTest {
     }
 
     @Test
-    void aConstructorMustNotMakeANestedListMutable() {
+    void aNestedListThatAConstructorMakesMutableIsCopiedAtEachRead() {
         record Grid(List<List<Long>> lines) {
             Grid {
                 lines = lines.stream().<List<Long>>map(ArrayList::new).toList();
@@ -207,13 +209,138 @@ class TableStateTest {
                 box = new Box<>(new ArrayList<>(box.content()));
             }
         }
-        Table<Long, Record> table = new Table<>();
         List<Long> list = List.of(1L);
+        for (Table<Long, Record> table : List.<Table<Long, Record>>of(new Table<>(), Shapes.flatTable())) {
+            table.putAll(Map.of(1L, new Grid(List.of(list)), 2L, new Note(Optional.of(list))));
+            table.put(3L, new Parcel(new Box<>(list)));
+            String before = table.toString();
 
-        assertThatThrownBy(() -> table.put(1L, new Grid(List.of(list)))).hasMessageContaining("Grid copies lines");
-        assertThatThrownBy(() -> table.put(1L, new Note(Optional.of(list)))).hasMessageContaining("Note copies tags");
-        assertThatThrownBy(() -> table.put(1L, new Parcel(new Box<>(list)))).hasMessageContaining("Parcel copies box");
+            ((Grid) Objects.requireNonNull(table.get(1L))).lines().getFirst().add(2L);
+            ((Note) Objects.requireNonNull(table.get(2L))).tags().orElseThrow().add(2L);
+            ((Parcel) Objects.requireNonNull(table.get(3L))).box().content().add(2L);
+
+            assertThat(table).hasToString(before);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aConstructorMayValidateAListAndCopyIt(Format format) throws IOException {
+        record Order(List<Long> items) {
+            Order {
+                if (items.isEmpty()) {
+                    throw new IllegalArgumentException("an order needs an item");
+                }
+                items = new ArrayList<>(items);
+            }
+        }
+        record State(Table<Long, Order> rows) {}
+        for (Table<Long, Order> rows : List.<Table<Long, Order>>of(new Table<>(), Shapes.flatTable())) {
+            var machine = machine(format, new State(rows));
+            for (long size : new long[] {1, 100}) {
+                Order order = new Order(LongStream.range(0, size).boxed().toList());
+                Objects.requireNonNull(rows.computeIfAbsent(size, _ -> order))
+                        .items()
+                        .clear();
+                order.items().clear();
+                Objects.requireNonNull(rows.get(size)).items().clear();
+            }
+
+            assertThat(rows.values()).map(order -> order.items().size()).containsExactly(1, 100);
+            assertThat(restored(format, machine).rows()).isEqualTo(rows);
+        }
+    }
+
+    @Test
+    void aValueThatChangesWheneverItIsCopiedIsRefused() {
+        record Growing(List<Long> items) {
+            Growing {
+                items = new ArrayList<>(items);
+                items.add(0L);
+            }
+        }
+        Table<Long, Growing> table = Shapes.flatTable();
+
+        assertThatThrownBy(() -> table.put(1L, new Growing(List.of()))).hasMessageContaining("only validate and copy");
         assertThat(table).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @SuppressWarnings("ArrayRecordComponent")
+    void byteArraysAreCopiedInAndOut(Format format) throws IOException {
+        record File(byte[] content, List<byte[]> versions) {}
+        record State(Table<Long, File> files, Table<String, byte[]> blobs) {}
+        for (State state :
+                List.of(new State(new Table<>(), new Table<>()), new State(Shapes.flatTable(), Shapes.flatTable()))) {
+            var machine = machine(format, state);
+            for (int length : new int[] {1, 100, 254, 255, 256, 5000}) {
+                byte[] bytes = new byte[length];
+                bytes[0] = 7;
+                state.files.put((long) length, new File(bytes, List.of(bytes, new byte[0])));
+                Objects.requireNonNull(state.blobs.merge("b" + length, bytes, (_, next) -> next))[0]++;
+                bytes[0]++;
+            }
+            state.blobs.values().forEach(bytes -> bytes[0]++);
+            state.files
+                    .values()
+                    .forEach(file -> file.content[0] = ++file.versions.getFirst()[0]);
+
+            for (State each : List.of(state, restored(format, machine))) {
+                assertThat(each.blobs.values()).hasSize(6).allMatch(bytes -> bytes[0] == 7);
+                assertThat(each.files)
+                        .hasSize(6)
+                        .allSatisfy((length, file) -> assertThat(file.content)
+                                .hasSize(length.intValue())
+                                .startsWith(7)
+                                .isEqualTo(file.versions.getFirst()));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keysMayHoldBooleansAndTimes(Format format) throws IOException {
+        record Slot(boolean isUrgent, LocalDateTime start, Duration length, LocalTime alarm) {}
+        record State(
+                Table<Slot, Long> slots,
+                Table<Boolean, Long> flags,
+                Table<Duration, Long> lengths,
+                Table<LocalTime, Long> times,
+                Table<LocalDateTime, Long> starts) {}
+        State state = new State(Shapes.flatTable(), new Table<>(), new Table<>(), new Table<>(), new Table<>());
+        var machine = machine(format, state);
+        for (long i = -2; i <= 2; i++) {
+            Slot slot = new Slot(
+                    i < 0,
+                    LocalDateTime.of(1970, 1, 1, 0, 0).plusHours(i),
+                    Duration.ofMillis(i),
+                    LocalTime.NOON.plusNanos(i));
+            state.slots.put(slot, i);
+            state.flags.put(slot.isUrgent, i);
+            state.lengths.put(slot.length, i);
+            state.times.put(slot.alarm, i);
+            state.starts.put(slot.start, i);
+        }
+
+        assertThat(state.slots.values()).containsExactly(0L, 1L, 2L, -2L, -1L);
+        assertThat(state.lengths.values()).containsExactly(-2L, -1L, 0L, 1L, 2L);
+        assertThat(restored(format, machine)).isEqualTo(state);
+        for (var protocol : List.of(
+                Protocol.of(State.class, Long.class, Long.class),
+                Protocol.binary(State.class, Long.class, Long.class))) {
+            byte[] bytes = protocol.encodeCommand(state);
+            assertThat(protocol.decodeCommand(new UnsafeBuffer(bytes), 0, bytes.length))
+                    .isEqualTo(state);
+        }
+    }
+
+    /** The state after a verified snapshot and a restore, which has the same hash. */
+    private static <S> S restored(Format format, Scripted<S> machine) throws IOException {
+        Scripted<S> other = machine(format, machine.state);
+        other.restore(new ByteArrayInputStream(written(machine.snapshot()))).run();
+        assertThat(hash(other.state)).isEqualTo(hash(machine.state));
+        return other.state;
     }
 
     /** A restored replica builds its lists in another way than one that applied the commands. */
@@ -223,9 +350,12 @@ class TableStateTest {
                 List.of(1L),
                 new ArrayList<>(List.of(1L)),
                 LongStream.of(1).boxed().toList())) {
-            List<Long> stored = Objects.requireNonNull(new Table<>(Map.of(1L, list)).get(1L));
+            for (Table<Long, List<Long>> table : List.<Table<Long, List<Long>>>of(new Table<>(), Shapes.flatTable())) {
+                table.put(1L, list);
+                List<Long> stored = Objects.requireNonNull(table.get(1L));
 
-            assertThatThrownBy(() -> stored.contains(null)).isInstanceOf(NullPointerException.class);
+                assertThatThrownBy(() -> stored.contains(null)).isInstanceOf(NullPointerException.class);
+            }
         }
     }
 

@@ -63,19 +63,12 @@ record Book(
 
     /** The ids of the orders that end with a session. */
     List<Long> endingWith(long session) {
-        return bySession.navigableKeySet().subSet(new Key(session, 0), new Key(session, Long.MAX_VALUE)).stream()
-                .map(Key::orderId)
-                .toList();
+        return bySession.prefixMap(session).keySet().stream().map(Key::orderId).toList();
     }
 
     /** The id of a session's newest order at a price. */
     Optional<Long> newestOf(long session, Side side, int price) {
-        long rank = rankOf(side, price);
-        return sideOf(side)
-                .navigableKeySet()
-                .subSet(new Key(rank, 0), new Key(rank, Long.MAX_VALUE))
-                .reversed()
-                .stream()
+        return sideOf(side).prefixMap(rankOf(side, price)).descendingKeySet().stream()
                 .filter(key -> orderAt(key).session() == session)
                 .map(Key::orderId)
                 .findFirst();

@@ -22,7 +22,7 @@ record TableCoder(Coder keys, Coder values) implements Coder {
         in.enter();
         int items = in.readLength(Tags.LIST);
         Input.require(items % 2 == 0, "a map has a key without a value");
-        TableBuilder table = new TableBuilder();
+        TableBuilder table = new TableBuilder(items / 2);
         for (int left = items / 2; left > 0; left--) {
             boolean isInOrder = table.add(keys.read(in), values.readNullable(in));
             Input.require(isInOrder || !in.isRequest(), "a set or map is not in canonical order");

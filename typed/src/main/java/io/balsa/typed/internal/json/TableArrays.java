@@ -2,8 +2,8 @@ package io.balsa.typed.internal.json;
 
 import com.fasterxml.jackson.annotation.Nulls;
 import io.balsa.typed.internal.model.Container;
+import io.balsa.typed.internal.model.TableTypes;
 import io.balsa.typed.internal.table.TableBuilder;
-import java.math.BigDecimal;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -17,14 +17,14 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.jsontype.TypeSerializer;
 
-/** A table whose keys are records or decimals is an array in which keys and values alternate. Any other is an object, like a map. */
+/** A table whose keys no map could have is an array in which keys and values alternate. Any other is an object, like a map. */
 final class TableArrays {
     private TableArrays() {}
 
     static boolean isArray(JavaType map) {
         JavaType key = map.getKeyType();
         return Container.of(map.getRawClass()) == Container.TABLE
-                && (key.isRecordType() || key.hasRawClass(BigDecimal.class));
+                && (key.isRecordType() || TableTypes.isKeyOnlyOfTables(key.getRawClass()));
     }
 
     static final class Writer extends ValueSerializer<Map<?, ?>> {

@@ -96,7 +96,7 @@ public final class DeclaredTypes {
                     "the key of " + path,
                     first,
                     "use a String, an enum, a Short, Integer, Long or BigInteger, a UUID, an Instant or a LocalDate; a"
-                            + " Table also takes records and BigDecimal");
+                            + " Table also takes records, Boolean, BigDecimal and the other time types");
         }
         if (container.kind().isSorted() && !Comparable.class.isAssignableFrom(first)) {
             throw refused(path + "[]", first, "the elements of a sorted set must implement Comparable");

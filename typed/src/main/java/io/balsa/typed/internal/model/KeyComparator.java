@@ -26,11 +26,6 @@ public enum KeyComparator implements Comparator<Object> {
         }
     };
 
-    /** The same order, faster for keys of this one's class. */
-    public static Comparator<Object> forKeysLike(Object key) {
-        return key instanceof Record ? RECORDS.get(key.getClass()) : INSTANCE;
-    }
-
     @Override
     @SuppressWarnings("unchecked")
     public int compare(Object first, Object second) {
@@ -63,7 +58,8 @@ public enum KeyComparator implements Comparator<Object> {
         return Long.compare(first, second);
     }
 
-    static int compareNullable(@Nullable Object first, @Nullable Object second) {
+    /** The order of a component, with null first. */
+    public static int compareNullable(@Nullable Object first, @Nullable Object second) {
         return first == null || second == null
                 ? Boolean.compare(first != null, second != null)
                 : INSTANCE.compare(first, second);

@@ -22,8 +22,8 @@ public final class ScalarHash {
             case Enum<?> constant -> constant.ordinal();
             case Boolean flag -> flag ? 1 : 0;
             case Double _, Float _ -> Double.doubleToLongBits(((Number) value).doubleValue());
-            case byte[] array -> ofBytes(array);
-            case BigInteger number -> ofBytes(number.toByteArray());
+            case byte[] array -> ofBytes(array, 0, array.length);
+            case BigInteger number -> of(number.toByteArray());
             case BigDecimal number -> mix(of(number.unscaledValue()), number.scale());
             case UUID id -> mix(mix(0, id.getMostSignificantBits()), id.getLeastSignificantBits());
             case Instant time -> mix(time.getEpochSecond(), time.getNano());
@@ -39,10 +39,19 @@ public final class ScalarHash {
         return hash;
     }
 
-    private static long ofBytes(byte[] array) {
+    /** Equals {@link #ofText} of the string with these characters. */
+    public static long ofAscii(byte[] bytes, int offset, int length) {
+        long hash = length;
+        for (int i = 0; i < length; i++) {
+            hash = Long.rotateLeft(hash * ODD, 29) + bytes[offset + i];
+        }
+        return hash;
+    }
+
+    public static long ofBytes(byte[] bytes, int offset, int length) {
         CRC32C checksum = new CRC32C();
-        checksum.update(array);
-        return ((long) array.length << Integer.SIZE) | checksum.getValue();
+        checksum.update(bytes, offset, length);
+        return ((long) length << Integer.SIZE) | checksum.getValue();
     }
 
     /** A step of SplitMix64. */

@@ -1,8 +1,8 @@
 package io.balsa.typed.internal.model;
 
+import io.balsa.typed.internal.schema.Scalar;
 import java.lang.reflect.Array;
 import java.lang.reflect.RecordComponent;
-import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the declared keys and values of a table. Another thread reads them during a snapshot, so they must be immutable. */
+/** Checks the declared keys and values of a table. Another thread reads them during a snapshot, so they must be immutable, or copied. */
 public final class TableTypes {
     /** Parts of the class names of the lists of the JDK, Guava, Kotlin and PCollections that refuse changes. */
     private static final List<String> UNMODIFIABLE =
@@ -25,17 +25,25 @@ public final class TableTypes {
         checkValue(table.content(), path + "[]", new HashSet<>());
     }
 
+    /** Whether a table takes this scalar as a key, although a map does not. */
+    public static boolean isKeyOnlyOfTables(Class<?> type) {
+        return switch (Scalar.of(type)) {
+            case BOOLEAN, BIG_DECIMAL, DURATION, LOCAL_TIME, LOCAL_DATE_TIME -> true;
+            case null, default -> false;
+        };
+    }
+
     private static void checkKey(DeclaredType type, String path, Set<DeclaredType> seen) {
         Class<?> raw = type.raw();
-        if (!seen.add(type) || DeclaredTypes.isKey(raw) || raw == BigDecimal.class) {
+        if (!seen.add(type) || DeclaredTypes.isKey(raw) || isKeyOnlyOfTables(raw)) {
             return;
         }
         if (!raw.isRecord()) {
             throw DeclaredTypes.refused(
                     path,
                     raw,
-                    "use a String, an enum, a Short, Integer, Long, BigInteger or BigDecimal, a UUID, an Instant, a"
-                            + " LocalDate, or a record of them");
+                    "use a String, an enum, a Boolean, Short, Integer, Long, BigInteger or BigDecimal, a UUID, an"
+                            + " Instant, Duration, LocalDate, LocalTime or LocalDateTime, or a record of them");
         }
         for (DeclaredType.Component component : type.components()) {
             String name = raw.getSimpleName() + "." + component.source().getName();
@@ -49,7 +57,7 @@ public final class TableTypes {
 
     private static void checkValue(DeclaredType type, String path, Set<DeclaredType> seen) {
         Class<?> raw = type.raw();
-        if (!seen.add(type)) {
+        if (!seen.add(type) || raw == byte[].class) {
             return;
         }
         if (fixOf(raw) instanceof String fix) {
@@ -71,7 +79,7 @@ public final class TableTypes {
         }
     }
 
-    /** Finds a constructor that copies a list into a mutable one now, instead of at the first write. */
+    /** Refuses a constructor that is seen to make a list mutable, because its author may expect changes of that list to last. */
     private static void tryConstructor(Class<?> type) {
         List<RecordComponent> components = List.of(type.getRecordComponents());
         for (int i = 0; i < components.size(); i++) {
@@ -103,10 +111,21 @@ public final class TableTypes {
         return type == String.class ? "a" : Array.get(Array.newInstance(type, 1), 0);
     }
 
+    public static boolean isMutableList(@Nullable Object value) {
+        if (!(value instanceof List)) {
+            return false;
+        }
+        for (String part : UNMODIFIABLE) {
+            if (value.getClass().getName().contains(part)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Checks what the constructor of a value has made of an unmodifiable argument. */
-    public static void requireUnmodifiable(Class<?> record, int position, @Nullable Object component) {
-        if (component instanceof List
-                && UNMODIFIABLE.stream().noneMatch(component.getClass().getName()::contains)) {
+    private static void requireUnmodifiable(Class<?> record, int position, @Nullable Object component) {
+        if (component != null && isMutableList(component)) {
             throw new IllegalArgumentException(
                     "the constructor of %s copies %s into a %s, but the values of a Table must be immutable: use List.copyOf"
                             .formatted(
@@ -120,9 +139,6 @@ public final class TableTypes {
     private static @Nullable String fixOf(Class<?> type) {
         if (type == List.class || (Container.of(type) instanceof Container container && container.isPersistent())) {
             return null;
-        }
-        if (type == byte[].class) {
-            return "declare it as a String, such as the bytes in Base64";
         }
         if (Map.class.isAssignableFrom(type) || Set.class.isAssignableFrom(type)) {
             return "move its content to another Table whose key is a record of both keys, or declare it as a "

@@ -1,7 +1,8 @@
 package io.balsa.typed.internal.state;
 
 import io.balsa.typed.internal.model.DefaultValue;
-import io.balsa.typed.internal.table.Tables;
+import io.balsa.typed.internal.table.Footprint;
+import io.balsa.typed.internal.table.TableBuilder;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
@@ -10,9 +11,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,34 +177,17 @@ public final class ReadBack {
     }
 
     private boolean readRows(PartReader reader, Part table, long place) {
-        boolean[] isPacked = {RestoredSize.packedBytes(table, 0) > 0, RestoredSize.packedBytes(table, 1) > 0};
-        var rows = new IntConsumer() {
-            @Nullable
-            Object key;
-
-            long hashes;
-            long items;
-
-            @Override
-            public void accept(int position) {
-                Object item = reader.read(table.child(position));
-                items++;
-                if (!isPacked[position % 2]) {
-                    size.addInTable(table.child(position), item);
-                }
-                if (position % 2 == 0) {
-                    key = item;
-                } else {
-                    hashes += Tables.hashOfRow(key, item);
-                }
-            }
-        };
-        if (!reader.readItems(table, rows)) {
+        int expected =
+                Objects.requireNonNull(written.large.get(place)).value() instanceof Map<?, ?> map ? map.size() : 0;
+        Footprint pages = size.footprintOf(table);
+        TableBuilder rows = new TableBuilder(expected, pages);
+        if (!reader.readRows(table, rows)) {
             return false;
         }
-        size.addWithoutItems(table, rows.items);
+        size.addWithoutItems(table, 2L * expected);
         restored.addPresence(table, place);
-        restored.addRows(rows.hashes, place);
+        restored.addRows(rows.finishHash(), place);
+        size.addPages(pages);
         return true;
     }
 

@@ -1,7 +1,7 @@
 package io.balsa.typed.internal.state;
 
 import io.balsa.typed.internal.model.Container;
-import io.balsa.typed.internal.table.Tables;
+import io.balsa.typed.internal.table.Footprint;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -45,11 +45,6 @@ final class RestoredSize {
         add(part, value, false);
     }
 
-    /** Adds a decoded key or value of a table, which will replace its lists by immutable ones. */
-    void addInTable(Part part, @Nullable Object value) {
-        add(part, value, true);
-    }
-
     private void add(Part part, @Nullable Object value, boolean isInTable) {
         if (value == null || part.type.raw().isPrimitive()) {
             return;
@@ -61,22 +56,33 @@ final class RestoredSize {
                 boolean isImmutableList = part.container == Container.LIST
                         && (isInTable || CollectionClasses.categoryOf(value) == CollectionClasses.Category.IMMUTABLE);
                 addWithoutItems(part, part.itemCount(value), isImmutableList);
-                boolean hasPackedKeys = packedBytes(part, 0) > 0;
-                boolean hasPackedValues = packedBytes(part, 1) > 0;
-                Iterator<?> items = part.items(value);
-                for (int i = 0; !(hasPackedKeys && hasPackedValues) && items.hasNext(); i++) {
-                    Object item = items.next();
-                    if (!(i % 2 == 0 ? hasPackedKeys : hasPackedValues) && !part.ignores(i)) {
-                        add(part.child(i), item, isInTable || part.isTable());
-                    }
+                if (part.isTable()) {
+                    Footprint pages = footprintOf(part);
+                    pages.add(value);
+                    addPages(pages);
+                } else {
+                    addItems(part, part.items(value), isInTable);
                 }
             }
         }
     }
 
-    /** The bytes of a table's key or value that is stored without an object; else 0. */
-    static int packedBytes(Part part, int position) {
-        return part.isTable() ? Tables.packedBytes(part.child(position).type.raw(), position == 0) : 0;
+    private void addItems(Part part, Iterator<?> items, boolean isInTable) {
+        for (int i = 0; items.hasNext(); i++) {
+            Object item = items.next();
+            if (!part.ignores(i)) {
+                add(part.child(i), item, isInTable);
+            }
+        }
+    }
+
+    /** Adds the keys and values that a table holds as objects as it finds them, but its pages only in {@link #addPages}. */
+    Footprint footprintOf(Part table) {
+        return new Footprint(REFERENCE, (item, position) -> add(table.child(position), item, true));
+    }
+
+    void addPages(Footprint pages) {
+        bytes += pages.bytes();
     }
 
     void addWithoutItems(Part part, long items) {
@@ -111,12 +117,7 @@ final class RestoredSize {
             case SORTED_SET, SORTED_MAP -> (size + 1) * MAP_ENTRY;
             case SET, MAP, LINKED_SET, LINKED_MAP ->
                 (size + 2) * MAP_ENTRY + (size == 0 ? 0 : array(Math.max(16, 2 * size) * REFERENCE));
-            case TABLE ->
-                6 * MAP_ENTRY
-                        + size
-                                * (1
-                                        + Math.max(REFERENCE, packedBytes(part, 0))
-                                        + Math.max(REFERENCE, packedBytes(part, 1)));
+            case TABLE -> (size == 0 ? 3 : 10) * MAP_ENTRY;
             case PERSISTENT_LIST -> size == 0 ? 0 : (size + 1) * MAP_ENTRY;
             case PERSISTENT_SET, PERSISTENT_MAP -> {
                 temporaryBytes = Math.max(temporaryBytes, size * MAP_ENTRY);

@@ -16,17 +16,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces the lists in a value by unmodifiable copies. A list is the only mutable type that the value of a table may declare. */
+/**
+ * Keeps the values that a table holds as objects from changing. It replaces their lists by unmodifiable copies. A value that is mutable even
+ * then, through a byte array or a list that its constructor makes, stays private to the table, and each read gets a copy.
+ */
 @SuppressWarnings("ReferenceEquality") // the same object means that nothing had to be copied
 final class ImmutableValues {
-    /** The getters of a record; none if its components are all scalars. */
+    /** The getters of a record; none if its components are all immutable scalars. */
     private static final ClassValue<MethodHandle[]> GETTERS = new ClassValue<>() {
         @Override
         protected MethodHandle[] computeValue(Class<?> type) {
             List<RecordComponent> components = List.of(type.getRecordComponents());
             if (components.stream()
                     .map(RecordComponent::getType)
-                    .allMatch(each -> each.isEnum() || Scalar.of(each) != null)) {
+                    .allMatch(each -> each.isEnum() || (Scalar.of(each) != null && !each.isArray()))) {
                 return new MethodHandle[0];
             }
             return components.stream()
@@ -40,12 +43,34 @@ final class ImmutableValues {
 
     private ImmutableValues() {}
 
-    /**
-     * The value itself if it cannot change, or else an equal one that cannot.
-     *
-     * @throws IllegalArgumentException if the constructor of a record makes a list mutable again
-     */
-    static @Nullable Object of(@Nullable Object value) {
+    private record Private(Object value) {}
+
+    /** @throws IllegalArgumentException if the value must be copied at each read, and a constructor would change it each time */
+    static @Nullable Object toStored(@Nullable Object value) {
+        Object copy = of(value);
+        if (copy == value || copy == null || !isMutable(copy)) {
+            return copy;
+        }
+        if (RowType.hashOf(of(copy)) != RowType.hashOf(copy)) {
+            throw new IllegalArgumentException(
+                    "a Table copies each " + copy.getClass().getSimpleName()
+                            + " that it returns, but a constructor in it changes its components: only validate and"
+                            + " copy there");
+        }
+        return new Private(copy);
+    }
+
+    static @Nullable Object fromStored(@Nullable Object stored) {
+        return stored instanceof Private mutable ? of(mutable.value) : stored;
+    }
+
+    /** The value without a copy, for a caller that neither changes nor keeps it. */
+    static @Nullable Object peek(@Nullable Object stored) {
+        return stored instanceof Private mutable ? mutable.value : stored;
+    }
+
+    /** The value itself if it cannot change, or else an equal one that shares no mutable part with it. */
+    private static @Nullable Object of(@Nullable Object value) {
         return switch (value) {
             case Record record -> ofRecord(record);
             case Optional<?> optional
@@ -55,6 +80,7 @@ final class ImmutableValues {
             }
             case Collection<?> elements -> ofCollection(elements);
             case Map<?, ?> map -> ofMap(map);
+            case byte[] array -> array.clone();
             case null, default -> value;
         };
     }
@@ -65,22 +91,13 @@ final class ImmutableValues {
             return record;
         }
         @Nullable Object[] components = componentsOf(record, getters);
-        if (!replaceAll(components)) {
-            return record;
-        }
-        Object copy = Records.create(record.getClass(), components);
-        @Nullable Object[] kept = componentsOf(copy, getters);
-        for (int i = 0; i < kept.length; i++) {
-            if (kept[i] != components[i]) {
-                requireUnmodifiable(record.getClass(), i, kept[i]);
-            }
-        }
-        return copy;
+        return replaceAll(components) ? Records.create(record.getClass(), components) : record;
     }
 
-    /** Checks every list in a component that the constructor has replaced. */
-    private static void requireUnmodifiable(Class<?> owner, int position, @Nullable Object value) {
-        TableTypes.requireUnmodifiable(owner, position, value);
+    private static boolean isMutable(@Nullable Object value) {
+        if (value instanceof byte[] || (!(value instanceof Record) && TableTypes.isMutableList(value))) {
+            return true;
+        }
         Collection<?> items = switch (value) {
             case Record record -> Arrays.asList(componentsOf(record, GETTERS.get(record.getClass())));
             case Optional<?> optional -> optional.stream().toList();
@@ -89,8 +106,11 @@ final class ImmutableValues {
             case null, default -> List.of();
         };
         for (Object item : items) {
-            requireUnmodifiable(owner, position, item);
+            if (isMutable(item)) {
+                return true;
+            }
         }
+        return false;
     }
 
     private static @Nullable Object[] componentsOf(Object record, MethodHandle[] getters) {

@@ -3,7 +3,7 @@ package io.balsa.typed.internal.table;
 import io.balsa.typed.internal.model.KeyComparator;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a view, in ascending order. A null bound is open. */
+/** The keys of a view, in ascending order. A bound is a key or a {@link Prefix}, or null if it is open. */
 record KeyRange(
         @Nullable Object low, boolean includesLow, @Nullable Object high, boolean includesHigh) {
     static final KeyRange ALL = new KeyRange(null, true, null, true);
@@ -13,7 +13,7 @@ record KeyRange(
     }
 
     boolean contains(Object key) {
-        return !isBelow(key) && !isAbove(key);
+        return isAll() || (!isBelow(key) && !isAbove(key));
     }
 
     boolean isBelow(Object key) {
@@ -43,6 +43,6 @@ record KeyRange(
     }
 
     private static boolean exceeds(Object first, Object second, boolean mayEqual) {
-        return KeyComparator.INSTANCE.compare(first, second) >= (mayEqual ? 1 : 0);
+        return Prefix.compare(first, second) >= (mayEqual ? 1 : 0);
     }
 }

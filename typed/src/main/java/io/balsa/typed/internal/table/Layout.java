@@ -1,36 +1,77 @@
 package io.balsa.typed.internal.table;
 
 import io.balsa.typed.internal.model.KeyComparator;
-import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** How the pages of a tree hold their rows. It is chosen by the first row, and affects neither behaviour nor hash. Immutable. */
+/** How the pages of a tree hold their keys and rows. It is chosen by the first row, and affects neither behaviour nor hash. Immutable. */
 final class Layout {
-    /** Whether keys are stored as primitive longs. */
+    /** The tag of the rows that packed leaves hold. */
+    static final int PACKED_TAG = Forms.FIRST_CLASS;
+
+    private static final int MAX_PACKED_LENGTH = 128;
+    private static final int USUAL_KEY_LENGTH = 36;
+
+    final Class<?> keyType;
+    final Form keys;
+    /** Whether a key is its own head, and has no bytes. */
     final boolean hasNumericKeys;
+    /** Whether leaves are packed while all their rows have the class of the first. */
+    final boolean packs;
+    /** That class; null if no leaf is packed. */
+    final @Nullable Class<?> packedType;
 
-    final Comparator<Object> order;
-    final Packing packing;
+    final Form packed;
+    /** The length of a slot in such a leaf, or else in any other. */
+    final int stride;
+    /** The classes that a new tree begins with. */
+    final Forms forms;
 
-    private final boolean hasIntegerKeys;
+    private final boolean isOpaque;
+
+    Layout(Class<?> keyType, @Nullable Class<?> valueType) {
+        this.keyType = keyType;
+        keys = Forms.of(keyType);
+        isOpaque = keys.equals(Forms.OPAQUE);
+        hasNumericKeys = keyType == Long.class || keyType == Integer.class;
+        int length = valueType == null ? 0 : Forms.of(valueType).packedLength();
+        packs = hasNumericKeys && length > 0 && length <= MAX_PACKED_LENGTH;
+        packedType = packs ? valueType : null;
+        packed = packedType == null ? Forms.OPAQUE : Forms.of(packedType);
+        stride = packs ? Long.BYTES + length : Leaf.SLOT;
+        forms = packedType == null ? Forms.NONE : Forms.NONE.with(packedType);
+    }
 
     /** @throws ClassCastException if the key has no order */
-    Layout(Object key, @Nullable Object value) {
-        hasIntegerKeys = key instanceof Integer;
-        hasNumericKeys = hasIntegerKeys || key instanceof Long;
-        order = KeyComparator.forKeysLike(key);
-        packing = Packing.forValuesLike(value);
-        var _ = order.compare(key, key);
+    static Layout of(Object key, @Nullable Object value) {
+        var _ = KeyComparator.INSTANCE.compare(key, key);
+        return new Layout(Forms.classOf(key), value == null ? null : Forms.classOf(value));
+    }
+
+    /** @throws ClassCastException if the key cannot be compared with those of the tree */
+    Key encode(Object key) {
+        return hasNumericKeys && !(key instanceof Prefix) ? new Key(toNumber(key)) : toBytes(key);
+    }
+
+    private Key toBytes(Object key) {
+        Key encoded = new Key(key, USUAL_KEY_LENGTH);
+        if (key instanceof Prefix prefix) {
+            prefix.write(keyType, encoded);
+        } else if (isOpaque) {
+            encoded.stop();
+        } else {
+            keys.write(keyType.cast(key), encoded);
+        }
+        return encoded;
     }
 
     long toNumber(Object key) {
-        return hasIntegerKeys ? ((Integer) key).longValue() : ((Long) key).longValue();
+        return keyType == Long.class ? ((Long) key).longValue() : ((Integer) key).longValue();
     }
 
     Object toKey(long number) {
-        if (hasIntegerKeys) {
-            return (int) number;
+        if (keyType == Long.class) {
+            return number;
         }
-        return number;
+        return (int) number;
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.typed.internal.table;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -10,22 +11,19 @@ import org.jspecify.annotations.Nullable;
 final class RowIterator<T> implements Iterator<T> {
     private final TableView<?, ?> view;
     private final Tree tree;
-    private final Function<RowIterator<T>, T> element;
-    private @Nullable Cursor next;
+    private final Function<Cursor, T> element;
+    private @Nullable Scan next;
     private int modifications;
     private int copies;
-    private Page leaf;
-    /** The position in {@link #leaf} of the row that was returned last; -1 if there is none, or it was removed. */
-    private int at = -1;
+    private boolean canRemove;
 
-    RowIterator(TableView<?, ?> view, Function<RowIterator<T>, T> element) {
+    RowIterator(TableView<?, ?> view, Function<Cursor, T> element) {
         this.view = view;
         this.element = element;
         tree = view.tree;
         next = view.start();
         modifications = tree.modifications;
         copies = tree.copies;
-        leaf = tree.root;
     }
 
     @Override
@@ -35,46 +33,43 @@ final class RowIterator<T> implements Iterator<T> {
 
     @Override
     public T next() {
-        Cursor cursor = next;
-        if (cursor == null) {
+        Scan scan = next;
+        if (scan == null) {
             throw new NoSuchElementException();
         }
-        requireUnmodified();
-        if (copies != tree.copies) {
-            copies = tree.copies;
-            cursor.leaf = tree.leafOf(cursor.key());
+        catchUp();
+        T result = element.apply(scan);
+        canRemove = true;
+        if (!scan.advance()) {
+            next = null;
         }
-        leaf = cursor.leaf;
-        at = cursor.at;
-        next = view.advance(cursor);
-        return element.apply(this);
+        return result;
     }
 
     @Override
     public void remove() {
-        if (at < 0) {
+        if (!canRemove) {
             throw new IllegalStateException("call next() before each remove()");
         }
-        requireUnmodified();
-        Object key = key();
-        tree.remove(leaf, at, key);
-        at = -1;
+        catchUp();
+        Cursor last = Objects.requireNonNull(next == null ? view.end() : next.previous());
+        Key key = last.storedKey();
+        tree.remove(last);
+        canRemove = false;
         modifications = tree.modifications;
-        next = view.after(key);
+        copies = tree.copies;
+        if (next != null) {
+            var _ = next.seek(key, false);
+        }
     }
 
-    Object key() {
-        return leaf.key(at);
-    }
-
-    @SuppressWarnings("NullAway") // null only if the caller has put null
-    Object value() {
-        return leaf.value(at);
-    }
-
-    private void requireUnmodified() {
+    private void catchUp() {
         if (modifications != tree.modifications) {
             throw new ConcurrentModificationException();
+        }
+        if (copies != tree.copies && next != null) {
+            copies = tree.copies;
+            next.refresh();
         }
     }
 }

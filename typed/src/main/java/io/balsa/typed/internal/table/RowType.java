@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
  * the same hash. A change of this function needs a new {@link #VERSION}.
  */
 public final class RowType {
+    static final long ABSENT = 0xA0761D6478BD642FL;
+
     private static final int VERSION = 1;
-    private static final long ABSENT = 0xA0761D6478BD642FL;
+    private static final MethodHandle TO_BITS =
+            Records.method(MethodHandles.lookup(), "toBits", long.class, double.class);
     private static final MethodHandle HASH = Records.method(MethodHandles.lookup(), "hashOf", long.class, Object.class);
     private static final ClassValue<RowType> TYPES = new ClassValue<>() {
         @Override
@@ -42,7 +45,7 @@ public final class RowType {
                 .filter(component -> !StoredNames.isIgnored(component))
                 .map(Records::getterOf)
                 .map(getter -> getter.type().returnType().isPrimitive()
-                        ? Packing.toCell(getter)
+                        ? toNumber(getter)
                         : MethodHandles.filterReturnValue(
                                 getter.asType(getter.type().generic()), HASH))
                 .toArray(MethodHandle[]::new);
@@ -53,6 +56,25 @@ public final class RowType {
         boolean isVariant = (type.isRecord() || type.isEnum())
                 && Arrays.stream(type.getInterfaces()).anyMatch(Class::isSealed);
         return mix(VERSION, isVariant ? ScalarHash.ofText(StoredNames.of(type)) : 0);
+    }
+
+    /** Makes the getter of a primitive return a {@code long}, which is its hash and also what a page holds. */
+    static MethodHandle toNumber(MethodHandle getter) {
+        return isFloating(getter.type().returnType())
+                ? MethodHandles.filterReturnValue(returning(double.class, getter), TO_BITS)
+                : returning(long.class, getter);
+    }
+
+    static MethodHandle returning(Class<?> primitive, MethodHandle handle) {
+        return MethodHandles.explicitCastArguments(handle, handle.type().changeReturnType(primitive));
+    }
+
+    static boolean isFloating(Class<?> type) {
+        return type == double.class || type == float.class;
+    }
+
+    static long toBits(double number) {
+        return Double.doubleToLongBits(number);
     }
 
     /** Not linear in either argument, so that swapping the values of two rows changes their sum. */

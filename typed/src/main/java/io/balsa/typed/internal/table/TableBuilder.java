@@ -10,8 +10,32 @@ import org.jspecify.annotations.Nullable;
 public final class TableBuilder {
     private final Map<@Nullable Object, @Nullable Object> table = Container.TABLE.newMap();
     private final Tree tree = Tables.treeOf(table);
-    private final List<Page> leaves = new ArrayList<>();
+    private final int expectedSize;
+    /** Null unless the leaves are only measured. */
+    private final @Nullable Footprint footprint;
+
+    /** The rows of the next leaf. Their bytes follow each other in the tree's writer. */
+    private final List<Row> rows = new ArrayList<>();
+
+    private final List<Branch> bottom = new ArrayList<>();
+    private @Nullable Key lastKey;
     private boolean isBuilt;
+
+    public TableBuilder() {
+        this(0);
+    }
+
+    /** @param expectedSize only a hint */
+    public TableBuilder(int expectedSize) {
+        this.expectedSize = expectedSize;
+        this.footprint = null;
+    }
+
+    /** Keeps no rows, so that it finds the hash and the footprint of a table that is too large to hold twice. */
+    public TableBuilder(int expectedSize, Footprint footprint) {
+        this.expectedSize = expectedSize;
+        this.footprint = footprint;
+    }
 
     /**
      * Adds a row. From the first one that is out of order on, rows are inserted one by one.
@@ -23,45 +47,90 @@ public final class TableBuilder {
         if (key == null) {
             throw new IllegalArgumentException("a table has a null key");
         }
-        if (leaves.isEmpty()) {
-            leaves.add(Page.leaf(tree.epoch, new Layout(key, value), Tree.FIRST_CAPACITY));
+        if (tree.size == 0) {
+            tree.adopt(Layout.of(key, value));
         }
-        Page last = leaves.getLast();
-        if (isBuilt || (last.size > 0 && last.compare(key, last.size - 1) <= 0)) {
-            if (build().containsKey(key)) {
-                throw new IllegalArgumentException("a table has a key twice");
+        Key encoded = tree.layout.encode(key);
+        if (isBuilt || (lastKey != null && encoded.compareTo(lastKey) <= 0)) {
+            if (footprint == null) {
+                insert(key, value);
+                return false;
             }
-            table.put(key, value);
-            return false;
+            closeLeaf();
         }
-        if (last.size == Page.MAX_SIZE) {
-            leaves.add(Page.leaf(tree.epoch, last.layout, Page.MAX_SIZE));
-        } else if (last.size == last.capacity) {
-            leaves.set(0, last.copy(tree.epoch, 2 * last.capacity));
-        }
-        tree.append(leaves.getLast(), key, value);
+        append(tree.encoder.newRow(encoded, value, isSmall(), nextOffset()));
         return true;
     }
 
+    private void insert(Object key, @Nullable Object value) {
+        if (build().containsKey(key)) {
+            throw new IllegalArgumentException("a table has a key twice");
+        }
+        table.put(key, value);
+    }
+
+    private boolean isSmall() {
+        return Math.max(expectedSize, tree.size) < tree.smallSize;
+    }
+
+    private int nextOffset() {
+        return rows.isEmpty() ? 0 : rows.getLast().offset + rows.getLast().length;
+    }
+
+    private void append(Row row) {
+        rows.add(row);
+        lastKey = row.key;
+        tree.hash += row.hash;
+        tree.size++;
+        if (rows.size() == Leaf.MAX_SIZE) {
+            closeLeaf();
+        }
+    }
+
+    private void closeLeaf() {
+        if (rows.isEmpty()) {
+            return;
+        }
+        if (footprint != null || bottom.isEmpty() || bottom.getLast().size == Branch.MAX_SIZE) {
+            bottom.add(new Branch(tree.epoch, true, tree.layout.hasNumericKeys, 1));
+        }
+        tree.insertLeaf(bottom.getLast(), bottom.getLast().size, rows, 0);
+        rows.clear();
+        if (footprint != null) {
+            footprint.addPages(tree, bottom.removeLast());
+        }
+    }
+
+    /** The sum of the hashes of all rows. Ends the building. */
+    public long finishHash() {
+        closeLeaf();
+        return tree.hash;
+    }
+
     public Map<@Nullable Object, @Nullable Object> build() {
-        List<Page> level = isBuilt ? List.of() : leaves;
+        closeLeaf();
+        List<Branch> level = isBuilt ? List.of() : bottom;
         isBuilt = true;
+        if (level.size() > 1 && level.getLast().size == 1) {
+            level.get(level.size() - 2).resize(Branch.MAX_SIZE - 1, level.getLast());
+        }
         while (level.size() > 1) {
             level = parentsOf(level);
         }
         if (!level.isEmpty()) {
             tree.root = level.getFirst();
+            tree.encoder = new RowEncoder(tree.layout, tree.forms()); // without the buffer of a whole leaf
         }
         return table;
     }
 
     /** Shares the children evenly, so that the last parent is not left with one. */
-    private List<Page> parentsOf(List<Page> children) {
-        List<Page> parents = new ArrayList<>();
+    private List<Branch> parentsOf(List<Branch> children) {
+        List<Branch> parents = new ArrayList<>();
         int from = 0;
-        for (int left = Math.ceilDiv(children.size(), Page.MAX_SIZE); left > 0; left--) {
+        for (int left = Math.ceilDiv(children.size(), Branch.MAX_SIZE); left > 0; left--) {
             int to = from + Math.ceilDiv(children.size() - from, left);
-            parents.add(Page.branch(tree.epoch, children.subList(from, to)));
+            parents.add(tree.parentOf(children.subList(from, to)));
             from = to;
         }
         return parents;

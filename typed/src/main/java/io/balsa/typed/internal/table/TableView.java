@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -46,7 +47,8 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
             return tree.size;
         }
         int size = 0;
-        for (Cursor cursor = start(); cursor != null; cursor = advance(cursor)) {
+        Scan scan = start();
+        for (boolean hasRow = scan != null; hasRow; hasRow = scan != null && scan.advance()) {
             size++;
         }
         return size;
@@ -59,7 +61,7 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
 
     @Override
     public boolean containsKey(Object key) {
-        return range.contains(key) && tree.search(tree.leafOf(key), key) >= 0;
+        return range.contains(key) && tree.find(key).isFound();
     }
 
     @Override
@@ -69,18 +71,15 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
 
     @Override
     public @Nullable V getOrDefault(Object key, @Nullable V absent) {
-        Page leaf = tree.leafOf(key);
-        int at = tree.search(leaf, key);
-        return at >= 0 && range.contains(key) ? (V) leaf.value(at) : absent;
+        return range.contains(key) ? (V) tree.get(key, absent) : absent;
     }
 
     @Override
     public @Nullable V put(K key, V value) {
         requireInRange(key);
-        Page leaf = tree.leafOf(key);
-        int at = tree.search(leaf, key);
-        V old = at < 0 ? null : (V) leaf.value(at);
-        tree.store(leaf, at, key, value);
+        Cursor found = tree.find(key);
+        V old = found.isFound() ? (V) found.value() : null;
+        tree.store(found, key, value);
         return old;
     }
 
@@ -95,77 +94,87 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
 
     @Override
     public @Nullable V remove(Object key) {
-        Page leaf = tree.leafOf(key);
-        int at = tree.search(leaf, key);
-        if (at < 0 || !range.contains(key)) {
+        Cursor found = tree.find(key);
+        if (!found.isFound() || !range.contains(key)) {
             return null;
         }
-        V old = (V) leaf.value(at);
-        tree.remove(leaf, at, key);
+        V old = (V) found.value();
+        tree.remove(found);
         return old;
     }
 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
-        Page leaf = tree.leafOf(key);
-        int at = tree.search(leaf, key);
+        Cursor found = tree.find(key);
         int modifications = tree.modifications;
-        V value = function.apply(key, valueAt(leaf, at, key));
-        return update(leaf, at, key, value, modifications);
+        int copies = tree.copies;
+        V value = function.apply(key, valueAt(found, key));
+        return update(found, key, value, modifications, copies);
     }
 
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
         Objects.requireNonNull(value);
-        Page leaf = tree.leafOf(key);
-        int at = tree.search(leaf, key);
+        Cursor found = tree.find(key);
         int modifications = tree.modifications;
-        V old = valueAt(leaf, at, key);
-        return update(leaf, at, key, old == null ? value : function.apply(old, value), modifications);
+        int copies = tree.copies;
+        V old = valueAt(found, key);
+        return update(found, key, old == null ? value : function.apply(old, value), modifications, copies);
     }
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
-        Page leaf = tree.leafOf(key);
-        int at = tree.search(leaf, key);
+        Cursor found = tree.find(key);
         int modifications = tree.modifications;
-        V old = valueAt(leaf, at, key);
-        return old == null ? null : update(leaf, at, key, function.apply(key, old), modifications);
+        int copies = tree.copies;
+        V old = valueAt(found, key);
+        return old == null ? null : update(found, key, function.apply(key, old), modifications, copies);
     }
 
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
-        Page leaf = tree.leafOf(key);
-        int at = tree.search(leaf, key);
+        Cursor found = tree.find(key);
         int modifications = tree.modifications;
-        V old = valueAt(leaf, at, key);
+        int copies = tree.copies;
+        V old = valueAt(found, key);
         V value = old == null ? function.apply(key) : null;
-        return value == null ? old : update(leaf, at, key, value, modifications);
+        return value == null ? old : update(found, key, value, modifications, copies);
     }
 
-    private @Nullable V valueAt(Page leaf, int at, K key) {
-        return at >= 0 && range.contains(key) ? (V) leaf.value(at) : null;
+    private @Nullable V valueAt(Cursor found, K key) {
+        return found.isFound() && range.contains(key) ? (V) found.value() : null;
     }
 
     /**
      * Applies the result of a function, which may have replaced values, but must not have moved rows. Returns the value as it is stored, so
      * that adding to a returned list fails instead of being lost.
      */
-    private @Nullable V update(Page leaf, int at, K key, @Nullable V value, int modifications) {
+    private @Nullable V update(Cursor found, K key, @Nullable V value, int modifications, int copies) {
         if (tree.modifications != modifications) {
-            throw new ConcurrentModificationException("the function added or removed a row of the same Table");
+            throw movedRows();
         }
-        if (value != null) {
-            requireInRange(key);
-            return (V) tree.store(leaf, at, key, value);
+        if (tree.copies != copies) {
+            found.refresh(tree.layout.encode(key));
         }
-        if (at >= 0 && range.contains(key)) {
-            tree.remove(leaf, at, key);
+        if (value == null) {
+            removeIfFound(found, key);
+            return null;
         }
-        return null;
+        requireInRange(key);
+        return (V) tree.store(found, key, value);
+    }
+
+    private static ConcurrentModificationException movedRows() {
+        return new ConcurrentModificationException("the function added or removed a row of the same Table");
+    }
+
+    private void removeIfFound(Cursor found, K key) {
+        if (found.isFound() && range.contains(key)) {
+            tree.remove(found);
+        }
     }
 
     private void requireInRange(K key) {
@@ -180,15 +189,15 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
             tree.clear();
         }
         for (Cursor cursor = start(); cursor != null; cursor = start()) {
-            tree.remove(cursor.leaf, cursor.at, cursor.key());
+            tree.remove(cursor);
         }
     }
 
     @Override
     public void forEach(BiConsumer<? super K, ? super V> action) {
         Objects.requireNonNull(action);
-        for (RowIterator<K> rows = keyIterator(); rows.hasNext(); ) {
-            action.accept(rows.next(), (V) rows.value());
+        for (Entry<K, V> row : entrySet()) {
+            action.accept(row.getKey(), row.getValue());
         }
     }
 
@@ -310,6 +319,13 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
         return tailMap(from, true);
     }
 
+    /** The rows of a whole table whose keys start with these components. */
+    protected final NavigableMap<K, V> viewOfPrefix(List<@Nullable Object> components) {
+        Prefix low = new Prefix(components, -1);
+        var _ = tree.encode(low); // so that wrong components fail here, if the keys are known
+        return new TableView<>(tree, new KeyRange(low, true, new Prefix(components, 1), true), false);
+    }
+
     @Override
     public Set<K> keySet() {
         return navigableKeySet();
@@ -348,39 +364,33 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
 
     /** The first row of this view. Like the methods below, it returns null if there is none. */
     @Nullable
-    Cursor start() {
+    Scan start() {
         return start(isDescending);
     }
 
-    private @Nullable Cursor start(boolean descends) {
-        Cursor cursor = new Cursor(tree, descends);
-        boolean isFound = descends
-                ? cursor.seek(range.high(), range.includesHigh())
-                : cursor.seek(range.low(), range.includesLow());
-        return isFound ? unlessPastEnd(cursor, descends) : null;
+    @Nullable
+    Cursor end() {
+        return start(!isDescending);
     }
 
-    @Nullable
-    Cursor advance(Cursor cursor) {
-        return cursor.advance() ? unlessPastEnd(cursor, isDescending) : null;
-    }
-
-    @Nullable
-    Cursor after(Object key) {
-        return seek(key, false, isDescending);
+    private @Nullable Scan start(boolean descends) {
+        return descends
+                ? scan(range.high(), range.includesHigh(), true)
+                : scan(range.low(), range.includesLow(), false);
     }
 
     private @Nullable Cursor seek(Object key, boolean isInclusive, boolean descends) {
         Objects.requireNonNull(key);
-        if (descends ? range.isAbove(key) : range.isBelow(key)) {
-            return start(descends);
-        }
-        Cursor cursor = new Cursor(tree, descends);
-        return cursor.seek(key, isInclusive) ? unlessPastEnd(cursor, descends) : null;
+        return (descends ? range.isAbove(key) : range.isBelow(key))
+                ? start(descends)
+                : scan(key, isInclusive, descends);
     }
 
-    private @Nullable Cursor unlessPastEnd(Cursor cursor, boolean descends) {
-        return !range.isAll() && (descends ? range.isBelow(cursor.key()) : range.isAbove(cursor.key())) ? null : cursor;
+    private @Nullable Scan scan(@Nullable Object from, boolean isInclusive, boolean descends) {
+        Scan scan = descends
+                ? new Scan(tree, true, tree.encode(range.low()), range.includesLow())
+                : new Scan(tree, false, tree.encode(range.high()), range.includesHigh());
+        return scan.seek(tree.encode(from), isInclusive) ? scan : null;
     }
 
     private @Nullable Entry<K, V> entryAt(@Nullable Cursor cursor) {
@@ -401,7 +411,7 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
     private @Nullable Entry<K, V> poll(@Nullable Cursor cursor) {
         Entry<K, V> entry = entryAt(cursor);
         if (cursor != null) {
-            tree.remove(cursor.leaf, cursor.at, cursor.key());
+            tree.remove(cursor);
         }
         return entry;
     }
@@ -436,7 +446,7 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
     private final class Entries extends AbstractSet<Entry<K, V>> {
         @Override
         public Iterator<Entry<K, V>> iterator() {
-            return new RowIterator<>(TableView.this, row -> new Row((K) row.key(), (V) row.value()));
+            return new RowIterator<>(TableView.this, row -> new LiveEntry((K) row.key(), (V) row.value()));
         }
 
         @Override
@@ -473,8 +483,8 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
     }
 
     @SuppressWarnings("serial")
-    private final class Row extends SimpleEntry<K, V> {
-        Row(K key, @Nullable V value) {
+    private final class LiveEntry extends SimpleEntry<K, V> {
+        LiveEntry(K key, @Nullable V value) {
             super(key, value);
         }
 

@@ -23,14 +23,6 @@ public final class Tables {
         return copy;
     }
 
-    /** The bytes that a page takes for a key or value of that class; 0 if it refers to an object. */
-    public static int packedBytes(Class<?> type, boolean isKey) {
-        if (isKey) {
-            return type == Long.class || type == Integer.class ? Long.BYTES : 0;
-        }
-        return Long.BYTES * Packing.widthOf(type);
-    }
-
     static Tree treeOf(Object table) {
         return ((TableView<?, ?>) table).tree;
     }

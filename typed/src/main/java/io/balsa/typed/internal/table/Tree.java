@@ -1,44 +1,56 @@
 package io.balsa.typed.internal.table;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A B+tree with copy-on-write by epoch. Sharing its pages begins a new epoch, and a write first copies the pages on its path that are of
  * another epoch. So shared pages never change, each is copied at most once, and the ancestors of a writable page are writable.
  *
- * <p>An operation descends once, to {@link #leafOf} its key. It walks the path again only to copy, split or merge pages.
+ * <p>An operation descends once, to {@link #find} its key. It walks the path again only to copy, split or merge pages. The root is always a
+ * branch, no leaf is empty, and every other branch has at least two children. Reads change nothing, so threads may share them.
  */
-@SuppressWarnings("ReferenceEquality") // epochs and pages have only identity
 final class Tree {
-    static final int FIRST_CAPACITY = 4;
-    /** Less than half, so that a page that was just split is not merged by the next removal. Pages on the right edge may be smaller. */
-    static final int MIN_SIZE = Page.MAX_SIZE * 3 / 8;
+    /** The objects of so many rows fit the processor's caches. */
+    static final int SMALL_SIZE = 4096;
+    /** A leaf with fewer rows is merged with a neighbour, if both together leave room. */
+    static final int MIN_LEAF_SIZE = Leaf.MAX_SIZE / 4;
 
-    /** The root of every empty tree. No other leaf is empty. */
-    private static final Page EMPTY = Page.leaf(new Object(), new Layout("", null), 0);
+    private static final int HALF = Leaf.MAX_SIZE / 2;
+    private static final int FIRST_SPARE_ROWS = 3;
+    private static final int MAX_MERGED_SIZE = Leaf.MAX_SIZE * 7 / 8;
+    /** Less than half, so that a branch that was just split is not merged at once. Branches on the right edge may be smaller. */
+    private static final int MIN_BRANCH_SIZE = Branch.MAX_SIZE * 3 / 8;
 
-    private static final long[] NO_CELLS = {};
+    private static final AtomicLong EPOCHS = new AtomicLong();
+    private static final Branch EMPTY = new Branch(0, true, true, 0);
+    private static final Layout NO_LAYOUT = new Layout(Long.class, null);
+    private static final RowEncoder NO_ENCODER = new RowEncoder(NO_LAYOUT, Forms.NONE);
 
-    Page root = EMPTY;
-    Object epoch = new Object();
+    Branch root = EMPTY;
+    Layout layout = NO_LAYOUT;
+    RowEncoder encoder = NO_ENCODER;
+    long epoch = EPOCHS.incrementAndGet();
     int size;
     /** The sum of the hashes of the rows, which does not depend on the shape of the tree. */
     long hash;
     /** Counts insertions and removals. */
     int modifications;
-    /** Counts the times that a leaf was replaced by its copy. */
+    /** Counts the times that a leaf was replaced by another array. */
     int copies;
-
-    /** The value that is being written, if it can be packed. */
-    private long[] packed = NO_CELLS;
+    /** While there are fewer rows, only numeric keys and their primitives become bytes. */
+    int smallSize = SMALL_SIZE;
 
     /** Replaces the rows by those of another tree, in constant time. */
     void share(Tree source) {
-        source.epoch = new Object();
-        epoch = new Object();
+        source.epoch = EPOCHS.incrementAndGet();
+        epoch = EPOCHS.incrementAndGet();
         root = source.root;
+        layout = source.layout;
+        encoder = new RowEncoder(layout, source.forms());
         size = source.size;
         hash = source.hash;
         modifications++;
@@ -51,171 +63,377 @@ final class Tree {
         modifications++;
     }
 
-    Page leafOf(Object key) {
-        Objects.requireNonNull(key, "the key of a Table must not be null");
-        Page page = root;
-        while (!page.isLeaf) {
-            page = page.child(page.floor(key));
-        }
-        return page;
+    /** Before the first row. */
+    void adopt(Layout first) {
+        layout = first;
+        encoder = new RowEncoder(first, first.forms);
     }
 
-    /** As {@link Page#search}. */
-    int search(Page leaf, Object key) {
-        return size == 0 ? ~0 : leaf.search(key);
+    Forms forms() {
+        return encoder.out.forms();
+    }
+
+    /** The key for a search; null for null, and if there is nothing to search. */
+    @Nullable
+    Key encode(@Nullable Object key) {
+        return key == null || size == 0 ? null : layout.encode(key);
+    }
+
+    @Nullable
+    Object get(Object key, @Nullable Object absent) {
+        Cursor found = find(key);
+        return found.isFound() ? found.value() : absent;
+    }
+
+    Cursor find(Object key) {
+        Objects.requireNonNull(key, "the key of a Table must not be null");
+        if (size == 0) {
+            return new Cursor(this);
+        }
+        return layout.hasNumericKeys ? findNumber(layout.toNumber(key)) : find(layout.encode(key));
+    }
+
+    private Cursor findNumber(long key) {
+        Branch branch = root;
+        int slot = branch.floor(key);
+        while (!branch.isBottom) {
+            branch = branch.branch(slot);
+            slot = branch.floor(key);
+        }
+        byte[] leaf = branch.leaf(slot);
+        return new Cursor(this, branch, slot, leaf, Leaf.search(leaf, key, branch.head(slot), layout.stride));
+    }
+
+    @Nullable
+    Object packedValue(byte[] leaf, int at) {
+        return layout.packed.readAt(leaf, Leaf.packedOffset(at, layout.stride), Forms.NONE);
+    }
+
+    Cursor find(Key key) {
+        Branch branch = root;
+        int slot = branch.floor(key);
+        while (!branch.isBottom) {
+            branch = branch.branch(slot);
+            slot = branch.floor(key);
+        }
+        Cursor cursor = new Cursor(this, branch, slot, branch.leaf(slot), search(branch, slot, key));
+        cursor.searched = key;
+        return cursor;
+    }
+
+    /** As {@link Leaf#search}. */
+    int search(Branch parent, int slot, Key key) {
+        return key.isNumber
+                ? Leaf.search(parent.leaf(slot), key.number, parent.head(slot), layout.stride)
+                : Leaf.search(parent, slot, key);
     }
 
     /** Inserts or replaces the row at the result of a search. Returns the value as it is stored. No row changes if the value is refused. */
     @Nullable
-    Object store(Page found, int position, Object key, @Nullable Object value) {
-        Page leaf = size == 0 ? Page.leaf(epoch, new Layout(key, value), FIRST_CAPACITY) : writable(found, key);
-        Object stored = prepare(leaf, value);
-        if (position >= 0) {
-            long keyHash = leaf.keyHash(position); // an equal key may have another scale
-            hash += RowType.hashOfRow(keyHash, hashOfPrepared(leaf, stored))
-                    - RowType.hashOfRow(keyHash, leaf.valueHash(position));
-            leaf.setValue(position, stored, packed);
+    Object store(Cursor found, Object key, @Nullable Object value) {
+        if (!found.isFound()) {
+            return add(found, key, value);
+        }
+        return value != null && overwrite(found, value) ? value : replace(found, value);
+    }
+
+    /** The short way for a row of a packed leaf that is writable. */
+    private boolean overwrite(Cursor found, Object value) {
+        byte[] leaf = found.leaf;
+        if (value.getClass() != layout.packedType || !Leaf.isPacked(leaf) || Leaf.epoch(leaf) != epoch) {
+            return false;
+        }
+        Form form = layout.packed;
+        int offset = Leaf.packedOffset(found.at, layout.stride);
+        long oldHash = form.hashAt(leaf, offset, Forms.NONE);
+        if (!form.overwrite(leaf, offset, value, encoder.out)) {
+            return false;
+        }
+        long key = Bytes.getLong(leaf, offset - Long.BYTES);
+        hash += RowType.hashOfRow(key, form.hashAt(leaf, offset, Forms.NONE)) - RowType.hashOfRow(key, oldHash);
+        return true;
+    }
+
+    private @Nullable Object add(Cursor found, Object key, @Nullable Object value) {
+        if (size == 0) {
+            adopt(Layout.of(key, value));
+        }
+        Row row = encoder.newRow(
+                found.searched == null ? layout.encode(key) : found.searched, value, size < smallSize, 0);
+        if (size == 0) {
+            root = new Branch(epoch, true, layout.hasNumericKeys, 1);
+            insertLeaf(root, 0, List.of(row), FIRST_SPARE_ROWS);
         } else {
-            insert(leaf, ~position, key, stored);
+            insert(found, row);
         }
-        return stored;
-    }
-
-    /** Adds a row to the end of a leaf that has room, and that the caller links into the tree. */
-    void append(Page leaf, Object key, @Nullable Object value) {
-        Object stored = prepare(leaf, value);
-        count(leaf, key, stored);
-        insertRow(leaf, leaf.size, key, stored);
-    }
-
-    /** Packs a value, or else makes it immutable and the leaf able to hold it. */
-    private @Nullable Object prepare(Page leaf, @Nullable Object value) {
-        if (leaf.isPacked()) {
-            Packing packing = leaf.layout.packing;
-            if (packed.length < 2 * packing.width) {
-                packed = new long[2 * packing.width];
-            }
-            if (packing.pack(value, packed)) {
-                return value;
-            }
-            leaf.unpack();
-        }
-        return ImmutableValues.of(value);
-    }
-
-    private long hashOfPrepared(Page leaf, @Nullable Object value) {
-        return leaf.isPacked() ? leaf.layout.packing.hash(packed, 0) : RowType.hashOf(value);
-    }
-
-    private void count(Page leaf, Object key, @Nullable Object value) {
-        hash += RowType.hashOfRow(RowType.hashOf(key), hashOfPrepared(leaf, value));
+        hash += row.hash;
         size++;
         modifications++;
+        return row.value;
     }
 
-    private void insert(Page leaf, int at, Object key, @Nullable Object value) {
-        count(leaf, key, value);
-        if (leaf.capacity < Page.MAX_SIZE) {
-            root = leaf.size < leaf.capacity ? leaf : leaf.copy(epoch, 2 * leaf.capacity);
-            insertRow(root, at, key, value);
-        } else if (leaf.size < Page.MAX_SIZE) {
-            insertRow(leaf, at, key, value);
-        } else if (insertSplitting(root, key, value, true) instanceof Page right) {
-            root = Page.branch(epoch, List.of(root, right));
+    private @Nullable Object replace(Cursor found, @Nullable Object value) {
+        long keyHash = found.keyHash();
+        Row row = encoder.replacement(found, keyHash, value, size < smallSize);
+        long oldHash = RowType.hashOfRow(keyHash, found.valueHash());
+        makeWritable(found);
+        if (Leaf.isPacked(found.leaf) && !Leaf.suits(found.leaf, row)) {
+            List<Row> rows = rowsOf(found.parent, found.slot);
+            rows.set(found.at, row);
+            setLeaf(found.parent, found.slot, rows);
+        } else {
+            int growth = row.length - Leaf.rowLength(found.leaf, found.at);
+            if (growth != 0) {
+                makeRoom(found, Math.max(0, growth));
+            }
+            Leaf.replace(found.leaf, found.at, row, growth);
+            if (row.object != null || (!Leaf.isPacked(found.leaf) && found.parent.objects(found.slot) != null)) {
+                objectsOf(found)[found.at] = row.object;
+            }
+        }
+        hash += row.hash - oldHash;
+        return row.value;
+    }
+
+    private void insert(Cursor found, Row row) {
+        if (Leaf.epoch(found.leaf) != epoch) {
+            copyPath(found, row.key);
+        }
+        int at = ~found.at;
+        int before = Leaf.size(found.leaf);
+        if (before == Leaf.MAX_SIZE) {
+            if (insertSplitting(root, row, at, true) instanceof Branch right) {
+                root = parentOf(List.of(root, right));
+            }
+        } else if (Leaf.suits(found.leaf, row)) {
+            makeRoom(found, Leaf.lengthOf(found.leaf, row));
+            Leaf.insert(found.leaf, at, row);
+            if (row.object != null || found.parent.objects(found.slot) != null) {
+                @Nullable Object[] objects = objectsOf(found);
+                System.arraycopy(objects, at, objects, at + 1, before - at);
+                objects[at] = row.object;
+            }
+        } else {
+            List<Row> rows = rowsOf(found.parent, found.slot);
+            rows.add(at, row);
+            setLeaf(found.parent, found.slot, rows);
         }
     }
 
-    private void insertRow(Page leaf, int at, Object key, @Nullable Object value) {
-        leaf.insertKey(at, key);
-        leaf.setValue(at, value, packed);
-    }
-
-    /** Inserts a row whose leaf is full, and returns the page's new right sibling, if any. Ascending keys leave full pages behind. */
-    private @Nullable Page insertSplitting(Page page, Object key, @Nullable Object value, boolean isRightEdge) {
-        int at = page.isLeaf ? ~page.search(key) : page.floor(key) + 1;
-        boolean isAppend = isRightEdge && at == page.size;
-        if (page.isLeaf) {
-            int kept = isAppend ? page.size : page.size / 2;
-            Page right = page.split(kept);
-            insertRow(at < kept ? page : right, at < kept ? at : at - kept, key, value);
-            return right;
+    /** Inserts a row whose leaf is full, and returns the branch's new right sibling, if any. Ascending keys leave full pages behind. */
+    private @Nullable Branch insertSplitting(Branch branch, Row row, int at, boolean isRightEdge) {
+        int slot = branch.floor(row.key);
+        boolean isLast = isRightEdge && slot == branch.size - 1;
+        if (!branch.isBottom) {
+            if (insertSplitting(branch.branch(slot), row, at, isLast) instanceof Branch right) {
+                branch.insert(slot + 1, right.bound(0), right);
+            }
+        } else if (isLast && at == Leaf.MAX_SIZE) {
+            insertLeaf(branch, slot + 1, List.of(row), Leaf.MAX_SIZE - 1);
+        } else if (layout.hasNumericKeys) {
+            halve(branch, slot);
+            int part = at > HALF ? 1 : 0;
+            insert(new Cursor(this, branch, slot + part, branch.leaf(slot + part), ~(at - part * HALF)), row);
+        } else {
+            List<Row> rows = rowsOf(branch, slot);
+            rows.add(at, row);
+            int half = rows.size() / 2;
+            setLeaf(branch, slot, rows.subList(0, half));
+            insertLeaf(branch, slot + 1, rows.subList(half, rows.size()), half / 2);
         }
-        Page child = insertSplitting(page.child(at - 1), key, value, isAppend);
-        if (child == null) {
+        if (branch.size <= Branch.MAX_SIZE) {
             return null;
         }
-        if (page.size < Page.MAX_SIZE) {
-            page.insertChild(at, child);
-            return null;
-        }
-        int kept = isAppend ? page.size - 1 : page.size / 2; // every child needs a sibling to merge with
-        Page right = page.split(kept);
-        (at < kept ? page : right).insertChild(at < kept ? at : at - kept, child);
-        return right;
+        return branch.split(isLast ? branch.size - 2 : branch.size / 2);
     }
 
-    /** Removes the row that a search has found. */
-    void remove(Page found, int at, Object key) {
+    /** Splits a full leaf with numeric keys. */
+    private void halve(Branch parent, int slot) {
+        byte[] leaf = parent.leaf(slot);
+        parent.setChild(slot, Leaf.slice(leaf, 0, HALF));
+        parent.insert(slot + 1, new Key(Leaf.head(leaf, HALF)), Leaf.slice(leaf, HALF, Leaf.MAX_SIZE));
+        @Nullable Object[] objects = parent.objects(slot);
+        if (objects != null) {
+            parent.setObjects(slot, Leaf.sliceOf(objects, 0, HALF));
+            parent.setObjects(slot + 1, Leaf.sliceOf(objects, HALF, Leaf.MAX_SIZE));
+        }
+    }
+
+    /** Removes the row at a cursor. */
+    void remove(Cursor found) {
         if (size == 1) {
             clear();
             return;
         }
-        Page leaf = writable(found, key);
-        hash -= RowType.hashOfRow(leaf.keyHash(at), leaf.valueHash(at));
-        leaf.remove(at, 1);
+        long oldHash = RowType.hashOfRow(found.keyHash(), found.valueHash());
+        makeWritable(found);
+        int left = Leaf.size(found.leaf) - 1;
+        Key key = left < MIN_LEAF_SIZE ? found.sortKey() : null;
+        Leaf.remove(found.leaf, found.at);
+        @Nullable Object[] objects = found.parent.objects(found.slot);
+        if (objects != null) {
+            System.arraycopy(objects, found.at + 1, objects, found.at, left - found.at);
+            objects[left] = null;
+        }
+        hash -= oldHash;
         size--;
         modifications++;
-        if (leaf != root && leaf.size < MIN_SIZE) {
+        if (key != null && mergeLeaf(found.parent, found.slot)) {
             rebalance(root, key);
-            root = root.size == 1 ? root.child(0) : root;
-        } else if (leaf == root && leaf.capacity > FIRST_CAPACITY && size <= leaf.capacity / 4) {
-            root = leaf.copy(epoch, leaf.capacity / 2);
+            root = root.size == 1 && !root.isBottom ? root.branch(0) : root;
+        } else {
+            makeRoom(found, 0);
         }
     }
 
-    /** Merges each small page on the path to a key with a sibling, or shares their rows evenly. */
-    private void rebalance(Page branch, Object key) {
-        int at = branch.floor(key);
-        Page child = branch.child(at);
-        if (!child.isLeaf) {
-            rebalance(child, key);
+    /** Returns whether the parent has lost a child. */
+    private boolean mergeLeaf(Branch parent, int slot) {
+        if (Leaf.size(parent.leaf(slot)) == 0) {
+            parent.remove(slot);
+            return true;
         }
-        if (child.size >= MIN_SIZE) {
+        for (int right = Math.max(slot, 1); right <= slot + 1 && right < parent.size; right++) {
+            if (Leaf.size(parent.leaf(right - 1)) + Leaf.size(parent.leaf(right)) <= MAX_MERGED_SIZE) {
+                join(parent, right - 1);
+                parent.remove(right);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Gives a leaf the rows of its right neighbour too. */
+    private void join(Branch parent, int slot) {
+        byte[] left = parent.leaf(slot);
+        byte[] right = parent.leaf(slot + 1);
+        if (!layout.hasNumericKeys || Leaf.isPacked(left) != Leaf.isPacked(right)) {
+            List<Row> rows = rowsOf(parent, slot);
+            rows.addAll(rowsOf(parent, slot + 1));
+            setLeaf(parent, slot, rows);
+            return;
+        }
+        parent.setChild(slot, Leaf.join(left, right, epoch));
+        if (parent.objects(slot) != null || parent.objects(slot + 1) != null) {
+            @Nullable Object[] objects = new Object[Leaf.MAX_SIZE];
+            if (parent.objects(slot) instanceof Object[] first) {
+                System.arraycopy(first, 0, objects, 0, Leaf.size(left));
+            }
+            if (parent.objects(slot + 1) instanceof Object[] second) {
+                System.arraycopy(second, 0, objects, Leaf.size(left), Leaf.size(right));
+            }
+            parent.setObjects(slot, objects);
+        }
+    }
+
+    /** Merges each small branch on the path to a key with a sibling, or shares their children evenly. */
+    private void rebalance(Branch branch, Key key) {
+        if (branch.isBottom) {
+            return;
+        }
+        int at = branch.floor(key);
+        rebalance(branch.branch(at), key);
+        if (branch.branch(at).size >= MIN_BRANCH_SIZE) {
             return;
         }
         int rightAt = Math.max(at, 1);
-        Page left = writableChild(branch, rightAt - 1);
-        Page right = writableChild(branch, rightAt);
+        Branch left = writableChild(branch, rightAt - 1);
+        Branch right = writableChild(branch, rightAt);
         int total = left.size + right.size;
-        if (total < Page.MAX_SIZE) {
+        if (total < Branch.MAX_SIZE) {
             left.resize(total, right);
-            branch.remove(rightAt, 1);
+            branch.remove(rightAt);
         } else {
             left.resize(total / 2, right);
-            branch.setKey(rightAt, right.key(0));
+            branch.setBound(rightAt, right.bound(0));
         }
     }
 
-    private Page writable(Page leaf, Object key) {
-        return leaf.epoch == epoch ? leaf : copyPath(key);
+    Branch parentOf(List<Branch> children) {
+        Branch parent = new Branch(epoch, false, layout.hasNumericKeys, children.size());
+        children.forEach(child -> parent.insert(parent.size, child.bound(0), child));
+        return parent;
     }
 
-    private Page copyPath(Object key) {
+    void insertLeaf(Branch parent, int slot, List<Row> rows, int spareRows) {
+        byte[] leaf = Leaf.of(rows, layout, epoch, spareRows);
+        parent.insert(slot, boundOf(rows.getFirst()), leaf);
+        parent.setObjects(slot, Leaf.objectsOf(rows));
+    }
+
+    /** A copy that holds no more than comparisons need. */
+    private static Key boundOf(Row row) {
+        if (row.key.isNumber) {
+            return row.key;
+        }
+        Key bound = new Key(row.object instanceof Row.Pair pair ? pair.key() : null, row.key.length);
+        System.arraycopy(row.key.bytes, 0, bound.bytes, 0, row.key.length);
+        bound.length = row.key.length;
+        return bound;
+    }
+
+    private void setLeaf(Branch parent, int slot, List<Row> rows) {
+        int spareRows = Math.min(rows.size() / 2, Leaf.MAX_SIZE - rows.size());
+        parent.setChild(slot, Leaf.of(rows, layout, epoch, spareRows));
+        parent.setObjects(slot, Leaf.objectsOf(rows));
         copies++;
-        if (root.epoch != epoch) {
-            root = root.copy(epoch, root.capacity);
-        }
-        Page page = root;
-        while (!page.isLeaf) {
-            page = writableChild(page, page.floor(key));
-        }
-        return page;
     }
 
-    private Page writableChild(Page branch, int at) {
-        if (branch.child(at).epoch != epoch) {
-            branch.setChild(at, branch.child(at).copy(epoch, Page.MAX_SIZE));
+    private List<Row> rowsOf(Branch parent, int slot) {
+        List<Row> rows = new ArrayList<>(Leaf.MAX_SIZE + 1);
+        Cursor cursor = new Cursor(this, parent, slot, parent.leaf(slot), 0);
+        for (; cursor.at < Leaf.size(cursor.leaf); cursor.at++) {
+            rows.add(cursor.row());
         }
-        return branch.child(at);
+        return rows;
+    }
+
+    private void makeRoom(Cursor cursor, int bytes) {
+        byte[] leaf = Leaf.withRoom(cursor.leaf, bytes);
+        if (leaf != cursor.leaf) {
+            cursor.leaf = leaf;
+            cursor.parent.setChild(cursor.slot, leaf);
+            copies++;
+        }
+    }
+
+    /** The objects of a writable leaf, with a position for each of its rows. */
+    private static @Nullable Object[] objectsOf(Cursor cursor) {
+        @Nullable Object[] before = cursor.parent.objects(cursor.slot);
+        @Nullable Object[] objects = Leaf.withRoom(before, Leaf.size(cursor.leaf));
+        if (objects != before) {
+            cursor.parent.setObjects(cursor.slot, objects);
+        }
+        return objects;
+    }
+
+    private void makeWritable(Cursor cursor) {
+        if (Leaf.epoch(cursor.leaf) != epoch) {
+            copyPath(cursor, cursor.sortKey());
+        }
+    }
+
+    private void copyPath(Cursor cursor, Key key) {
+        if (root.epoch != epoch) {
+            root = root.copy(epoch);
+        }
+        Branch branch = root;
+        while (!branch.isBottom) {
+            branch = writableChild(branch, branch.floor(key));
+        }
+        cursor.parent = branch;
+        cursor.leaf = Leaf.copy(cursor.leaf, epoch);
+        branch.setChild(cursor.slot, cursor.leaf);
+        @Nullable Object[] objects = branch.objects(cursor.slot);
+        if (objects != null) {
+            branch.setObjects(cursor.slot, objects.clone());
+        }
+        copies++;
+    }
+
+    private Branch writableChild(Branch branch, int at) {
+        if (branch.branch(at).epoch != epoch) {
+            branch.setChild(at, branch.branch(at).copy(epoch));
+        }
+        return branch.branch(at);
     }
 }

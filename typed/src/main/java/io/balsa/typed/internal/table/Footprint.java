@@ -1,0 +1,66 @@
+package io.balsa.typed.internal.table;
+
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the heap that the pages of tables take, and reports the keys and values that are objects beside them. */
+public final class Footprint {
+    /** The header of a leaf's array, and its entries in its parent. */
+    private static final int LEAF_BYTES = 40;
+    /** A bound that is not a number, without its own bytes. */
+    private static final int BOUND_BYTES = 64;
+
+    private static final int PAIR_BYTES = 32;
+
+    private final int referenceBytes;
+    private final ObjIntConsumer<Object> objects;
+    private long bytes;
+
+    /** @param objects is given each with 0 for a key, or 1 for a value */
+    public Footprint(int referenceBytes, ObjIntConsumer<Object> objects) {
+        this.referenceBytes = referenceBytes;
+        this.objects = objects;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    public void add(Object table) {
+        Tree tree = Tables.treeOf(table);
+        addPages(tree, tree.root);
+    }
+
+    void addPages(Tree tree, Branch branch) {
+        for (int slot = 0; slot < branch.size; slot++) {
+            if (branch.isBottom) {
+                addLeaf(new Cursor(tree, branch, slot, branch.leaf(slot), 0));
+            } else {
+                addPages(tree, branch.branch(slot));
+            }
+        }
+    }
+
+    private void addLeaf(Cursor cursor) {
+        bytes += LEAF_BYTES + cursor.leaf.length;
+        if (!cursor.tree.layout.hasNumericKeys) {
+            bytes += BOUND_BYTES + Leaf.keyLength(cursor.leaf, 0);
+        }
+        @Nullable Object[] held = cursor.parent.objects(cursor.slot);
+        if (held == null) {
+            return;
+        }
+        bytes += (held.length + 4L) * referenceBytes;
+        for (Object each : held) {
+            Object value = each;
+            if (each instanceof Row.Pair pair) {
+                bytes += PAIR_BYTES;
+                objects.accept(pair.key(), 0);
+                value = pair.value();
+            }
+            if (ImmutableValues.peek(value) instanceof Object present) {
+                objects.accept(present, 1);
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.balsa.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.typed.internal.model.KeyComparator;
+import io.balsa.typed.internal.model.Records;
+import io.balsa.typed.internal.table.Shapes;
+import io.balsa.typed.internal.table.Shapes.Keys;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Ranges over the leading components of a record key. */
+class PrefixMapTest {
+    record Owned(@Nullable String owner, long id, @Nullable String note) {}
+
+    @ParameterizedTest
+    @EnumSource(names = {"OWNED", "LONG_OWNED", "LEVEL", "PATH", "GENERIC", "CHANGED", "FLOATING"})
+    void hasExactlyTheKeysThatStartWithTheComponents(Keys shape) throws Throwable {
+        for (Table<Object, Integer> table : List.<Table<Object, Integer>>of(new Table<>(), Shapes.flatTable())) {
+            IntStream.range(0, 600).forEach(number -> table.put(shape.of(number), number));
+            List<Object> keys = List.copyOf(table.keySet());
+            List<List<@Nullable Object>> components = new ArrayList<>();
+            for (Object key : keys) {
+                components.add(componentsOf(key));
+            }
+            for (int number = 570; number < 630; number++) {
+                List<@Nullable Object> all = componentsOf(shape.of(number));
+                List<@Nullable Object> prefix = all.subList(0, 1 + number % all.size());
+                List<Object> expected = IntStream.range(0, keys.size())
+                        .filter(at -> startsWith(components.get(at), prefix))
+                        .mapToObj(keys::get)
+                        .toList();
+
+                var view = table.prefixMap(
+                        prefix.getFirst(), prefix.subList(1, prefix.size()).toArray());
+
+                assertThat(List.copyOf(view.keySet())).isEqualTo(expected);
+                assertThat(List.copyOf(view.descendingKeySet())).isEqualTo(expected.reversed());
+                assertThat(keys.stream().filter(view::containsKey).toList()).isEqualTo(expected);
+            }
+        }
+    }
+
+    @Test
+    void isALiveViewThatCanBeNarrowedAndWrittenTo() {
+        Table<Owned, Long> table = new Table<>();
+        NavigableMap<Owned, Long> ann = table.prefixMap("ann");
+        for (String owner : Arrays.asList(null, "an", "ann", "ann\0", "anna")) {
+            for (long id : new long[] {Long.MIN_VALUE, 5, Long.MAX_VALUE}) {
+                table.put(new Owned(owner, id, null), id);
+            }
+        }
+
+        assertThat(ann.values()).containsExactly(Long.MIN_VALUE, 5L, Long.MAX_VALUE);
+        assertThat(ann.tailMap(new Owned("ann", 5, null), false).values()).containsExactly(Long.MAX_VALUE);
+        assertThat(ann.floorKey(new Owned("bob", 0, null))).isEqualTo(new Owned("ann", Long.MAX_VALUE, null));
+        assertThat(table.prefixMap("ann", 5).values()).containsExactly(5L);
+        assertThat(table.prefixMap(null, 5L, null).values()).containsExactly(5L);
+        assertThatThrownBy(() -> ann.put(new Owned("anna", 1, null), 1L)).hasMessageContaining("outside the range");
+        ann.clear();
+        assertThat(table).hasSize(12).doesNotContainKey(new Owned("ann", 5, null));
+    }
+
+    @Test
+    void wrongComponentsAreRefusedByName() {
+        Table<Owned, Long> table = new Table<>(Map.of(new Owned("ann", 1, "x"), 1L));
+
+        assertThatThrownBy(() -> table.prefixMap(1L)).hasMessageContainingAll("a Long", "Owned.owner", "String");
+        assertThatThrownBy(() -> table.prefixMap("ann", (Object[]) null)).hasMessageContainingAll("null", "Owned.id");
+        assertThatThrownBy(() -> table.prefixMap("ann", 1, "x", 2)).hasMessageContaining("has only 3");
+        assertThatThrownBy(() -> new Table<>(Map.of(1L, 1L)).prefixMap(1L)).hasMessageContaining("use subMap");
+    }
+
+    private static boolean startsWith(List<@Nullable Object> key, List<@Nullable Object> prefix) {
+        return IntStream.range(0, prefix.size())
+                .allMatch(i -> KeyComparator.compareNullable(key.get(i), prefix.get(i)) == 0);
+    }
+
+    private static List<@Nullable Object> componentsOf(Object key) throws Throwable {
+        List<@Nullable Object> components = new ArrayList<>();
+        for (RecordComponent component : key.getClass().getRecordComponents()) {
+            components.add(Records.getterOf(component).invoke(key));
+        }
+        return components;
+    }
+}
