@@ -1,6 +1,5 @@
 package io.balsa.typed.internal.state;
 
-import io.balsa.typed.internal.table.TableBuilder;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,19 +16,6 @@ public interface PartReader {
      * @return false, with nothing read, if this value can only be read whole
      */
     boolean readItems(Part part, IntConsumer items);
-
-    /** As {@link #readItems}, for a table. */
-    default boolean readRows(Part table, TableBuilder rows) {
-        @Nullable Object[] key = new Object[1];
-        return readItems(table, position -> {
-            Object item = read(table.child(position));
-            if (position % 2 == 0) {
-                key[0] = item;
-            } else {
-                rows.add(key[0], item);
-            }
-        });
-    }
 
     /** Throws unless the bytes end here. */
     void expectEnd();

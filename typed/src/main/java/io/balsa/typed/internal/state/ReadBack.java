@@ -1,8 +1,7 @@
 package io.balsa.typed.internal.state;
 
 import io.balsa.typed.internal.model.DefaultValue;
-import io.balsa.typed.internal.table.Footprint;
-import io.balsa.typed.internal.table.TableBuilder;
+import io.balsa.typed.internal.table.Tables;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
@@ -10,11 +9,13 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ public final class ReadBack {
     private final StateHash written;
     private final StateHash restored = new StateHash(unusualRestored, Long.MAX_VALUE);
     final RestoredSize size = new RestoredSize();
+    /** By place. They are measured on the original pages, so that reading them back need not build any. */
+    private final Map<Long, RestoredSize> largeTables = new HashMap<>();
+
     private final boolean omitsIgnored;
     private @Nullable StateHash original;
 
@@ -49,8 +53,13 @@ public final class ReadBack {
     /** Notes the value that is about to be written, while it cannot change. */
     public void expect(Object value) throws IOException {
         written.add(root, value, StateHash.ROOT);
-        for (StateHash.Large large : written.large.values()) {
-            if (large.part().kind == Part.Kind.RECORD) {
+        for (Map.Entry<Long, StateHash.Large> entry : written.large.entrySet()) {
+            StateHash.Large large = entry.getValue();
+            if (large.part().isTable()) {
+                RestoredSize table = new RestoredSize();
+                table.add(large.part(), large.value());
+                largeTables.put(entry.getKey(), table);
+            } else if (large.part().kind == Part.Kind.RECORD) {
                 tryConstructor(large.part(), large.value());
             } else {
                 KeyCheck.checkOriginal(large.part(), large.value());
@@ -177,17 +186,28 @@ public final class ReadBack {
     }
 
     private boolean readRows(PartReader reader, Part table, long place) {
-        int expected =
-                Objects.requireNonNull(written.large.get(place)).value() instanceof Map<?, ?> map ? map.size() : 0;
-        Footprint pages = size.footprintOf(table);
-        TableBuilder rows = new TableBuilder(expected, pages);
-        if (!reader.readRows(table, rows)) {
+        var rows = new IntConsumer() {
+            @Nullable
+            Object key;
+
+            long hashes;
+
+            @Override
+            public void accept(int position) {
+                Object item = reader.read(table.child(position));
+                if (position % 2 == 0) {
+                    key = item;
+                } else {
+                    hashes += Tables.hashOfRow(key, item);
+                }
+            }
+        };
+        if (!reader.readItems(table, rows)) {
             return false;
         }
-        size.addWithoutItems(table, 2L * expected);
+        size.addAll(Objects.requireNonNull(largeTables.get(place)));
         restored.addPresence(table, place);
-        restored.addRows(rows.finishHash(), place);
-        size.addPages(pages);
+        restored.addRows(rows.hashes, place);
         return true;
     }
 

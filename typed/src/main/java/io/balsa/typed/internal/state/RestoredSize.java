@@ -57,9 +57,7 @@ final class RestoredSize {
                         && (isInTable || CollectionClasses.categoryOf(value) == CollectionClasses.Category.IMMUTABLE);
                 addWithoutItems(part, part.itemCount(value), isImmutableList);
                 if (part.isTable()) {
-                    Footprint pages = footprintOf(part);
-                    pages.add(value);
-                    addPages(pages);
+                    addRows(part, value);
                 } else {
                     addItems(part, part.items(value), isInTable);
                 }
@@ -76,13 +74,19 @@ final class RestoredSize {
         }
     }
 
-    /** Adds the keys and values that a table holds as objects as it finds them, but its pages only in {@link #addPages}. */
-    Footprint footprintOf(Part table) {
-        return new Footprint(REFERENCE, (item, position) -> add(table.child(position), item, true));
+    private void addRows(Part part, Object table) {
+        Footprint pages = new Footprint(REFERENCE, (item, position) -> add(part.child(position), item, true));
+        pages.add(table);
+        bytes += pages.bytes();
     }
 
-    void addPages(Footprint pages) {
-        bytes += pages.bytes();
+    void addAll(RestoredSize other) {
+        bytes += other.bytes;
+        temporaryBytes = Math.max(temporaryBytes, other.temporaryBytes);
+        if (other.mostItems > mostItems) {
+            mostItems = other.mostItems;
+            largestPath = other.largestPath;
+        }
     }
 
     void addWithoutItems(Part part, long items) {

@@ -3,7 +3,7 @@ package io.balsa.typed.internal.table;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the heap that the pages of tables take, and reports the keys and values that are objects beside them. */
+/** Estimates the heap that the pages of tables take once they are restored, without spare room, and reports the keys and values that are objects beside them. */
 public final class Footprint {
     /** The header of a leaf's array, and its entries in its parent. */
     private static final int LEAF_BYTES = 40;
@@ -31,7 +31,7 @@ public final class Footprint {
         addPages(tree, tree.root);
     }
 
-    void addPages(Tree tree, Branch branch) {
+    private void addPages(Tree tree, Branch branch) {
         for (int slot = 0; slot < branch.size; slot++) {
             if (branch.isBottom) {
                 addLeaf(new Cursor(tree, branch, slot, branch.leaf(slot), 0));
@@ -42,15 +42,16 @@ public final class Footprint {
     }
 
     private void addLeaf(Cursor cursor) {
-        bytes += LEAF_BYTES + cursor.leaf.length;
-        if (!cursor.tree.layout.hasNumericKeys) {
-            bytes += BOUND_BYTES + Leaf.keyLength(cursor.leaf, 0);
-        }
+        // A restore fills its leaves, so the share of each in the overhead depends on its rows.
+        int overhead =
+                LEAF_BYTES + (cursor.tree.layout.hasNumericKeys ? 0 : BOUND_BYTES + Leaf.keyLength(cursor.leaf, 0));
+        int rows = Leaf.size(cursor.leaf);
+        bytes += Leaf.usedLength(cursor.leaf) + Math.ceilDiv(overhead * rows, Leaf.MAX_SIZE);
         @Nullable Object[] held = cursor.parent.objects(cursor.slot);
         if (held == null) {
             return;
         }
-        bytes += (held.length + 4L) * referenceBytes;
+        bytes += (rows + 4L) * referenceBytes;
         for (Object each : held) {
             Object value = each;
             if (each instanceof Row.Pair pair) {

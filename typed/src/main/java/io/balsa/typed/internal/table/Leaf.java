@@ -256,7 +256,7 @@ final class Leaf {
 
     /** The leaf itself if it has so many free bytes, or else a longer copy. For 0 bytes, a leaf that is mostly empty gets a shorter copy. */
     static byte[] withRoom(byte[] leaf, int bytes) {
-        int needed = slotsEnd(leaf) + bytes + entriesLength(leaf) + Bytes.PADDING;
+        int needed = usedLength(leaf) + bytes;
         boolean fits = bytes > 0 ? needed <= leaf.length : leaf.length < Math.max(LEAST_SHRUNK, 4 * needed);
         return fits ? leaf : resize(leaf, needed);
     }
@@ -389,6 +389,10 @@ final class Leaf {
         for (int offset = HEADER + from * SLOT + DISTANCE; offset < end; offset += SLOT) {
             Bytes.putChar(leaf, offset, Bytes.getChar(leaf, offset) + bytes);
         }
+    }
+
+    static int usedLength(byte[] leaf) {
+        return slotsEnd(leaf) + entriesLength(leaf) + Bytes.PADDING;
     }
 
     private static int slotsEnd(byte[] leaf) {

@@ -11,8 +11,6 @@ public final class TableBuilder {
     private final Map<@Nullable Object, @Nullable Object> table = Container.TABLE.newMap();
     private final Tree tree = Tables.treeOf(table);
     private final int expectedSize;
-    /** Null unless the leaves are only measured. */
-    private final @Nullable Footprint footprint;
 
     /** The rows of the next leaf. Their bytes follow each other in the tree's writer. */
     private final List<Row> rows = new ArrayList<>();
@@ -28,13 +26,6 @@ public final class TableBuilder {
     /** @param expectedSize only a hint */
     public TableBuilder(int expectedSize) {
         this.expectedSize = expectedSize;
-        this.footprint = null;
-    }
-
-    /** Keeps no rows, so that it finds the hash and the footprint of a table that is too large to hold twice. */
-    public TableBuilder(int expectedSize, Footprint footprint) {
-        this.expectedSize = expectedSize;
-        this.footprint = footprint;
     }
 
     /**
@@ -52,11 +43,8 @@ public final class TableBuilder {
         }
         Key encoded = tree.layout.encode(key);
         if (isBuilt || (lastKey != null && encoded.compareTo(lastKey) <= 0)) {
-            if (footprint == null) {
-                insert(key, value);
-                return false;
-            }
-            closeLeaf();
+            insert(key, value);
+            return false;
         }
         append(tree.encoder.newRow(encoded, value, isSmall(), nextOffset()));
         return true;
@@ -91,20 +79,11 @@ public final class TableBuilder {
         if (rows.isEmpty()) {
             return;
         }
-        if (footprint != null || bottom.isEmpty() || bottom.getLast().size == Branch.MAX_SIZE) {
+        if (bottom.isEmpty() || bottom.getLast().size == Branch.MAX_SIZE) {
             bottom.add(new Branch(tree.epoch, true, tree.layout.hasNumericKeys, 1));
         }
         tree.insertLeaf(bottom.getLast(), bottom.getLast().size, rows, 0);
         rows.clear();
-        if (footprint != null) {
-            footprint.addPages(tree, bottom.removeLast());
-        }
-    }
-
-    /** The sum of the hashes of all rows. Ends the building. */
-    public long finishHash() {
-        closeLeaf();
-        return tree.hash;
     }
 
     public Map<@Nullable Object, @Nullable Object> build() {
