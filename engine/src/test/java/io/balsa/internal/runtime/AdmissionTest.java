@@ -176,7 +176,9 @@ class AdmissionTest {
     void blocksThatDoNotFitAreDropped() {
         header.blockLength(VoteReplyEncoder.historyEncodingOffset() - 1);
         assertDropped(DropReason.MALFORMED);
-        header.version(VoteReplyEncoder.historySinceVersion()).blockLength(VoteReplyEncoder.BLOCK_LENGTH - 1);
+        header.version(VoteReplyEncoder.historySinceVersion()).blockLength(VoteReplyEncoder.syncNsEncodingOffset() - 1);
+        assertThat(admit()).isNegative();
+        header.version(VoteReplyEncoder.syncNsSinceVersion()).blockLength(VoteReplyEncoder.BLOCK_LENGTH - 1);
         assertThat(admit()).isNegative();
         header.blockLength(VoteReplyEncoder.BLOCK_LENGTH + 1);
         assertThat(admit()).isNegative();
