@@ -53,6 +53,9 @@ public final class SessionClock implements ClockSteps {
     /** How much more sessions had aged by then than time had passed. */
     private int errorMs;
 
+    /** Whether {@link #lastMs} may be that of a truncated entry, because the log's last one is neither in memory nor applied. */
+    private boolean isUnsure;
+
     private boolean isNewTerm;
     private boolean hasRecorded;
 
@@ -113,7 +116,9 @@ public final class SessionClock implements ClockSteps {
     /** The log's own stamp is higher where entries were truncated. */
     private long stampOfLastEntry() {
         EntryFrame entry = new EntryFrame();
-        if (raft.entryAt(raft.lastIndex(), entry)) {
+        boolean isInMemory = raft.entryAt(raft.lastIndex(), entry);
+        isUnsure = !isInMemory && appliedStamp == NONE;
+        if (isInMemory) {
             return entry.clusterTimeMs();
         }
         return appliedStamp == NONE ? raft.lastTimeStamp() : appliedStamp;
@@ -124,7 +129,9 @@ public final class SessionClock implements ClockSteps {
         follow();
         long stampMs = TimeStamps.millis(TimeStamps.advance(raft.lastTimeStamp(), timeMs));
         if (opensTerm && stampMs <= lastMs) {
-            return NONE;
+            // A time that is ahead of the clock may never have reached the replicas, and would be a step for them.
+            boolean mayBeStep = isUnsure && lastMs - context.clock().wallMs() > TOLERANCE_MS;
+            return mayBeStep && mayRecord() ? steadyMs() - lastAtMs : NONE;
         }
         long error = errorAt(stampMs);
         boolean isBehind = isBehind(timeMs, error);

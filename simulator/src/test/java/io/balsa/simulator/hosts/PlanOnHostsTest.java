@@ -63,6 +63,12 @@ class PlanOnHostsTest {
     }
 
     @Test
+    @Tag("thorough")
+    void theTimeOfATruncatedEntryEndsNoSessionAfterARestart() {
+        play(HostPlans.applicable(Nemesis.draw(891_000_028)));
+    }
+
+    @Test
     void aHostWhoseCatalogueKeepsNoMoreSnapshotsIsRestarted() {
         play(HostPlans.applicable(Nemesis.draw(697_002_126)));
     }
