@@ -20,7 +20,8 @@ public final class Readiness {
     private long targetIndex;
 
     private long targetAtNs;
-    private boolean isTargetOfLeader;
+    /** Of the leader that was known then; 0 for none. */
+    private long targetTerm;
 
     Readiness(RaftState state) {
         this.state = state;
@@ -36,7 +37,7 @@ public final class Readiness {
             isReady &= !isLate && !isHalted;
             return;
         }
-        if (!isReady && (!hasBacklog || (!isLate && isTargetOfLeader)) && isOfCurrentTerm(appliedIndex)) {
+        if (!isReady && (!hasBacklog || (!isLate && targetTerm == state.term())) && isOfCurrentTerm(appliedIndex)) {
             isBehind = false;
             isReady = true;
         }
@@ -44,7 +45,7 @@ public final class Readiness {
         hasBeenReady |= isReady;
         targetIndex = committedIndex;
         targetAtNs = state.nowNs();
-        isTargetOfLeader = state.leaderId() != 0;
+        targetTerm = state.leaderId() == 0 ? 0 : state.term();
     }
 
     /** Until a leader has committed an entry of its own term, its commit index may be far below that of its predecessor. */
