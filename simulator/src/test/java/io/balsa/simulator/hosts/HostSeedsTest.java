@@ -46,6 +46,11 @@ class HostSeedsTest {
     }
 
     @Test
+    void aSnapshotAloneMakesNoMemberReady() {
+        assertThat(HostRun.of(895_000_061, null).failure()).isNull();
+    }
+
+    @Test
     void theFirstSeedsPassAndReachEveryFaultAndFeature() {
         Set<String> reached = new TreeSet<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
