@@ -69,6 +69,12 @@ class PlanOnHostsTest {
     }
 
     @Test
+    @Tag("thorough")
+    void aSlowHostKeepsItsLeadersIfOnlyOneOtherIsFast() {
+        play(HostPlans.applicable(Nemesis.draw(895_000_051)));
+    }
+
+    @Test
     void aHostWhoseCatalogueKeepsNoMoreSnapshotsIsRestarted() {
         play(HostPlans.applicable(Nemesis.draw(697_002_126)));
     }

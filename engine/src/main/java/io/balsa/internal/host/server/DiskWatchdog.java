@@ -25,7 +25,7 @@ final class DiskWatchdog {
         probedAtNs = nowNs;
     }
 
-    /** @return false if the journal has stalled, unless the disks of the other hosts are as slow (Rule 76) */
+    /** @return false if the journal has stalled, unless no majority has faster disks (Rule 76) */
     boolean poll(long nowNs, HostLinks hosts) {
         syncs.poll(nowNs, journal.durablePosition(), journal.isSyncing());
         if (!journal.isSyncing() && nowNs - probedAtNs >= stallNs / 2) {
@@ -34,6 +34,6 @@ final class DiskWatchdog {
         }
         log.onSyncTime(hosts.self(), syncs.expectedNs(), nowNs);
         hosts.reportSyncTime(syncs.expectedNs());
-        return syncs.stalledNs() <= stallNs || hosts.fastestSyncNs() >= syncs.stalledNs() / FASTER_FACTOR;
+        return syncs.stalledNs() <= stallNs || hosts.areOthersSlow(syncs.stalledNs() / FASTER_FACTOR);
     }
 }

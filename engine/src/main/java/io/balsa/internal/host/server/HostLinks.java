@@ -397,13 +397,15 @@ final class HostLinks implements Quiescence.Hosts {
         syncNs = expectedNs;
     }
 
-    /** The shortest time of a sync that another host reports, of those that are up; 0 if none is. */
-    long fastestSyncNs() {
-        long fastestNs = Long.MAX_VALUE;
+    /** Whether at least half of the other hosts that are up, and at least one, report syncs of this length or longer. */
+    boolean areOthersSlow(long limitNs) {
+        int up = 0;
+        int slow = 0;
         for (int i = 0; i < peers.size(); i++) {
-            fastestNs = peers.get(i).isUp ? Math.min(fastestNs, peers.get(i).syncNs) : fastestNs;
+            up += peers.get(i).isUp ? 1 : 0;
+            slow += peers.get(i).isUp && peers.get(i).syncNs >= limitNs ? 1 : 0;
         }
-        return fastestNs == Long.MAX_VALUE ? 0 : fastestNs;
+        return slow > 0 && 2 * slow >= up;
     }
 
     /** A leader here has stepped down. Its follower on that host must not put its silence down to load. */
