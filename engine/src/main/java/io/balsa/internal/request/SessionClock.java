@@ -131,6 +131,8 @@ public final class SessionClock implements ClockSteps {
         if (opensTerm && stampMs <= lastMs) {
             // A time that is ahead of the clock may never have reached the replicas, and would be a step for them.
             boolean mayBeStep = isUnsure && lastMs - context.clock().wallMs() > TOLERANCE_MS;
+            // The whole timeout that sessions get in a term begins at its first new time, which may be this one.
+            isNewTerm &= !isUnsure;
             return mayBeStep && mayRecord() ? steadyMs() - lastAtMs : NONE;
         }
         long error = errorAt(stampMs);
