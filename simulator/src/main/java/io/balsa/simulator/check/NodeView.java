@@ -43,8 +43,9 @@ final class NodeView {
             long commit,
             long applied,
             List<SnapshotHead> snapshots,
-            boolean takesCommands) {
-        static final Seen NOTHING = new Seen(RoleName.FOLLOWER, 0, 0, 1, 0, 0, 0, List.of(), false);
+            boolean takesCommands,
+            boolean isReady) {
+        static final Seen NOTHING = new Seen(RoleName.FOLLOWER, 0, 0, 1, 0, 0, 0, List.of(), false, false);
 
         static Seen of(Node node) {
             return new Seen(
@@ -56,7 +57,14 @@ final class NodeView {
                     node.commitIndex(),
                     node.appliedIndex(),
                     node.snapshots(),
-                    takesCommands(node));
+                    takesCommands(node),
+                    isReady(node));
+        }
+
+        /** A member can become ready in a turn that sends nothing, and must be judged by what it had heard until then. */
+        private static boolean isReady(Node node) {
+            Raft raft = node.raft();
+            return raft != null && raft.readiness().isReady();
         }
 
         /** A transfer can begin or end in a turn that sends nothing: a host's leader gives one up and falls asleep at once. */
@@ -75,7 +83,8 @@ final class NodeView {
                     && votedFor == node.votedFor()
                     && firstIndex == node.firstIndex()
                     && snapshots == node.snapshots()
-                    && takesCommands == takesCommands(node);
+                    && takesCommands == takesCommands(node)
+                    && isReady == isReady(node);
         }
 
         boolean isLeader() {

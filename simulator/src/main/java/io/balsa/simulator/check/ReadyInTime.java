@@ -1,7 +1,5 @@
 package io.balsa.simulator.check;
 
-import io.balsa.core.Raft;
-import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.Recovered;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -38,10 +36,8 @@ final class ReadyInTime extends Checker {
 
     @Override
     void onTurnEnd(NodeView view) {
-        Node node = view.node();
-        Raft raft = node == null ? null : node.raft();
         Told heard = toldOf(view);
-        if (raft == null || heard.wasReady || !raft.readiness().isReady()) {
+        if (heard.wasReady || !view.now().isReady()) {
             return;
         }
         heard.wasReady = true;

@@ -255,7 +255,9 @@ class CheckersTest {
     private void turn(NodeView node, RoleName role, long term, long commit) {
         long last = node.journal().written().log().last();
         cluster.turned(
-                node, new NodeView.Seen(role, term, 0, 1, last, commit, 0, List.of(), role == RoleName.LEADER), THREE);
+                node,
+                new NodeView.Seen(role, term, 0, 1, last, commit, 0, List.of(), role == RoleName.LEADER, false),
+                THREE);
     }
 
     private EntryFrame entry(long index, long term, String payload) {

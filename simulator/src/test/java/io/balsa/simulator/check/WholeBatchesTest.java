@@ -125,7 +125,9 @@ class WholeBatchesTest {
 
     private void turn(long commit, long applied) {
         cluster.turned(
-                node, new NodeView.Seen(RoleName.FOLLOWER, 1, 0, 1, 3, commit, applied, List.of(), false), THREE);
+                node,
+                new NodeView.Seen(RoleName.FOLLOWER, 1, 0, 1, 3, commit, applied, List.of(), false, false),
+                THREE);
         checker.onTurn(node);
     }
 

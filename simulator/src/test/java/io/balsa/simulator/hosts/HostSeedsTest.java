@@ -51,6 +51,11 @@ class HostSeedsTest {
     }
 
     @Test
+    void aMemberBecomesReadyInATurnThatSendsNothing() {
+        assertThat(HostRun.of(895_000_126, null).failure()).isNull();
+    }
+
+    @Test
     void theFirstSeedsPassAndReachEveryFaultAndFeature() {
         Set<String> reached = new TreeSet<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
