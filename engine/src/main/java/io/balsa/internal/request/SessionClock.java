@@ -56,6 +56,11 @@ public final class SessionClock implements ClockSteps {
     /** Whether {@link #lastMs} may be that of a truncated entry, because the log's last one is neither in memory nor applied. */
     private boolean isUnsure;
 
+    // A step that may not be recorded takes effect only with an entry, and the log may refuse that.
+    private long unrecordedAfterIndex = NONE;
+    private long unrecordedMs;
+    private long unrecordedAtMs;
+
     private boolean isNewTerm;
     private boolean hasRecorded;
 
@@ -102,7 +107,11 @@ public final class SessionClock implements ClockSteps {
     /** Leader: starts from the log's last entry in a new term, and after a reset of the cluster time. */
     private void follow() {
         observe();
+        if (unrecordedAfterIndex != NONE && unrecordedAfterIndex != raft.lastIndex()) {
+            giveOut(unrecordedMs, unrecordedAtMs, 0);
+        }
         if (term != raft.term() || era != TimeStamps.era(raft.lastTimeStamp())) {
+            unrecordedAfterIndex = NONE;
             isNewTerm = term != raft.term();
             term = raft.term();
             long stamp = stampOfLastEntry();
@@ -145,20 +154,28 @@ public final class SessionClock implements ClockSteps {
         if (isStep && lastMs > 0 && mayRecord()) {
             return steadyMs() - lastAtMs - Math.min(0, errorMs);
         }
-        // Without the floor, a step back would hide a later step forward.
-        errorMs = isStep || (isNewTerm && !isBehind) ? 0 : (int) Math.max(error, isBehind ? -TOLERANCE_MS : 0);
-        lastMs = stampMs;
-        lastAtMs = steadyMs();
-        isNewTerm = false;
+        if (isStep) {
+            unrecordedAfterIndex = raft.lastIndex();
+            unrecordedMs = stampMs;
+            unrecordedAtMs = steadyMs();
+        } else {
+            // Without the floor, a step back would hide a later step forward.
+            giveOut(stampMs, steadyMs(), isNewTerm && !isBehind ? 0 : Math.max(error, isBehind ? -TOLERANCE_MS : 0));
+        }
         return NONE;
+    }
+
+    private void giveOut(long timeMs, long atMs, long error) {
+        lastMs = timeMs;
+        lastAtMs = atMs;
+        errorMs = (int) error;
+        isNewTerm = false;
+        unrecordedAfterIndex = NONE;
     }
 
     @Override
     public void onRecorded() {
-        lastMs = TimeStamps.millis(raft.lastTimeStamp());
-        lastAtMs = steadyMs();
-        errorMs = 0;
-        isNewTerm = false;
+        giveOut(TimeStamps.millis(raft.lastTimeStamp()), steadyMs(), 0);
         hasRecorded = true;
         raft.members().requireVersion(Features.CLOCK_STEPS);
     }

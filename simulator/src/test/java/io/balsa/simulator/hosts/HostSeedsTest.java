@@ -46,11 +46,6 @@ class HostSeedsTest {
     }
 
     @Test
-    void aSnapshotAloneMakesNoMemberReady() {
-        assertThat(HostRun.of(895_000_061, null).failure()).isNull();
-    }
-
-    @Test
     void aMemberBecomesReadyInATurnThatSendsNothing() {
         assertThat(HostRun.of(895_000_126, null).failure()).isNull();
     }

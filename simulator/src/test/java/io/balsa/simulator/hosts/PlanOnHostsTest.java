@@ -75,6 +75,12 @@ class PlanOnHostsTest {
     }
 
     @Test
+    @Tag("thorough")
+    void aStepOfTheClocksIsRecordedAlthoughAFullDiskRefusedItsFirstEntries() {
+        play(HostPlans.applicable(Nemesis.draw(895_000_189)));
+    }
+
+    @Test
     void aHostWhoseCatalogueKeepsNoMoreSnapshotsIsRestarted() {
         play(HostPlans.applicable(Nemesis.draw(697_002_126)));
     }
