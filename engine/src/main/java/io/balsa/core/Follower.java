@@ -14,7 +14,6 @@ final class Follower extends Role {
     private final AppendReplies replies;
     private long verifiedIndex;
     private long leaderCommit;
-    private long leaderCommitTerm;
     private int maxBatchLength;
 
     Follower(RaftState state, Roles roles) {
@@ -99,7 +98,6 @@ final class Follower extends Role {
         state.pledge.give();
         state.resetElectionTimer();
         leaderCommit = append.leaderCommit();
-        leaderCommitTerm = state.term();
         maxBatchLength = Math.max(0, append.maxBatchLength());
         if (!HistoryId.isCommitted(state.history.id())) {
             followHistoryOf(append);
@@ -248,11 +246,6 @@ final class Follower extends Role {
     /** What a leader told last of its commit index, wherever this log ends. */
     long leaderCommit() {
         return leaderCommit;
-    }
-
-    /** Whether {@link #leaderCommit} is of this term. A snapshot makes the leader known too, but may be far behind its commit index. */
-    boolean isLeaderCommitCurrent() {
-        return leaderCommitTerm == state.term();
     }
 
     /** Longest batch that the present leader said it takes; 0 for none. */

@@ -375,8 +375,7 @@ public final class Raft {
         invariants.onApplied(index);
         state.usableIndex = state.isStateLost || state.isFenced || state.backfillTarget != null ? 0 : index;
         boolean wasReady = state.readiness.isReady();
-        state.readiness.onApplied(
-                index, knownCommitIndex(), role == roles.leader || roles.follower.isLeaderCommitCurrent());
+        state.readiness.onApplied(index, knownCommitIndex());
         if (!wasReady && state.readiness.isReady() && role == roles.follower) {
             roles.follower.onReady();
         }

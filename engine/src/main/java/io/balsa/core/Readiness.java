@@ -20,20 +20,15 @@ public final class Readiness {
     private long targetIndex;
 
     private long targetAtNs;
-    /** Of the leader that told it; 0 for none. */
+    /** Of the leader that was known then; 0 for none. */
     private long targetTerm;
 
     Readiness(RaftState state) {
         this.state = state;
     }
 
-    /**
-     * Once a turn.
-     *
-     * @param committedIndex the highest that this node has heard of, wherever its log ends
-     * @param isCurrent whether it has heard one from the leader of its term
-     */
-    void onApplied(long appliedIndex, long committedIndex, boolean isCurrent) {
+    /** Once a turn. @param committedIndex the highest that this node has heard of, wherever its log ends */
+    void onApplied(long appliedIndex, long committedIndex) {
         boolean isLate = state.nowNs() - targetAtNs >= state.config.maxApplyLagNs();
         hasBacklog = appliedIndex < committedIndex;
         isHalted = state.isStateLost || state.isFenced;
@@ -42,8 +37,7 @@ public final class Readiness {
             isReady &= !isLate && !isHalted;
             return;
         }
-        boolean hasReachedLeader = hasBacklog ? !isLate && targetTerm == state.term() : isCurrent;
-        if (!isReady && hasReachedLeader && isOfCurrentTerm(appliedIndex)) {
+        if (!isReady && (!hasBacklog || (!isLate && targetTerm == state.term())) && isOfCurrentTerm(appliedIndex)) {
             isBehind = false;
             isReady = true;
         }
@@ -51,7 +45,7 @@ public final class Readiness {
         hasBeenReady |= isReady;
         targetIndex = committedIndex;
         targetAtNs = state.nowNs();
-        targetTerm = state.leaderId() == 0 || !isCurrent ? 0 : state.term();
+        targetTerm = state.leaderId() == 0 ? 0 : state.term();
     }
 
     /** Until a leader has committed an entry of its own term, its commit index may be far below that of its predecessor. */
