@@ -73,7 +73,7 @@ final class DualCodec<T> implements Codec<T> {
     /** Reads what {@link #write} wrote, piece by piece. Only for a built-in codec. */
     PartReader partReader(InputStream stored) throws IOException {
         InputStream in = afterHeader(stored);
-        return writesBinary ? new BinaryPartReader(in) : ((ValidatingCodec<T>) other()).partReader(in);
+        return writesBinary ? new BinaryPartReader(type, in) : ((ValidatingCodec<T>) other()).partReader(in);
     }
 
     boolean hasBinary() {

@@ -9,6 +9,7 @@ import io.balsa.typed.internal.state.ReadBack;
 import io.balsa.typed.internal.state.Sharing;
 import io.balsa.typed.internal.state.SizeProbe;
 import io.balsa.typed.internal.state.StateHash;
+import io.balsa.typed.internal.table.Loan;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -202,11 +203,18 @@ final class StateKeeper<S> implements StateInspector {
         if (Sharing.isImmutable(part, live)) {
             return out -> writeFrozen(live, readBack, out);
         }
-        S frozen = FrozenCopy.of(part, live);
+        Loan loan = new Loan();
+        S frozen = FrozenCopy.of(part, live, loan);
         if (frozen != null) {
             readBack.expectCopyOf(live);
-            return out -> writeTables(frozen, readBack, out);
+            return out -> {
+                try (loan) {
+                    loan.requireOpen();
+                    writeTables(frozen, readBack, out);
+                }
+            };
         }
+        loan.close();
         S copy = isCopyRefused ? null : copier.get();
         if (copy != null) {
             String shared = Sharing.findShared(part, live, copy);

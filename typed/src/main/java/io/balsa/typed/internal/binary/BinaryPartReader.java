@@ -4,31 +4,49 @@ import io.balsa.typed.internal.schema.Definition;
 import io.balsa.typed.internal.state.Part;
 import io.balsa.typed.internal.state.PartReader;
 import java.io.InputStream;
-import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a binary state piece by piece. */
 public final class BinaryPartReader implements PartReader {
+    /** By the class of the state, so that later snapshots find the coders compiled. */
+    private static final ClassValue<Map<Part, Coder>> CODERS = new ClassValue<>() {
+        @Override
+        protected Map<Part, Coder> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+    };
+
     private final Coders factory = new Coders();
-    private final Map<Part, Coder> coders = new IdentityHashMap<>();
+    private final Map<Part, Coder> coders;
     private final Input in;
 
-    public BinaryPartReader(InputStream stream) {
+    public BinaryPartReader(Class<?> state, InputStream stream) {
+        coders = CODERS.get(state);
         in = new Input(stream);
         in.expect(Tags.MARKER);
     }
 
     @Override
     public @Nullable Object read(Part part) {
+        return coderOf(part).readNullable(in);
+    }
+
+    @Override
+    public long hashRows(Part table) {
+        return ((TableCoder) coderOf(table)).hashRows(in);
+    }
+
+    private Coder coderOf(Part part) {
         Coder coder = coders.get(part);
         if (coder == null) {
             coder = factory.of(part.type);
             coders.put(part, coder);
         }
-        return coder.readNullable(in);
+        return coder;
     }
 
     @Override

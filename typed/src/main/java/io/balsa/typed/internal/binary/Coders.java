@@ -43,7 +43,7 @@ final class Coders {
             return ScalarCoder.of(scalar);
         }
         if (Container.of(raw) == Container.TABLE) {
-            return new TableCoder(of(type.arguments().getFirst()), of(type.content()));
+            return new TableCoder(type, of(type.arguments().getFirst()), of(type.content()));
         }
         if (Container.of(raw) instanceof Container container) {
             Coder plain = ofContainer(container, type);

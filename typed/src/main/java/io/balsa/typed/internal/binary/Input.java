@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Input {
     private static final int WINDOW_LENGTH = 8192;
+    /** Holds a row of a page, unless it has hundreds of components. */
+    private static final int MARKED_LENGTH = 2048;
+
     private static final int TEXT_LENGTH = 64;
 
     /** Bounds the recursion of readers that cannot tell an optional, which is not a level of nesting, from a list. */
@@ -38,6 +41,10 @@ final class Input {
     private int position;
     private int end;
     private int depth;
+    /** The position that {@link #reset} returns to, or -1. The window does not move while there is one. */
+    private int mark = -1;
+
+    private int markedDepth;
 
     /** Short strings pass through it. Null until this input is reused, when it begins to pay. */
     private byte @Nullable [] text;
@@ -320,6 +327,40 @@ final class Input {
         }
     }
 
+    boolean isStream() {
+        return stream != null;
+    }
+
+    /** For a stream. Until {@link #reset} or {@link #unmark}, the bytes seem to end after a few thousand. */
+    void mark() {
+        if (end - position < MARKED_LENGTH) {
+            refill(0);
+        }
+        mark = position;
+        markedDepth = depth;
+    }
+
+    void reset() {
+        position = mark;
+        depth = markedDepth;
+        unmark();
+    }
+
+    void unmark() {
+        mark = -1;
+    }
+
+    /** For a stream: passes over bytes that are at hand, and returns their offset in the {@link #window}. */
+    int pass(int count) {
+        need(count);
+        position += count;
+        return position - count;
+    }
+
+    byte[] window() {
+        return buffer.byteArray();
+    }
+
     /** Meaningless for a stream. */
     int position() {
         return position;
@@ -341,7 +382,7 @@ final class Input {
     }
 
     private boolean refill(int count) {
-        if (stream == null) {
+        if (stream == null || mark >= 0) {
             return false;
         }
         byte[] window = buffer.byteArray();

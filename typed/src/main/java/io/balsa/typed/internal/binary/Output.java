@@ -202,9 +202,13 @@ abstract sealed class Output {
 
         @Override
         void putRaw(byte[] bytes) {
-            for (int done = 0; done < bytes.length; ) {
-                reserve(bytes.length - done);
-                int count = Math.min(bytes.length - done, limit - length);
+            putRaw(bytes, 0, bytes.length);
+        }
+
+        void putRaw(byte[] bytes, int from, int to) {
+            for (int done = from; done < to; ) {
+                reserve(to - done);
+                int count = Math.min(to - done, limit - length);
                 System.arraycopy(bytes, done, array, length, count);
                 length += count;
                 done += count;

@@ -1,18 +1,9 @@
 package io.balsa.typed.internal.binary;
 
+import io.balsa.typed.internal.model.ClassFiles;
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.schema.Scalar;
-import java.io.IOException;
-import java.io.InputStream;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.Instruction;
-import java.lang.classfile.MethodModel;
-import java.lang.classfile.Opcode;
-import java.lang.classfile.instruction.LoadInstruction;
-import java.lang.classfile.instruction.ReturnInstruction;
-import java.lang.reflect.AccessFlag;
-import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
@@ -104,37 +95,11 @@ final class PlainData {
         }
         if (raw.isRecord()) {
             return type.components().stream().allMatch(component -> isPlain(component.type()))
-                    && hasPlainAccessors(raw);
+                    && ClassFiles.hasPlainAccessors(raw);
         }
         if (type.isSealedInterface()) {
             return type.variants().stream().allMatch(this::isPlain);
         }
         return raw.isEnum() || Scalar.of(raw) != null;
-    }
-
-    /** Reflection cannot tell a generated accessor from a written one. */
-    private static boolean hasPlainAccessors(Class<?> type) {
-        List<String> names = Arrays.stream(type.getRecordComponents())
-                .map(RecordComponent::getName)
-                .toList();
-        try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            return file != null
-                    && ClassFile.of().parse(file.readAllBytes()).methods().stream()
-                            .filter(method -> names.contains(method.methodName().stringValue())
-                                    && method.methodTypeSymbol().parameterCount() == 0
-                                    && !method.flags().has(AccessFlag.BRIDGE))
-                            .allMatch(PlainData::onlyReturnsField);
-        } catch (IOException | IllegalArgumentException unreadable) {
-            return false;
-        }
-    }
-
-    private static boolean onlyReturnsField(MethodModel method) {
-        return !method.flags().has(AccessFlag.SYNCHRONIZED)
-                && method.code().orElseThrow().elementStream().allMatch(element -> switch (element) {
-                    case LoadInstruction _, ReturnInstruction _ -> true;
-                    case Instruction other -> other.opcode() == Opcode.GETFIELD;
-                    default -> true;
-                });
     }
 }

@@ -19,9 +19,9 @@ import java.util.function.ToLongFunction;
 
 /** The coder of a {@link Scalar}. */
 record ScalarCoder<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) implements Coder {
-    private static final int MAX_NANOS = 999_999_999;
-    private static final int UUID_LENGTH = 2 * Long.BYTES;
-    private static final int PAIR = Tags.LIST | 2;
+    static final int MAX_NANOS = 999_999_999;
+    static final int UUID_LENGTH = 2 * Long.BYTES;
+    static final int PAIR = Tags.LIST | 2;
 
     static Coder of(Scalar scalar) {
         return switch (scalar) {
@@ -98,7 +98,7 @@ record ScalarCoder<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) i
         return Duration.ofSeconds(readFirst(in), in.readInteger(0, MAX_NANOS));
     }
 
-    private static boolean readBoolean(Input in) {
+    static boolean readBoolean(Input in) {
         if (in.take(Tags.TRUE)) {
             return true;
         }
@@ -112,12 +112,12 @@ record ScalarCoder<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) i
         return value;
     }
 
-    private static void writeFloat(Output out, float value) {
+    static void writeFloat(Output out, float value) {
         out.putByte(Tags.FLOAT);
         out.putInt(Float.floatToIntBits(value));
     }
 
-    private static float readFloat(Input in) {
+    static float readFloat(Input in) {
         in.expect(Tags.FLOAT);
         int bits = in.readInt();
         float value = Float.intBitsToFloat(bits);
@@ -125,12 +125,12 @@ record ScalarCoder<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) i
         return value;
     }
 
-    private static void writeDouble(Output out, double value) {
+    static void writeDouble(Output out, double value) {
         out.putByte(Tags.DOUBLE);
         out.putLong(Double.doubleToLongBits(value));
     }
 
-    private static double readDouble(Input in) {
+    static double readDouble(Input in) {
         in.expect(Tags.DOUBLE);
         long bits = in.readLong();
         double value = Double.longBitsToDouble(bits);

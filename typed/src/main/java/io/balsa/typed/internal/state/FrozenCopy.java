@@ -2,6 +2,7 @@ package io.balsa.typed.internal.state;
 
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.Records;
+import io.balsa.typed.internal.table.Loan;
 import io.balsa.typed.internal.table.Tables;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
@@ -19,17 +20,20 @@ public final class FrozenCopy {
 
     private static final int PRIMITIVES_PER_ITEM = 16;
 
+    private final Loan loan;
     private long items;
 
-    private FrozenCopy() {}
+    private FrozenCopy(Loan loan) {
+        this.loan = loan;
+    }
 
-    /** Null if the state declares no table, or its other mutable parts are large. */
+    /** A copy that may be read until the loan ends. Null if the state declares no table, or its other mutable parts are large. */
     @SuppressWarnings("unchecked")
-    public static <S> @Nullable S of(Part root, S state) {
+    public static <S> @Nullable S of(Part root, S state, Loan loan) {
         if (root.reachable().stream().noneMatch(Part::isTable)) {
             return null;
         }
-        FrozenCopy copier = new FrozenCopy();
+        FrozenCopy copier = new FrozenCopy(loan);
         Object copy = copier.copy(root, state);
         return copier.isTooLarge() ? null : (S) copy;
     }
@@ -43,7 +47,7 @@ public final class FrozenCopy {
             return value;
         }
         if (part.isTable()) {
-            return Tables.copyOf(value);
+            return Tables.copyOf(value, loan);
         }
         if (part.kind == Part.Kind.SEALED) {
             return copy(part.child(part.variantOf(value)), value);

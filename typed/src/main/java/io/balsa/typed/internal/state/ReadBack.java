@@ -1,7 +1,6 @@
 package io.balsa.typed.internal.state;
 
 import io.balsa.typed.internal.model.DefaultValue;
-import io.balsa.typed.internal.table.Tables;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,7 +155,10 @@ public final class ReadBack {
 
     private boolean readItems(PartReader reader, Part part, long place) {
         if (part.isTable()) {
-            return readRows(reader, part, place);
+            restored.addPresence(part, place);
+            restored.addRows(reader.hashRows(part), place);
+            size.addAll(Objects.requireNonNull(largeTables.get(place)));
+            return true;
         }
         KeyCheck keys = KeyCheck.of(part, omitsIgnored);
         BitSet present = new BitSet();
@@ -182,32 +183,6 @@ public final class ReadBack {
                 restored.add(part.child(i), absent == null ? null : absent.create(), StateHash.placeOf(place, i));
             }
         }
-        return true;
-    }
-
-    private boolean readRows(PartReader reader, Part table, long place) {
-        var rows = new IntConsumer() {
-            @Nullable
-            Object key;
-
-            long hashes;
-
-            @Override
-            public void accept(int position) {
-                Object item = reader.read(table.child(position));
-                if (position % 2 == 0) {
-                    key = item;
-                } else {
-                    hashes += Tables.hashOfRow(key, item);
-                }
-            }
-        };
-        if (!reader.readItems(table, rows)) {
-            return false;
-        }
-        size.addAll(Objects.requireNonNull(largeTables.get(place)));
-        restored.addPresence(table, place);
-        restored.addRows(rows.hashes, place);
         return true;
     }
 

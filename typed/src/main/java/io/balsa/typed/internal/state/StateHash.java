@@ -4,6 +4,7 @@ import static io.balsa.typed.internal.model.ScalarHash.mix;
 
 import io.balsa.api.StateInspector;
 import io.balsa.typed.internal.model.ScalarHash;
+import io.balsa.typed.internal.table.Footprint;
 import io.balsa.typed.internal.table.Tables;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -163,15 +164,20 @@ public final class StateHash implements StateInspector.PendingHash {
         sum += mix(place, rowHashes);
     }
 
-    /** Stops once the table is known to be large. */
+    /** Visits only the rows that are objects, and none if the table is known to be large. */
     private long bytesOfRows(Part part, Map<?, ?> table) {
         long least = 2L * VALUE_BYTES * table.size();
-        StateHash rows = new StateHash(null, Long.MAX_VALUE);
-        Iterator<?> items = part.items(table);
-        for (int i = 0; items.hasNext() && Math.max(least, rows.bytes) <= largeBytes; i++) {
-            rows.add(part.child(i), items.next(), ROOT);
+        if (least > largeBytes) {
+            return least;
         }
-        return Math.max(least, rows.bytes);
+        StateHash objects = new StateHash(null, Long.MAX_VALUE);
+        Footprint pages = new Footprint(Integer.BYTES, (item, position) -> {
+            if (objects.bytes <= largeBytes) {
+                objects.add(part.child(position), item, ROOT);
+            }
+        });
+        pages.add(table);
+        return Math.max(least, pages.bytes() + objects.bytes);
     }
 
     private void addContainer(Part part, Object value, long place) {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An inner page: children, each with a lower bound of its keys. Searches ignore the first bound. Like a {@link Leaf}, it compares the heads
- * that follow a common prefix. Only the tree whose epoch it has may change it.
+ * that follow a common prefix. It changes only while its epoch is not shared.
  */
 final class Branch {
     /** So wide that the branches of ten million rows fit the processor's caches. */

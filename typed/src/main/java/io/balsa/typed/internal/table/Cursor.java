@@ -15,7 +15,7 @@ class Cursor {
     byte[] leaf;
     /** The row's position in the leaf; after a search that failed, the complement of the position at which the key belongs. */
     int at;
-    /** The key that was searched for, unless it is numeric. A {@link Scan} has none. */
+    /** The key that was searched for, unless it is numeric or was not encoded. A {@link Scan} has none. */
     @Nullable
     Key searched;
 
@@ -30,6 +30,13 @@ class Cursor {
         this.slot = slot;
         this.leaf = leaf;
         this.at = at;
+    }
+
+    /** For a rare path, so that the JIT can keep the original in registers on the usual one. */
+    final Cursor copy() {
+        Cursor copy = new Cursor(tree, parent, slot, leaf, at);
+        copy.searched = searched;
+        return copy;
     }
 
     final boolean isFound() {
@@ -101,9 +108,13 @@ class Cursor {
         if (searched != null) {
             return searched.bytes;
         }
-        byte[] bytes = new byte[Leaf.keyLength(leaf, at) + Bytes.PADDING];
+        byte[] bytes = roomForKey();
         Leaf.copyKey(leaf, at, bytes);
         return bytes;
+    }
+
+    byte[] roomForKey() {
+        return new byte[Leaf.keyLength(leaf, at) + Bytes.PADDING];
     }
 
     final @Nullable Object value() {
@@ -112,15 +123,19 @@ class Cursor {
 
     private @Nullable Object slottedValue() {
         int tag = Leaf.slotTag(leaf, at) & Forms.MAX_TAG;
-        if (tag < Forms.LIST) {
-            return ImmutableValues.fromStored(storedValue(tag));
-        }
+        return tag < Forms.LIST ? ImmutableValues.fromStored(storedValue(tag)) : decodeValue(tag);
+    }
+
+    private @Nullable Object decodeValue(int tag) {
         Forms forms = tree.forms();
         return forms.get(tag).readAt(leaf, valueOffset(), forms);
     }
 
     final long valueHash() {
         int tag = Leaf.tag(leaf, at) & Forms.MAX_TAG;
+        if (tag == Forms.PAIR) {
+            return parent.pair(slot, at).valueHash();
+        }
         if (tag < Forms.LIST) {
             return RowType.hashOf(ImmutableValues.peek(storedValue(tag)));
         }

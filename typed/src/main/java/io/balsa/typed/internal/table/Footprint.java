@@ -10,7 +10,7 @@ public final class Footprint {
     /** A bound that is not a number, without its own bytes. */
     private static final int BOUND_BYTES = 64;
 
-    private static final int PAIR_BYTES = 32;
+    private static final int PAIR_BYTES = 40;
 
     private final int referenceBytes;
     private final ObjIntConsumer<Object> objects;

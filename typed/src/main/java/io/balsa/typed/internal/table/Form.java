@@ -18,6 +18,11 @@ interface Form {
         return RowType.hashOf(read(in));
     }
 
+    /** The form of a record's component, or of its box. */
+    default Form component(int position) {
+        return Forms.OPAQUE;
+    }
+
     /** The length of every value if they consist of primitives, which are faster as bytes even in a small table; else 0. */
     default int packedLength() {
         return 0;

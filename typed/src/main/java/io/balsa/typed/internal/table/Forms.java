@@ -10,15 +10,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The classes in the rows of one table. Where a declared type leaves the class open, a tag of one byte names it. Immutable. */
-final class Forms {
-    static final int NULL = 0;
+public final class Forms {
+    public static final int NULL = 0;
     /** The value is an object beside the leaf. */
     static final int OBJECT = 1;
     /** The key and the value are objects beside the leaf. */
     static final int PAIR = 2;
 
-    static final int LIST = 3;
-    static final int OPTIONAL = 4;
+    public static final int LIST = 3;
+    public static final int OPTIONAL = 4;
     static final int FIRST_CLASS = 5;
     static final int MAX_TAG = 127;
 
@@ -39,7 +39,7 @@ final class Forms {
             if (type.isEnum()) {
                 return new ScalarForms.Constant(type.getEnumConstants(), RowType.seedOf(type));
             }
-            return type.isRecord() ? RecordForm.of(type) : OPAQUE;
+            return type.isRecord() ? RecordComposer.of(type) : OPAQUE;
         }
     };
 
@@ -60,7 +60,24 @@ final class Forms {
         if (type.isRecord()) {
             return new OrNull(new Nested(type));
         }
-        return type.isEnum() || Scalar.of(type) != null ? new OrNull(of(type)) : ANY;
+        return isTagged(type) ? ANY : new OrNull(of(type));
+    }
+
+    /** Whether a component of this type begins with a tag. Any other, but a primitive, begins with 0 for null, or 1. */
+    public static boolean isTagged(Class<?> type) {
+        return !type.isRecord() && !type.isEnum() && Scalar.of(type) == null;
+    }
+
+    /** False if the values of a class stay objects. */
+    public static boolean hasForm(Class<?> type) {
+        return !(of(type) instanceof Opaque);
+    }
+
+    /** The bytes of a record's component in any row; null if it has none. The value must need no tag of a class. */
+    public static byte @Nullable [] bytesOf(Class<?> record, int position, Object value) {
+        RowWriter out = new RowWriter(NONE);
+        of(record).component(position).write(value, out);
+        return out.isStopped ? null : Arrays.copyOf(out.bytes, out.length);
     }
 
     static Class<?> classOf(Object value) {
@@ -88,7 +105,7 @@ final class Forms {
 
     /** These classes and a new one, if it has a form and a tag is left. */
     Forms with(Class<?> type) {
-        if (of(type) instanceof Opaque || classes.length > MAX_TAG) {
+        if (!hasForm(type) || classes.length > MAX_TAG) {
             return this;
         }
         Forms more = new Forms(Arrays.copyOf(classes, classes.length + 1), Arrays.copyOf(forms, forms.length + 1));

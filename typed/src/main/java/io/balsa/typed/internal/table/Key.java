@@ -28,6 +28,23 @@ final class Key extends RowWriter {
         this.bytes = new byte[capacity + Bytes.PADDING];
     }
 
+    private Key(Object object) {
+        super(null);
+        this.isNumber = false;
+        this.object = object;
+        stop();
+    }
+
+    /** A key without bytes, which is always compared as an object. */
+    static Key unencoded(Object object) {
+        return new Key(object);
+    }
+
+    /** Also true of a key that has no form. */
+    boolean isUnencoded() {
+        return isStopped && length == 0;
+    }
+
     /** The eight bytes after a prefix that this key has, as a number that sorts like them. */
     long head(int prefixLength) {
         return isNumber ? number : Bytes.head(bytes, prefixLength, length - prefixLength);

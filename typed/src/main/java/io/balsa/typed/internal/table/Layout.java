@@ -1,6 +1,7 @@
 package io.balsa.typed.internal.table;
 
 import io.balsa.typed.internal.model.KeyComparator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** How the pages of a tree hold their keys and rows. It is chosen by the first row, and affects neither behaviour nor hash. Immutable. */
@@ -10,6 +11,12 @@ final class Layout {
 
     private static final int MAX_PACKED_LENGTH = 128;
     private static final int USUAL_KEY_LENGTH = 36;
+
+    /** By the class of the keys, or for numeric keys by that of the first value. */
+    private static final ClassValue<Layout> OF_KEYS = cache(type -> new Layout(type, null));
+
+    private static final ClassValue<Layout> OF_LONGS = cache(type -> new Layout(Long.class, type));
+    private static final ClassValue<Layout> OF_INTEGERS = cache(type -> new Layout(Integer.class, type));
 
     final Class<?> keyType;
     final Form keys;
@@ -44,7 +51,19 @@ final class Layout {
     /** @throws ClassCastException if the key has no order */
     static Layout of(Object key, @Nullable Object value) {
         var _ = KeyComparator.INSTANCE.compare(key, key);
-        return new Layout(Forms.classOf(key), value == null ? null : Forms.classOf(value));
+        if (value != null && (key instanceof Long || key instanceof Integer)) {
+            return (key instanceof Long ? OF_LONGS : OF_INTEGERS).get(Forms.classOf(value));
+        }
+        return OF_KEYS.get(Forms.classOf(key));
+    }
+
+    private static ClassValue<Layout> cache(Function<Class<?>, Layout> factory) {
+        return new ClassValue<>() {
+            @Override
+            protected Layout computeValue(Class<?> type) {
+                return factory.apply(type);
+            }
+        };
     }
 
     /** @throws ClassCastException if the key cannot be compared with those of the tree */

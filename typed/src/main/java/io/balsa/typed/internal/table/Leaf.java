@@ -37,6 +37,7 @@ final class Leaf {
     /** A search first compares every eighth slot. Those loads do not depend on each other, so their cache misses overlap. */
     private static final int GROUP = 8;
 
+    private static final int PREFIX_STEP = 4;
     private static final int LEAST_SHRUNK = 512;
     private static final int MAX_SPARE_ROWS = 16;
 
@@ -45,7 +46,7 @@ final class Leaf {
     /** A leaf of at least one row, with room for so many more of their average length. */
     static byte[] of(List<Row> rows, Layout layout, long epoch, int spareRows) {
         Key first = rows.getFirst().key;
-        int prefix = first.commonLength(rows.getLast().key);
+        int prefix = prefixOf(rows);
         boolean isPacked = layout.packs;
         int content = 0;
         for (Row row : rows) {
@@ -65,32 +66,63 @@ final class Leaf {
         return leaf;
     }
 
-    /** For numeric keys, which need no new prefix: a leaf with some rows of another, and room for half as many again. */
+    /** No longer than it takes to save bytes, and rounded down, so that neighbouring leaves and new keys mostly have the same. */
+    private static int prefixOf(List<Row> rows) {
+        int longest = 0;
+        for (Row row : rows) {
+            longest = Math.max(longest, row.key.length);
+        }
+        int common = rows.getFirst().key.commonLength(rows.getLast().key);
+        return common >= longest - Long.BYTES ? Math.max(0, longest - Long.BYTES) : common & -PREFIX_STEP;
+    }
+
+    /** Whether some adjacent rows would have a much longer prefix in a leaf of their own. */
+    static boolean gainsPrefix(byte[] leaf, int from, int to) {
+        return !isPacked(leaf)
+                && Long.numberOfLeadingZeros(head(leaf, from) ^ head(leaf, to - 1)) >= PREFIX_STEP * Byte.SIZE
+                && suffixLength(Math.max(keyLength(leaf, from), keyLength(leaf, to - 1)), prefixLength(leaf)) > 0;
+    }
+
+    /** A leaf with some rows of another, its prefix, and room for half as many again. */
     static byte[] slice(byte[] leaf, int from, int to) {
         int slots = (to - from) * stride(leaf);
         int entries = isPacked(leaf) ? 0 : distance(leaf, to - 1) - distance(leaf, from - 1);
-        byte[] slice = new byte[HEADER + (slots + entries) * 3 / 2 + Bytes.PADDING];
+        int prefix = prefixLength(leaf);
+        byte[] slice = new byte[HEADER + (slots + entries) * 3 / 2 + prefix + Bytes.PADDING];
         System.arraycopy(leaf, 0, slice, 0, HEADER);
         System.arraycopy(leaf, HEADER + from * stride(leaf), slice, HEADER, slots);
         slice[SIZE] = (byte) (to - from);
         if (!isPacked(leaf)) {
-            System.arraycopy(leaf, end(leaf) - distance(leaf, to - 1), slice, end(slice) - entries, entries);
-            addToDistances(slice, 0, -distance(leaf, from - 1));
+            System.arraycopy(leaf, end(leaf) - distance(leaf, to - 1), slice, end(slice) - prefix - entries, entries);
+            System.arraycopy(leaf, end(leaf) - prefix, slice, end(slice) - prefix, prefix);
+            addToDistances(slice, 0, prefix - distance(leaf, from - 1));
         }
         return slice;
     }
 
-    /** For numeric keys in leaves of one layout: a leaf with the rows of both. */
+    static boolean canJoin(byte[] left, byte[] right) {
+        return isPacked(left) == isPacked(right)
+                && Arrays.equals(
+                        left,
+                        end(left) - prefixLength(left),
+                        end(left),
+                        right,
+                        end(right) - prefixLength(right),
+                        end(right));
+    }
+
+    /** A leaf with the rows of two that {@linkplain #canJoin can be joined}. */
     static byte[] join(byte[] left, byte[] right, long epoch) {
         int slots = size(right) * stride(right);
-        int entries = isPacked(right) ? 0 : distance(right, size(right) - 1);
+        int entries = isPacked(right) ? 0 : distance(right, size(right) - 1) - prefixLength(right);
         byte[] joined = withRoom(copy(left, epoch), slots + entries);
         System.arraycopy(right, HEADER, joined, HEADER + size(left) * stride(left), slots);
         joined[SIZE] += right[SIZE];
         if (!isPacked(right)) {
             int before = distance(left, size(left) - 1);
-            System.arraycopy(right, end(right) - entries, joined, end(joined) - before - entries, entries);
-            addToDistances(joined, size(left), before);
+            System.arraycopy(
+                    right, end(right) - prefixLength(right) - entries, joined, end(joined) - before - entries, entries);
+            addToDistances(joined, size(left), before - prefixLength(right));
         }
         return joined;
     }
@@ -276,12 +308,16 @@ final class Leaf {
     /** The row must {@linkplain #suits suit} the leaf, and have room. */
     static void insert(byte[] leaf, int at, Row row) {
         if (isPacked(leaf)) {
-            int slot = openSlot(leaf, at);
-            Bytes.putLong(leaf, slot, row.key.number);
-            System.arraycopy(row.bytes, row.offset, leaf, slot + Long.BYTES, row.length);
+            insertPacked(leaf, at, row.key.number, row.bytes, row.offset);
         } else {
             insertSlotted(leaf, at, row);
         }
+    }
+
+    static void insertPacked(byte[] leaf, int at, long key, byte[] row, int offset) {
+        int slot = openSlot(leaf, at);
+        Bytes.putLong(leaf, slot, key);
+        System.arraycopy(row, offset, leaf, slot + Long.BYTES, stride(leaf) - Long.BYTES);
     }
 
     private static int openSlot(byte[] leaf, int at) {

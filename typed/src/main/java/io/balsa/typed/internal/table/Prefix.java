@@ -85,11 +85,7 @@ record Prefix(List<@Nullable Object> components, int side) {
         List<Component> declared = componentsOf(type);
         for (int i = 0; i < components.size(); i++) {
             Object value = declared.get(i).convert(components.get(i));
-            if (Forms.of(type) instanceof RecordForm form) {
-                form.component(i).write(value, out);
-            } else {
-                out.stop();
-            }
+            Forms.of(type).component(i).write(value, out);
         }
         if (side > 0) {
             out.reserve(RowWriter.MAX_LENGTH - out.length);

@@ -1,97 +1,30 @@
 package io.balsa.typed.internal.table;
 
-import static java.lang.invoke.MethodHandles.dropArguments;
-import static java.lang.invoke.MethodHandles.filterArguments;
-import static java.lang.invoke.MethodHandles.filterReturnValue;
-import static java.lang.invoke.MethodHandles.foldArguments;
-import static java.lang.invoke.MethodHandles.insertArguments;
-import static java.lang.invoke.MethodHandles.permuteArguments;
-import static java.lang.invoke.MethodType.methodType;
-
 import io.balsa.typed.internal.model.Records;
-import io.balsa.typed.internal.model.ScalarHash;
-import io.balsa.typed.internal.model.StoredNames;
-import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
-import java.lang.reflect.RecordComponent;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A record: its components in their order. Method handles compose their forms, which the JIT compiles like code written for the record. */
+/**
+ * The form of a record. This class is only a template: {@link RecordComposer} defines a hidden copy of it for each record, so that the JIT
+ * inlines the handles like code written for that record. A copy has no name, so it must have no lambda or nested class.
+ */
 final class RecordForm implements Form {
-    /** A wider record is cheaper to refer to than to rebuild. */
-    private static final int MAX_COMPONENTS = 64;
+    private static final RecordComposer.Handles HANDLES = RecordComposer.handlesOf(MethodHandles.lookup());
 
-    private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
-    private static final MethodType WRITER = methodType(void.class, RowWriter.class, Object.class);
-    private static final MethodHandle NUMBER_AT =
-            Records.method(LOOKUP, "numberAt", long.class, int.class, int.class, byte[].class, int.class);
-    private static final MethodType OVERWRITER = WRITER.appendParameterTypes(byte[].class, int.class);
-    private static final MethodHandle REPLACE = Records.method(
-            LOOKUP, "replace", void.class, int.class, RowWriter.class, long.class, byte[].class, int.class);
-    private static final MethodHandle FROM_BITS = Records.method(LOOKUP, "fromBits", double.class, long.class);
-    private static final MethodHandle SUM = Records.method(LOOKUP, "sum", int.class, int.class, int.class);
-    private static final MethodHandle MIX = Records.method(LOOKUP, "mix", long.class, long.class, long.class);
-
-    private final List<Class<?>> types;
-    private final List<Form> components;
-    private final long seed;
-    private final int packedLength;
-
-    /** {@code (RowWriter, Object)void}. */
-    private final MethodHandle writer;
-    /** {@code (RowWriter, Object)void}: reports each component that the constructor would replace. */
-    private final MethodHandle checker;
-    /** {@code (RowWriter, Object, byte[], int)void}: checks a packed value, and then replaces its bytes. */
-    private final MethodHandle overwriter;
-    /** {@code (RowReader)Object}, or {@code (byte[], int)Object} if it is packed. */
-    private final MethodHandle reader;
-    /** Likewise, returning a {@code long}. */
-    private final MethodHandle hasher;
-
-    private RecordForm(Class<?> type, List<RecordComponent> declared, MethodHandle constructor) {
-        types = constructor.type().parameterList();
-        components = types.stream()
-                .map(each -> each.isPrimitive() ? Forms.of(each) : Forms.ofDeclared(each))
-                .toList();
-        seed = RowType.seedOf(type);
-        packedLength = types.stream().allMatch(Class::isPrimitive) ? offsetOf(types.size()) : 0;
-        List<MethodHandle> getters = declared.stream().map(Records::getterOf).toList();
-        writer = composeWriter(getters);
-        checker = composeChecker(getters, constructor);
-        overwriter = packedLength > 0 ? composeOverwriter(getters) : MethodHandles.empty(OVERWRITER);
-        reader = composeReader(constructor);
-        hasher = composeHasher();
-    }
-
-    /** {@link Forms#OPAQUE} if the record cannot be rebuilt from what its hash covers. */
-    static Form of(Class<?> type) {
-        List<RecordComponent> declared = List.of(type.getRecordComponents());
-        if (declared.size() > MAX_COMPONENTS || declared.stream().anyMatch(StoredNames::isIgnored)) {
-            return Forms.OPAQUE;
-        }
-        try {
-            return new RecordForm(type, declared, Records.constructorOf(type));
-        } catch (IllegalArgumentException inaccessible) {
-            return Forms.OPAQUE;
-        }
-    }
-
-    /** For a primitive component, the form of its box. */
-    Form component(int position) {
-        return components.get(position);
+    @Override
+    public Form component(int position) {
+        return HANDLES.components().get(position);
     }
 
     @Override
     public int packedLength() {
-        return packedLength;
+        return HANDLES.packedLength();
     }
 
     @Override
     public void write(Object value, RowWriter out) {
         try {
-            writer.invokeExact(out, value);
+            HANDLES.writer().invokeExact(out, value);
         } catch (Throwable e) {
             throw Records.unchecked(e);
         }
@@ -100,9 +33,9 @@ final class RecordForm implements Form {
         }
     }
 
-    private void check(Object value, RowWriter out) {
+    private static void check(Object value, RowWriter out) {
         try {
-            checker.invokeExact(out, value);
+            HANDLES.checker().invokeExact(out, value);
         } catch (RuntimeException rejectedByConstructor) {
             out.stop();
         } catch (Throwable e) {
@@ -112,9 +45,9 @@ final class RecordForm implements Form {
 
     @Override
     public boolean overwrite(byte[] bytes, int offset, Object value, RowWriter checks) {
-        checks.needsCheck = packedLength == 0;
+        checks.needsCheck = packedLength() == 0;
         try {
-            overwriter.invokeExact(checks, value, bytes, offset);
+            HANDLES.overwriter().invokeExact(checks, value, bytes, offset);
         } catch (RuntimeException rejectedByConstructor) {
             return false;
         } catch (Throwable e) {
@@ -126,9 +59,9 @@ final class RecordForm implements Form {
     @Override
     public Object read(RowReader in) {
         try {
-            return packedLength > 0
-                    ? (Object) reader.invokeExact(in.bytes, in.skip(packedLength))
-                    : (Object) reader.invokeExact(in);
+            return packedLength() > 0
+                    ? (Object) HANDLES.reader().invokeExact(in.bytes, in.skip(packedLength()))
+                    : (Object) HANDLES.reader().invokeExact(in);
         } catch (Throwable e) {
             throw Records.unchecked(e);
         }
@@ -137,9 +70,9 @@ final class RecordForm implements Form {
     @Override
     public @Nullable Object readAt(byte[] bytes, int offset, Forms forms) {
         try {
-            return packedLength > 0
-                    ? (Object) reader.invokeExact(bytes, offset)
-                    : (Object) reader.invokeExact(new RowReader(bytes, offset, forms));
+            return packedLength() > 0
+                    ? (Object) HANDLES.reader().invokeExact(bytes, offset)
+                    : (Object) HANDLES.reader().invokeExact(new RowReader(bytes, offset, forms));
         } catch (Throwable e) {
             throw Records.unchecked(e);
         }
@@ -148,9 +81,9 @@ final class RecordForm implements Form {
     @Override
     public long hash(RowReader in) {
         try {
-            return packedLength > 0
-                    ? (long) hasher.invokeExact(in.bytes, in.skip(packedLength))
-                    : (long) hasher.invokeExact(in);
+            return packedLength() > 0
+                    ? (long) HANDLES.hasher().invokeExact(in.bytes, in.skip(packedLength()))
+                    : (long) HANDLES.hasher().invokeExact(in);
         } catch (Throwable e) {
             throw Records.unchecked(e);
         }
@@ -159,138 +92,11 @@ final class RecordForm implements Form {
     @Override
     public long hashAt(byte[] bytes, int offset, Forms forms) {
         try {
-            return packedLength > 0
-                    ? (long) hasher.invokeExact(bytes, offset)
-                    : (long) hasher.invokeExact(new RowReader(bytes, offset, forms));
+            return packedLength() > 0
+                    ? (long) HANDLES.hasher().invokeExact(bytes, offset)
+                    : (long) HANDLES.hasher().invokeExact(new RowReader(bytes, offset, forms));
         } catch (Throwable e) {
             throw Records.unchecked(e);
         }
-    }
-
-    private MethodHandle composeWriter(List<MethodHandle> getters) {
-        MethodHandle composed = MethodHandles.empty(WRITER);
-        for (int i = types.size() - 1; i >= 0; i--) {
-            MethodHandle put;
-            if (types.get(i).isPrimitive()) {
-                String name = RowType.isFloating(types.get(i)) ? "putFloating" : "putNumber";
-                put = insertArguments(virtual(RowWriter.class, name, void.class, long.class, int.class), 2, widthOf(i));
-            } else {
-                MethodHandle write = virtual(Form.class, "write", void.class, Object.class, RowWriter.class);
-                put = permuteArguments(write.bindTo(components.get(i)), WRITER, 1, 0);
-            }
-            composed = foldArguments(composed, filterArguments(put, 1, carried(getters.get(i))));
-        }
-        return composed;
-    }
-
-    /** The JIT removes all of it for a constructor that only assigns. */
-    private static MethodHandle composeChecker(List<MethodHandle> getters, MethodHandle constructor) {
-        MethodHandle compare = MethodHandles.empty(WRITER.appendParameterTypes(Object.class));
-        for (MethodHandle getter : getters) {
-            MethodHandle value = carried(getter);
-            Class<?> carrier = value.type().returnType();
-            MethodHandle expect = virtual(RowWriter.class, "expectSame", void.class, carrier, carrier);
-            compare = foldArguments(compare, filterArguments(expect, 1, value, value));
-        }
-        MethodHandle fromComponents = filterArguments(constructor, 0, getters.toArray(MethodHandle[]::new));
-        MethodHandle rebuild = permuteArguments(
-                fromComponents.asType(fromComponents.type().generic()),
-                MethodType.genericMethodType(1),
-                new int[getters.size()]);
-        return foldArguments(compare, 1, rebuild);
-    }
-
-    private MethodHandle composeOverwriter(List<MethodHandle> getters) {
-        MethodHandle composed = MethodHandles.empty(OVERWRITER);
-        for (int i = 0; i < getters.size(); i++) {
-            MethodHandle replace = insertArguments(REPLACE, 0, widthOf(i));
-            MethodHandle offset = insertArguments(SUM, 0, offsetOf(i));
-            replace = filterArguments(filterArguments(replace, 3, offset), 1, carried(getters.get(i)));
-            composed = foldArguments(composed, replace);
-        }
-        return foldArguments(composed, checker);
-    }
-
-    private MethodHandle composeReader(MethodHandle constructor) {
-        MethodHandle composed = dropArguments(constructor, types.size(), source());
-        // The component that is folded in last is read first.
-        for (int i = types.size() - 1; i >= 0; i--) {
-            Class<?> type = types.get(i);
-            MethodHandle value = type.isPrimitive()
-                    ? number(i)
-                    : virtual(Form.class, "read", Object.class, RowReader.class).bindTo(components.get(i));
-            value = RowType.isFloating(type) ? filterReturnValue(value, FROM_BITS) : value;
-            composed =
-                    foldArguments(composed, i, type.isPrimitive() ? RowType.returning(type, value) : cast(type, value));
-        }
-        return cast(Object.class, composed);
-    }
-
-    private MethodHandle composeHasher() {
-        MethodHandle composed = dropArguments(MethodHandles.constant(long.class, seed), 0, source());
-        for (int i = 0; i < types.size(); i++) {
-            MethodHandle hash = types.get(i).isPrimitive()
-                    ? number(i)
-                    : virtual(Form.class, "hash", long.class, RowReader.class).bindTo(components.get(i));
-            composed = foldArguments(MethodHandles.collectArguments(MIX, 1, hash), composed);
-        }
-        return composed;
-    }
-
-    private List<Class<?>> source() {
-        return packedLength > 0 ? List.of(byte[].class, int.class) : List.of(RowReader.class);
-    }
-
-    private MethodHandle number(int position) {
-        return packedLength > 0
-                ? insertArguments(NUMBER_AT, 0, offsetOf(position), widthOf(position))
-                : insertArguments(virtual(RowReader.class, "readNumber", long.class, int.class), 1, widthOf(position));
-    }
-
-    private int widthOf(int position) {
-        return components.get(position).packedLength();
-    }
-
-    private int offsetOf(int position) {
-        return components.stream().limit(position).mapToInt(Form::packedLength).sum();
-    }
-
-    /** Makes a getter return a {@code long} or an {@code Object}. */
-    private static MethodHandle carried(MethodHandle getter) {
-        return getter.type().returnType().isPrimitive() ? RowType.toNumber(getter) : cast(Object.class, getter);
-    }
-
-    private static MethodHandle cast(Class<?> type, MethodHandle handle) {
-        return handle.asType(handle.type().changeReturnType(type));
-    }
-
-    private static MethodHandle virtual(Class<?> owner, String name, Class<?> result, Class<?>... parameters) {
-        try {
-            return LOOKUP.findVirtual(owner, name, methodType(result, parameters));
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError(name, e);
-        }
-    }
-
-    static long numberAt(int within, int width, byte[] bytes, int offset) {
-        return Bytes.getNumber(bytes, offset + within, width);
-    }
-
-    static void replace(int width, RowWriter checks, long number, byte[] bytes, int offset) {
-        if (!checks.needsCheck) {
-            Bytes.replaceNumber(bytes, offset, number, width);
-        }
-    }
-
-    static int sum(int first, int second) {
-        return first + second;
-    }
-
-    static double fromBits(long bits) {
-        return Double.longBitsToDouble(bits);
-    }
-
-    static long mix(long hash, long component) {
-        return ScalarHash.mix(hash, component);
     }
 }

@@ -8,7 +8,7 @@ final class Row {
     static final int HAS_KEY = Forms.MAX_TAG + 1;
 
     /** What a leaf refers to in a small table, or if the bytes cannot give the key back. */
-    record Pair(Object key, long keyHash, @Nullable Object value) {}
+    record Pair(Object key, long keyHash, @Nullable Object value, long valueHash) {}
 
     final Key key;
     int tag;

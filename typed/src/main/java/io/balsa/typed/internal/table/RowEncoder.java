@@ -33,25 +33,27 @@ final class RowEncoder {
             isRebuilt = tryWrite(layout.keys, object, row);
         }
         if (!isRebuilt) {
-            return finishPair(row, object, RowType.hashOf(object), value);
+            return finishPair(row, object, hashOf(key, object), value);
         }
         if (key.isLossy) {
             row.tag = Row.HAS_KEY;
             row.length = out.length - offset;
             out.bytes[offset] = (byte) (row.length - 1);
         }
-        return finish(row, RowType.hashOf(object), value, isSmall);
+        return finish(row, hashOf(key, object), value, isSmall);
+    }
+
+    private long hashOf(Key key, Object object) {
+        return key.isStopped || key.isLossy ? RowType.hashOf(object) : layout.keys.hashAt(key.bytes, 0, Forms.NONE);
     }
 
     /** The row at a cursor with another value. It keeps its key, of which an equal one may have another scale. */
     Row replacement(Cursor old, long keyHash, @Nullable Object value, boolean isSmall) {
-        Row row = new Row(old.sortKey(), out.bytes, 0);
         int tag = Leaf.tag(old.leaf, old.at);
         if (tag == Forms.PAIR) {
-            return isSmall
-                    ? finishPair(row, old.key(), keyHash, value)
-                    : newRow(layout.encode(old.key()), value, false, 0);
+            return newRow(layout.encode(old.key()), value, isSmall, 0);
         }
+        Row row = new Row(old.sortKey(), out.bytes, 0);
         if (tag >= Row.HAS_KEY) {
             int offset = Leaf.rowOffset(old.leaf, old.at);
             row.tag = Row.HAS_KEY;
@@ -98,12 +100,17 @@ final class RowEncoder {
     }
 
     private static Row finishPair(Row row, Object key, long keyHash, @Nullable Object value) {
-        Object stored = ImmutableValues.toStored(value);
+        Row.Pair pair = pairOf(key, keyHash, value);
         row.tag = Forms.PAIR;
-        row.object = new Row.Pair(key, keyHash, stored);
-        row.value = ImmutableValues.fromStored(stored);
-        row.hash = RowType.hashOfRow(keyHash, RowType.hashOf(row.value));
+        row.object = pair;
+        row.value = ImmutableValues.fromStored(pair.value());
+        row.hash = RowType.hashOfRow(keyHash, pair.valueHash());
         return row;
+    }
+
+    static Row.Pair pairOf(Object key, long keyHash, @Nullable Object value) {
+        Object stored = ImmutableValues.toStored(value);
+        return new Row.Pair(key, keyHash, stored, RowType.hashOf(ImmutableValues.peek(stored)));
     }
 
     /** Appends a value, and returns whether decoding gives it back. A constructor may change or reject its own components. */

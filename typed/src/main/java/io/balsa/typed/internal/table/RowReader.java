@@ -3,12 +3,14 @@ package io.balsa.typed.internal.table;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.balsa.typed.internal.model.ScalarHash;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what a {@link RowWriter} wrote. */
 public final class RowReader {
     private static final long EACH_BYTE = 0x0101010101010101L;
 
-    final Forms forms;
+    Forms forms;
     byte[] bytes;
     int offset;
 
@@ -18,30 +20,78 @@ public final class RowReader {
         this.forms = forms;
     }
 
-    int readByte() {
+    /** Reuses this reader. */
+    RowReader at(byte[] newBytes, int newOffset, Forms newForms) {
+        bytes = newBytes;
+        offset = newOffset;
+        forms = newForms;
+        return this;
+    }
+
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    public int offset() {
+        return offset;
+    }
+
+    public void moveTo(int position) {
+        offset = position;
+    }
+
+    /** Null unless the tag stands for a class. */
+    public @Nullable Class<?> classOf(int tag) {
+        return forms.classAt(tag);
+    }
+
+    /** Builds the value that follows a tag. */
+    public Object read(int tag) {
+        return Objects.requireNonNull(forms.get(tag).read(this));
+    }
+
+    /** Builds a value that has no tag. */
+    public Object read(Class<?> type) {
+        return Objects.requireNonNull(Forms.of(type).read(this));
+    }
+
+    /** The bytes of the next string, without the zero that ends it. */
+    public int textLength() {
+        int length = plainLength();
+        if (length >= 0) {
+            return length;
+        }
+        int end = offset;
+        while (bytes[end] != 0) {
+            end++;
+        }
+        return end - offset;
+    }
+
+    public int readByte() {
         return bytes[offset++] & 0xFF;
     }
 
     /** Consumes the next byte if it has this value. */
-    boolean take(int value) {
+    public boolean take(int value) {
         boolean isTaken = bytes[offset] == value;
         offset += isTaken ? 1 : 0;
         return isTaken;
     }
 
-    long readNumber(int width) {
+    public long readNumber(int width) {
         long number = Bytes.getNumber(bytes, offset, width);
         offset += width;
         return number;
     }
 
     /** Passes over bytes, and returns their offset. */
-    int skip(int count) {
+    public int skip(int count) {
         offset += count;
         return offset - count;
     }
 
-    String readText() {
+    public String readText() {
         int length = plainLength();
         return length < 0 ? readUnits() : new String(bytes, skip(length + 1), length, ISO_8859_1);
     }
@@ -69,11 +119,7 @@ public final class RowReader {
     }
 
     private String readUnits() {
-        int end = offset;
-        while (bytes[end] != 0) {
-            end++;
-        }
-        char[] units = new char[end - offset];
+        char[] units = new char[textLength()];
         int count = 0;
         for (int first = readByte(); first != 0; first = readByte()) {
             int unit = first;

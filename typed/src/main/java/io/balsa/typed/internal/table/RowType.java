@@ -11,6 +11,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public final class RowType {
     private static final MethodHandle TO_BITS =
             Records.method(MethodHandles.lookup(), "toBits", long.class, double.class);
     private static final MethodHandle HASH = Records.method(MethodHandles.lookup(), "hashOf", long.class, Object.class);
+    static final MethodHandle MIX = Records.method(MethodHandles.lookup(), "mixIn", long.class, long.class, long.class);
     private static final ClassValue<RowType> TYPES = new ClassValue<>() {
         @Override
         protected RowType computeValue(Class<?> type) {
@@ -35,20 +37,26 @@ public final class RowType {
 
     private final long seed;
     private final boolean isScalar;
-    /** {@code (Object)long} for each stored component. */
-    private final MethodHandle[] components;
+    /** {@code (Object)long}, for a record. */
+    private final MethodHandle hasher;
 
     private RowType(Class<?> type) {
         seed = seedOf(type);
         isScalar = Scalar.of(type) != null;
-        components = Arrays.stream(type.isRecord() ? type.getRecordComponents() : new RecordComponent[0])
+        List<MethodHandle> components = Arrays.stream(
+                        type.isRecord() ? type.getRecordComponents() : new RecordComponent[0])
                 .filter(component -> !StoredNames.isIgnored(component))
                 .map(Records::getterOf)
                 .map(getter -> getter.type().returnType().isPrimitive()
                         ? toNumber(getter)
                         : MethodHandles.filterReturnValue(
                                 getter.asType(getter.type().generic()), HASH))
-                .toArray(MethodHandle[]::new);
+                .toList();
+        MethodHandle composed = MethodHandles.dropArguments(MethodHandles.constant(long.class, seed), 0, Object.class);
+        for (MethodHandle component : components) {
+            composed = MethodHandles.foldArguments(MethodHandles.filterArguments(MIX, 1, component), composed);
+        }
+        hasher = composed;
     }
 
     /** Distinguishes the types that a sealed interface permits. Part of the hash format. */
@@ -75,6 +83,10 @@ public final class RowType {
 
     static long toBits(double number) {
         return Double.doubleToLongBits(number);
+    }
+
+    static long mixIn(long hash, long component) {
+        return mix(hash, component);
     }
 
     /** Not linear in either argument, so that swapping the values of two rows changes their sum. */
@@ -110,11 +122,7 @@ public final class RowType {
 
     private long hashOfRecord(Object record) {
         try {
-            long hash = seed;
-            for (MethodHandle component : components) {
-                hash = mix(hash, (long) component.invokeExact(record));
-            }
-            return hash;
+            return (long) hasher.invokeExact(record);
         } catch (Throwable e) {
             throw Records.unchecked(e);
         }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Receives the bytes of keys or rows. It stops at {@link #MAX_LENGTH}, or at a part that has no form, and then ignores the rest. */
 public sealed class RowWriter permits Key {
     /** Decoding a longer row at every read would cost more than the cache misses of an object. */
-    static final int MAX_LENGTH = 255;
+    public static final int MAX_LENGTH = 255;
 
     private static final byte[] EMPTY = new byte[Bytes.PADDING];
 
@@ -37,7 +37,15 @@ public sealed class RowWriter permits Key {
         isLossy = false;
     }
 
-    final boolean isSortKey() {
+    public final int length() {
+        return length;
+    }
+
+    public final boolean isStopped() {
+        return isStopped;
+    }
+
+    public final boolean isSortKey() {
         return forms == null;
     }
 
@@ -61,18 +69,27 @@ public sealed class RowWriter permits Key {
         return Forms.isPlainList(value) ? Forms.LIST : tagOfClass(type);
     }
 
-    final int tagOfClass(Class<?> type) {
-        if (forms().tagOf(type) == Forms.OBJECT) {
-            forms = forms().with(type);
+    /** Writes the tag of a class, or stops if it cannot have one. */
+    public final void putTag(Class<?> type) {
+        int tag = tagOfClass(type);
+        isStopped |= tag == Forms.OBJECT;
+        putByte(tag);
+    }
+
+    private int tagOfClass(Class<?> type) {
+        int tag = forms().tagOf(type);
+        if (tag != Forms.OBJECT) {
+            return tag;
         }
+        forms = forms().with(type);
         return forms().tagOf(type);
     }
 
-    final void stop() {
+    public final void stop() {
         isStopped = true;
     }
 
-    final void putByte(int value) {
+    public final void putByte(int value) {
         if (!isStopped) {
             reserve(1);
             bytes[length] = (byte) value;
@@ -80,7 +97,7 @@ public sealed class RowWriter permits Key {
         }
     }
 
-    final void putNumber(long number, int width) {
+    public final void putNumber(long number, int width) {
         if (!isStopped) {
             reserve(Long.BYTES);
             Bytes.putNumber(bytes, length, number, width);
@@ -89,12 +106,12 @@ public sealed class RowWriter permits Key {
     }
 
     /** The bits of floating-point numbers do not sort like them. */
-    final void putFloating(long bits, int width) {
+    public final void putFloating(long bits, int width) {
         isStopped |= isSortKey();
         putNumber(bits, width);
     }
 
-    final void putBytes(byte[] source, int offset, int count) {
+    public final void putBytes(byte[] source, int offset, int count) {
         if (!isStopped) {
             int taken = Math.min(count, limit + 1 - length);
             reserve(taken);
@@ -145,6 +162,24 @@ public sealed class RowWriter permits Key {
             }
         }
         return at;
+    }
+
+    /**
+     * Reorders the last parts that were written.
+     *
+     * @param offsets from {@code first} on: where each part begins, and then where the last one ends
+     * @param order for each new position, the number of the part that moves there
+     */
+    public final void reorder(int[] offsets, int first, int[] order) {
+        int start = offsets[first];
+        reserve(length - start);
+        int copied = length;
+        for (int part : order) {
+            int count = offsets[first + part + 1] - offsets[first + part];
+            System.arraycopy(bytes, offsets[first + part], bytes, copied, count);
+            copied += count;
+        }
+        System.arraycopy(bytes, length, bytes, start, length - start);
     }
 
     final void expectSame(long component, long rebuilt) {

@@ -11,6 +11,8 @@ final class Scan extends Cursor {
     /** The first position in the leaf that is beyond its rows, or beyond the bound. */
     private int limit;
 
+    private byte @Nullable [] keyBytes;
+
     /** @param end null for none */
     Scan(Tree tree, boolean isDescending, @Nullable Key end, boolean includesEnd) {
         super(tree);
@@ -43,13 +45,23 @@ final class Scan extends Cursor {
         return back;
     }
 
+    @Override
+    byte[] roomForKey() {
+        int length = Leaf.keyLength(leaf, at) + Bytes.PADDING;
+        if (keyBytes == null || keyBytes.length < length) {
+            keyBytes = new byte[2 * length];
+        }
+        return keyBytes;
+    }
+
     private boolean leaveLeaf() {
         if (has(Leaf.size(leaf), limit)) {
             return false;
         }
-        return has(parent.size, slot + step)
-                ? enter(parent, slot + step, null, true) && findLimit()
-                : seek(storedKey(), false);
+        if (has(parent.size, slot + step)) {
+            return enter(parent, slot + step, null, true) && findLimit();
+        }
+        return !tree.root.isBottom && seek(storedKey(), false);
     }
 
     private boolean seekBelow(Branch branch, @Nullable Key key, boolean isInclusive) {

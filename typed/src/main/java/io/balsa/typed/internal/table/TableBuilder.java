@@ -16,6 +16,11 @@ public final class TableBuilder {
     private final List<Row> rows = new ArrayList<>();
 
     private final List<Branch> bottom = new ArrayList<>();
+    /** The rows that arrive as bytes, for each position in a leaf. */
+    private @Nullable Row[] reused = {};
+
+    private final RowReader reader = new RowReader(new byte[0], 0, Forms.NONE);
+    private boolean keepsRows = true;
     private @Nullable Key lastKey;
     private boolean isBuilt;
 
@@ -26,6 +31,18 @@ public final class TableBuilder {
     /** @param expectedSize only a hint */
     public TableBuilder(int expectedSize) {
         this.expectedSize = expectedSize;
+    }
+
+    /** Receives rows in any order, and keeps only their {@link #hash}. */
+    public static TableBuilder onlyHashing() {
+        TableBuilder builder = new TableBuilder(Integer.MAX_VALUE);
+        builder.keepsRows = false;
+        return builder;
+    }
+
+    /** The sum of the hashes of the rows so far. */
+    public long hash() {
+        return tree.hash;
     }
 
     /**
@@ -42,12 +59,73 @@ public final class TableBuilder {
             tree.adopt(Layout.of(key, value));
         }
         Key encoded = tree.layout.encode(key);
-        if (isBuilt || (lastKey != null && encoded.compareTo(lastKey) <= 0)) {
+        if (isBuilt || !follows(encoded)) {
             insert(key, value);
             return false;
         }
         append(tree.encoder.newRow(encoded, value, isSmall(), nextOffset()));
         return true;
+    }
+
+    /** Begins a row that arrives as bytes, and returns the writer of its sort key. Null if this row must be added as objects. */
+    public @Nullable RowWriter beginKey() {
+        if (tree.size == 0 || isBuilt || isSmall()) {
+            return null;
+        }
+        Key key = nextRow().key;
+        key.begin(0);
+        return key;
+    }
+
+    /** The writer of that row's value, which begins with its tag. */
+    public RowWriter beginValue() {
+        tree.encoder.out.begin(nextOffset());
+        return tree.encoder.out;
+    }
+
+    /** Adds that row. Returns false, with nothing added, if a writer has stopped or the key is out of order. */
+    public boolean endRow() {
+        Row row = nextRow();
+        RowWriter out = tree.encoder.out;
+        if (row.key.isStopped || out.isStopped) {
+            return false;
+        }
+        long keyHash = tree.layout.keys.hash(reader.at(row.key.bytes, 0, Forms.NONE));
+        if (row.key.isNumber) {
+            row.key.number = keyHash;
+            row.key.length = 0;
+        }
+        if (!follows(row.key)) {
+            return false;
+        }
+        row.bytes = out.bytes;
+        row.tag = out.bytes[nextOffset()];
+        row.offset = nextOffset() + 1;
+        row.length = out.length - row.offset;
+        Forms forms = out.forms();
+        row.hash = RowType.hashOfRow(
+                keyHash,
+                row.tag == Forms.NULL
+                        ? RowType.ABSENT
+                        : forms.get(row.tag).hash(reader.at(row.bytes, row.offset, forms)));
+        append(row);
+        return true;
+    }
+
+    private Row nextRow() {
+        if (reused.length == 0) {
+            reused = new Row[Leaf.MAX_SIZE];
+        }
+        Row row = reused[rows.size()];
+        if (row == null) {
+            row = new Row(tree.layout.hasNumericKeys ? new Key(0) : new Key(null, 0), tree.encoder.out.bytes, 0);
+            reused[rows.size()] = row;
+        }
+        return row;
+    }
+
+    private boolean follows(Key key) {
+        return !keepsRows || lastKey == null || key.compareTo(lastKey) > 0;
     }
 
     private void insert(Object key, @Nullable Object value) {
@@ -76,7 +154,8 @@ public final class TableBuilder {
     }
 
     private void closeLeaf() {
-        if (rows.isEmpty()) {
+        if (rows.isEmpty() || !keepsRows) {
+            rows.clear();
             return;
         }
         if (bottom.isEmpty() || bottom.getLast().size == Branch.MAX_SIZE) {

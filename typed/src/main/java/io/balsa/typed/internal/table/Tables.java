@@ -16,10 +16,10 @@ public final class Tables {
         return RowType.hashOfRow(RowType.hashOf(key), RowType.hashOf(value));
     }
 
-    /** A copy that another thread may read while the table changes, in constant time. */
-    public static Object copyOf(Object table) {
+    /** A copy that another thread may read while the table changes, until the loan ends. Takes constant time. */
+    public static Object copyOf(Object table, Loan loan) {
         Object copy = Container.TABLE.newMap();
-        treeOf(copy).share(treeOf(table));
+        treeOf(copy).borrow(treeOf(table), loan);
         return copy;
     }
 

@@ -1,14 +1,14 @@
 package io.balsa.typed.internal.table;
 
+import io.balsa.typed.internal.model.KeyComparator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A B+tree with copy-on-write by epoch. Sharing its pages begins a new epoch, and a write first copies the pages on its path that are of
- * another epoch. So shared pages never change, each is copied at most once, and the ancestors of a writable page are writable.
+ * a shared epoch. So shared pages never change, each is copied at most once, and the ancestors of a writable page are writable.
  *
  * <p>An operation descends once, to {@link #find} its key. It walks the path again only to copy, split or merge pages. The root is always a
  * branch, no leaf is empty, and every other branch has at least two children. Reads change nothing, so threads may share them.
@@ -25,7 +25,6 @@ final class Tree {
     /** Less than half, so that a branch that was just split is not merged at once. Branches on the right edge may be smaller. */
     private static final int MIN_BRANCH_SIZE = Branch.MAX_SIZE * 3 / 8;
 
-    private static final AtomicLong EPOCHS = new AtomicLong();
     private static final Branch EMPTY = new Branch(0, true, true, 0);
     private static final Layout NO_LAYOUT = new Layout(Long.class, null);
     private static final RowEncoder NO_ENCODER = new RowEncoder(NO_LAYOUT, Forms.NONE);
@@ -33,7 +32,9 @@ final class Tree {
     Branch root = EMPTY;
     Layout layout = NO_LAYOUT;
     RowEncoder encoder = NO_ENCODER;
-    long epoch = EPOCHS.incrementAndGet();
+    /** The epoch of new pages. */
+    long epoch = 1;
+
     int size;
     /** The sum of the hashes of the rows, which does not depend on the shape of the tree. */
     long hash;
@@ -44,16 +45,55 @@ final class Tree {
     /** While there are fewer rows, only numeric keys and their primitives become bytes. */
     int smallSize = SMALL_SIZE;
 
+    /** The last epoch whose pages another tree may have. */
+    private long sharedEpoch;
+    /** Once it ends, {@link #sharedEpoch} goes back to {@link #sharedBeforeLoan}. */
+    private @Nullable Loan lent;
+
+    private long sharedBeforeLoan;
+    /** The loan under which this tree has its pages. */
+    private @Nullable Loan borrowed;
+
     /** Replaces the rows by those of another tree, in constant time. */
     void share(Tree source) {
-        source.epoch = EPOCHS.incrementAndGet();
-        epoch = EPOCHS.incrementAndGet();
+        if (source.borrowed != null) {
+            source.borrowed.makePermanent();
+        }
+        source.sharedEpoch = source.epoch++;
+        source.lent = null;
+        sharedEpoch = source.sharedEpoch;
+        epoch = source.epoch;
+        lent = null;
         root = source.root;
         layout = source.layout;
         encoder = new RowEncoder(layout, source.forms());
         size = source.size;
         hash = source.hash;
         modifications++;
+    }
+
+    /** As {@link #share}, but this tree is not read after the end of the loan. */
+    void borrow(Tree source, Loan loan) {
+        source.reclaim();
+        source.sharedBeforeLoan = source.sharedEpoch;
+        share(source);
+        source.lent = loan;
+        borrowed = loan;
+    }
+
+    private void reclaim() {
+        if (lent != null && lent.hasEnded()) {
+            sharedEpoch = sharedBeforeLoan;
+            lent = null;
+        }
+    }
+
+    private boolean isShared(byte[] leaf) {
+        if (Leaf.epoch(leaf) > sharedEpoch) {
+            return false;
+        }
+        reclaim();
+        return Leaf.epoch(leaf) <= sharedEpoch;
     }
 
     void clear() {
@@ -76,7 +116,15 @@ final class Tree {
     /** The key for a search; null for null, and if there is nothing to search. */
     @Nullable
     Key encode(@Nullable Object key) {
-        return key == null || size == 0 ? null : layout.encode(key);
+        if (key == null || size == 0) {
+            return null;
+        }
+        return comparesObjects() && !(key instanceof Prefix) ? Key.unencoded(key) : layout.encode(key);
+    }
+
+    /** In a single leaf of objects, comparing them takes less time than encoding a key. */
+    private boolean comparesObjects() {
+        return root.size == 1 && size < smallSize && !layout.hasNumericKeys;
     }
 
     @Nullable
@@ -90,7 +138,37 @@ final class Tree {
         if (size == 0) {
             return new Cursor(this);
         }
-        return layout.hasNumericKeys ? findNumber(layout.toNumber(key)) : find(layout.encode(key));
+        return layout.hasNumericKeys ? findNumber(layout.toNumber(key)) : findObject(key);
+    }
+
+    private Cursor findObject(Object key) {
+        return comparesObjects()
+                ? new Cursor(this, root, 0, root.leaf(0), searchObjects(root, 0, key))
+                : find(layout.encode(key));
+    }
+
+    private int searchObjects(Branch parent, int slot, Object key) {
+        byte[] leaf = parent.leaf(slot);
+        @Nullable Object[] objects = parent.objects(slot);
+        int low = 0;
+        int high = Leaf.size(leaf);
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            Object stored = objects != null && objects[middle] instanceof Row.Pair pair
+                    ? pair.key()
+                    : keyAt(parent, slot, middle);
+            int order = KeyComparator.INSTANCE.compare(key, stored);
+            if (order == 0) {
+                return middle;
+            }
+            low = order > 0 ? middle + 1 : low;
+            high = order > 0 ? high : middle;
+        }
+        return ~low;
+    }
+
+    private Object keyAt(Branch parent, int slot, int at) {
+        return new Cursor(this, parent, slot, parent.leaf(slot), at).key();
     }
 
     private Cursor findNumber(long key) {
@@ -123,8 +201,11 @@ final class Tree {
 
     /** As {@link Leaf#search}. */
     int search(Branch parent, int slot, Key key) {
-        return key.isNumber
-                ? Leaf.search(parent.leaf(slot), key.number, parent.head(slot), layout.stride)
+        if (key.isNumber) {
+            return Leaf.search(parent.leaf(slot), key.number, parent.head(slot), layout.stride);
+        }
+        return key.isUnencoded() && key.object != null && !(key.object instanceof Prefix)
+                ? searchObjects(parent, slot, key.object)
                 : Leaf.search(parent, slot, key);
     }
 
@@ -132,31 +213,56 @@ final class Tree {
     @Nullable
     Object store(Cursor found, Object key, @Nullable Object value) {
         if (!found.isFound()) {
-            return add(found, key, value);
+            return add(found.copy(), key, value);
         }
-        return value != null && overwrite(found, value) ? value : replace(found, value);
+        return value != null && isPackable(found.leaf, value) && overwrite(found.leaf, found.at, value)
+                ? value
+                : replace(found.copy(), value);
     }
 
-    /** The short way for a row of a packed leaf that is writable. */
-    private boolean overwrite(Cursor found, Object value) {
-        byte[] leaf = found.leaf;
-        if (value.getClass() != layout.packedType || !Leaf.isPacked(leaf) || Leaf.epoch(leaf) != epoch) {
-            return false;
-        }
+    /** Whether a row can take the short way, into a packed leaf that is writable. */
+    private boolean isPackable(byte[] leaf, Object value) {
+        return value.getClass() == layout.packedType && Leaf.isPacked(leaf) && !isShared(leaf);
+    }
+
+    private boolean overwrite(byte[] leaf, int at, Object value) {
         Form form = layout.packed;
-        int offset = Leaf.packedOffset(found.at, layout.stride);
+        int offset = Leaf.packedOffset(at, layout.stride);
         long oldHash = form.hashAt(leaf, offset, Forms.NONE);
         if (!form.overwrite(leaf, offset, value, encoder.out)) {
             return false;
         }
-        long key = Bytes.getLong(leaf, offset - Long.BYTES);
-        hash += RowType.hashOfRow(key, form.hashAt(leaf, offset, Forms.NONE)) - RowType.hashOfRow(key, oldHash);
+        rehash(Bytes.getLong(leaf, offset - Long.BYTES), oldHash, form.hashAt(leaf, offset, Forms.NONE));
         return true;
+    }
+
+    private boolean addPacked(Cursor found, Object key, Object value) {
+        if (!isPackable(found.leaf, value) || Leaf.size(found.leaf) == Leaf.MAX_SIZE) {
+            return false;
+        }
+        RowWriter out = encoder.out;
+        out.begin(0);
+        out.reserve(layout.stride);
+        if (!layout.packed.overwrite(out.bytes, 0, value, out)) {
+            return false;
+        }
+        insertPacked(found, layout.toNumber(key), out.bytes);
+        return true;
+    }
+
+    private void insertPacked(Cursor found, long key, byte[] row) {
+        makeRoom(found, layout.stride);
+        Leaf.insertPacked(found.leaf, ~found.at, key, row, 0);
+        hash += RowType.hashOfRow(key, layout.packed.hashAt(row, 0, Forms.NONE));
+        size++;
+        modifications++;
     }
 
     private @Nullable Object add(Cursor found, Object key, @Nullable Object value) {
         if (size == 0) {
             adopt(Layout.of(key, value));
+        } else if (value != null && addPacked(found, key, value)) {
+            return value;
         }
         Row row = encoder.newRow(
                 found.searched == null ? layout.encode(key) : found.searched, value, size < smallSize, 0);
@@ -173,6 +279,9 @@ final class Tree {
     }
 
     private @Nullable Object replace(Cursor found, @Nullable Object value) {
+        if (size < smallSize && Leaf.tag(found.leaf, found.at) == Forms.PAIR) {
+            return replacePair(found, value);
+        }
         long keyHash = found.keyHash();
         Row row = encoder.replacement(found, keyHash, value, size < smallSize);
         long oldHash = RowType.hashOfRow(keyHash, found.valueHash());
@@ -195,8 +304,21 @@ final class Tree {
         return row.value;
     }
 
+    private @Nullable Object replacePair(Cursor found, @Nullable Object value) {
+        Row.Pair old = found.parent.pair(found.slot, found.at);
+        Row.Pair pair = RowEncoder.pairOf(old.key(), old.keyHash(), value);
+        makeWritable(found);
+        objectsOf(found)[found.at] = pair;
+        rehash(old.keyHash(), old.valueHash(), pair.valueHash());
+        return ImmutableValues.fromStored(pair.value());
+    }
+
+    private void rehash(long keyHash, long oldValueHash, long valueHash) {
+        hash += RowType.hashOfRow(keyHash, valueHash) - RowType.hashOfRow(keyHash, oldValueHash);
+    }
+
     private void insert(Cursor found, Row row) {
-        if (Leaf.epoch(found.leaf) != epoch) {
+        if (isShared(found.leaf)) {
             copyPath(found, row.key);
         }
         int at = ~found.at;
@@ -230,7 +352,8 @@ final class Tree {
             }
         } else if (isLast && at == Leaf.MAX_SIZE) {
             insertLeaf(branch, slot + 1, List.of(row), Leaf.MAX_SIZE - 1);
-        } else if (layout.hasNumericKeys) {
+        } else if (!Leaf.gainsPrefix(branch.leaf(slot), 0, HALF)
+                && !Leaf.gainsPrefix(branch.leaf(slot), HALF, Leaf.MAX_SIZE)) {
             halve(branch, slot);
             int part = at > HALF ? 1 : 0;
             insert(new Cursor(this, branch, slot + part, branch.leaf(slot + part), ~(at - part * HALF)), row);
@@ -247,11 +370,12 @@ final class Tree {
         return branch.split(isLast ? branch.size - 2 : branch.size / 2);
     }
 
-    /** Splits a full leaf with numeric keys. */
+    /** Splits a full leaf, and keeps its prefix. */
     private void halve(Branch parent, int slot) {
         byte[] leaf = parent.leaf(slot);
+        Key bound = new Cursor(this, parent, slot, leaf, HALF).storedKey();
         parent.setChild(slot, Leaf.slice(leaf, 0, HALF));
-        parent.insert(slot + 1, new Key(Leaf.head(leaf, HALF)), Leaf.slice(leaf, HALF, Leaf.MAX_SIZE));
+        parent.insert(slot + 1, bound, Leaf.slice(leaf, HALF, Leaf.MAX_SIZE));
         @Nullable Object[] objects = parent.objects(slot);
         if (objects != null) {
             parent.setObjects(slot, Leaf.sliceOf(objects, 0, HALF));
@@ -268,7 +392,7 @@ final class Tree {
         long oldHash = RowType.hashOfRow(found.keyHash(), found.valueHash());
         makeWritable(found);
         int left = Leaf.size(found.leaf) - 1;
-        Key key = left < MIN_LEAF_SIZE ? found.sortKey() : null;
+        Key key = left < MIN_LEAF_SIZE && root.size > 1 ? found.sortKey() : null;
         Leaf.remove(found.leaf, found.at);
         @Nullable Object[] objects = found.parent.objects(found.slot);
         if (objects != null) {
@@ -306,7 +430,7 @@ final class Tree {
     private void join(Branch parent, int slot) {
         byte[] left = parent.leaf(slot);
         byte[] right = parent.leaf(slot + 1);
-        if (!layout.hasNumericKeys || Leaf.isPacked(left) != Leaf.isPacked(right)) {
+        if (!Leaf.canJoin(left, right)) {
             List<Row> rows = rowsOf(parent, slot);
             rows.addAll(rowsOf(parent, slot + 1));
             setLeaf(parent, slot, rows);
@@ -407,13 +531,13 @@ final class Tree {
     }
 
     private void makeWritable(Cursor cursor) {
-        if (Leaf.epoch(cursor.leaf) != epoch) {
+        if (isShared(cursor.leaf)) {
             copyPath(cursor, cursor.sortKey());
         }
     }
 
     private void copyPath(Cursor cursor, Key key) {
-        if (root.epoch != epoch) {
+        if (root.epoch <= sharedEpoch) {
             root = root.copy(epoch);
         }
         Branch branch = root;
@@ -431,7 +555,7 @@ final class Tree {
     }
 
     private Branch writableChild(Branch branch, int at) {
-        if (branch.branch(at).epoch != epoch) {
+        if (branch.branch(at).epoch <= sharedEpoch) {
             branch.setChild(at, branch.branch(at).copy(epoch));
         }
         return branch.branch(at);

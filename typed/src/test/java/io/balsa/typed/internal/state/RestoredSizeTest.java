@@ -76,7 +76,7 @@ class RestoredSizeTest {
         ByteArrayInputStream written = new ByteArrayInputStream(codec.encode(state));
         assertThat(readBack.isLarge()).isEqualTo(inPieces);
         if (inPieces) {
-            readBack.compareInPieces(new BinaryPartReader(written));
+            readBack.compareInPieces(new BinaryPartReader(state.getClass(), written));
         } else {
             readBack.compare(codec.read(written));
         }

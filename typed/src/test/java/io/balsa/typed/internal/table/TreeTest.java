@@ -352,6 +352,51 @@ class TreeTest {
     }
 
     @Test
+    void pagesChangeInPlaceAgainAfterALoan() {
+        Table<Long, Long> table = numbers(40_000);
+        Loan loan = new Loan();
+        Object frozen = Tables.copyOf(table, loan);
+        table.put(0L, -1L);
+        assertThat(frozen).isEqualTo(numbers(40_000));
+        loan.close();
+        Set<Object> pages = pagesOf(table);
+
+        table.replaceAll((_, value) -> value + 1);
+
+        assertThat(pagesOf(table)).isEqualTo(pages);
+        assertThat(Tables.hashOf(table)).isEqualTo(sumOfRows(table));
+    }
+
+    @Test
+    @SuppressWarnings("unchecked")
+    void theEndOfALoanChangesNoOtherCopy() {
+        SplittableRandom random = new SplittableRandom(1);
+        Table<Long, Long> table = numbers(40_000);
+        List<Map.Entry<Loan, Runnable>> copies = new ArrayList<>();
+        for (int i = 0; i < 150; i++) {
+            Loan loan = new Loan();
+            int kind = random.nextInt(6);
+            Map<Long, Long> lent = kind == 0 ? table : (Map<Long, Long>) Tables.copyOf(table, loan);
+            Map<Long, Long> copy = kind < 2 ? new Table<>(lent) : lent;
+            long hash = Tables.hashOf(copy);
+            copies.add(Map.entry(loan, () -> assertThat(sumOfRows(copy)).isEqualTo(hash)));
+            if (kind < 2) {
+                loan.close();
+            }
+            for (int write = 0; write < 300; write++) {
+                table.compute(random.nextLong(50_000), (_, _) -> random.nextBoolean() ? null : random.nextLong());
+                if (!copies.isEmpty() && random.nextInt(310) == 0) {
+                    Map.Entry<Loan, Runnable> ended = copies.remove(random.nextInt(copies.size()));
+                    ended.getValue().run();
+                    ended.getKey().close();
+                }
+            }
+        }
+        copies.forEach(each -> each.getValue().run());
+        assertThat(Tables.hashOf(table)).isEqualTo(sumOfRows(table));
+    }
+
+    @Test
     void primitivesArePackedUnlessTheConstructorWouldChangeThem() {
         for (Object value : List.of(
                 new Primitives(true, (byte) -1, (short) -2, '\uffff', -0f, Double.NaN),
