@@ -50,6 +50,7 @@ final class SessionsLast extends Checker {
 
     private static final class Process {
         private final IntHashSet heard = new IntHashSet();
+        private long incarnation;
         private long offsetNs;
         private boolean hadHeardAll;
     }
@@ -61,6 +62,7 @@ final class SessionsLast extends Checker {
     @Override
     void onStart(NodeView view, Recovered recovered) {
         Process process = new Process();
+        process.incarnation = recovered.incarnation();
         Node node = view.node();
         process.offsetNs = node == null ? 0 : node.monotonicNs() - node.virtualTimeNs();
         processes.put(view.id(), process);
@@ -69,7 +71,7 @@ final class SessionsLast extends Checker {
     @Override
     void onTaken(NodeView view, SentFrame frame) {
         Process process = processes.get(view.id());
-        if (process != null && frame.kind() != SentFrame.Kind.OTHER) {
+        if (process != null && frame.kind() != SentFrame.Kind.OTHER && frame.isFor(process.incarnation)) {
             process.heard.add(frame.sender());
         }
     }

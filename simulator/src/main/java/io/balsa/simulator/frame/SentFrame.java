@@ -120,6 +120,12 @@ public final class SentFrame {
         return kind;
     }
 
+    /** False if its sender has not learned yet that the receiver has restarted. */
+    public boolean isFor(long incarnation) {
+        long meant = envelope.receiverIncarnation();
+        return meant == 0 || (meant < 0 ? meant & Integer.MAX_VALUE : meant) == incarnation;
+    }
+
     /** Node that sent it; 0 for a client. */
     public int sender() {
         return envelope.sender();
