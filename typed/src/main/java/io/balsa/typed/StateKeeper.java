@@ -40,6 +40,7 @@ final class StateKeeper<S> implements StateInspector {
     private final @Nullable Part root;
 
     private final boolean hasOwnHash;
+    private final boolean hidesTables;
     private boolean isUnderTest;
     private boolean canPause;
     private boolean hasOutgrownLoop;
@@ -55,6 +56,7 @@ final class StateKeeper<S> implements StateInspector {
         this.state = state;
         this.root = codec.isBuiltIn() ? Part.of(codec.type) : null;
         this.hasOwnHash = hasOwnHash;
+        this.hidesTables = root != null && codec.writesBinary && FrozenCopy.hidesTables(root);
         try {
             checkInitialState();
         } catch (IOException e) {
@@ -203,16 +205,19 @@ final class StateKeeper<S> implements StateInspector {
         if (Sharing.isImmutable(part, live)) {
             return out -> writeFrozen(live, readBack, out);
         }
-        Loan loan = new Loan();
-        S frozen = FrozenCopy.of(part, live, loan);
+        Loan loan = new Loan(hidesTables);
+        S frozen;
+        try {
+            frozen = FrozenCopy.of(part, live, loan);
+            if (frozen != null) {
+                readBack.expectCopyOf(live);
+            }
+        } catch (RuntimeException e) {
+            loan.close();
+            throw e;
+        }
         if (frozen != null) {
-            readBack.expectCopyOf(live);
-            return out -> {
-                try (loan) {
-                    loan.requireOpen();
-                    writeTables(frozen, readBack, out);
-                }
-            };
+            return new Borrowed(out -> writeTables(frozen, readBack, out), loan);
         }
         loan.close();
         S copy = isCopyRefused ? null : copier.get();
@@ -291,6 +296,21 @@ final class StateKeeper<S> implements StateInspector {
                 message + ". The copy is refused, and from now on applying pauses for each snapshot"));
     }
 
+    private record Borrowed(StateSnapshot content, Loan loan) implements StateSnapshot {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            try (loan) {
+                loan.requireOpen();
+                content.writeTo(out);
+            }
+        }
+
+        @Override
+        public void close() {
+            loan.close();
+        }
+    }
+
     private record Verified(StateSnapshot content, @Nullable Pausing pausing, Verifier check) implements StateSnapshot {
         @Override
         public boolean isWrittenByLoop() {
@@ -300,6 +320,11 @@ final class StateKeeper<S> implements StateInspector {
         @Override
         public void writeTo(OutputStream out) throws IOException {
             content.writeTo(out);
+        }
+
+        @Override
+        public void close() {
+            content.close();
         }
 
         @Override

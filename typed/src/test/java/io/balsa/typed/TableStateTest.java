@@ -113,6 +113,49 @@ class TableStateTest {
         }
     }
 
+    record Nesting(TreeMap<String, Optional<Table<Long, Entry>>> tables, List<Table<Long, Entry>> again) {}
+
+    record Reading(Table<Long, Entry> rows) {
+        Reading {
+            Objects.requireNonNull(rows.get(0L));
+        }
+
+        @Override
+        public Table<Long, Entry> rows() {
+            return new Table<>(rows);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLargeTableChangesBeforeAndAfterEachSnapshotIsWritten(Format format) throws IOException {
+        Table<Long, Entry> rows = new Table<>();
+        LongStream.range(0, 5000).forEach(key -> rows.put(key, new Credit(key)));
+
+        changeAroundSnapshots(format, new Tabled(rows), rows);
+        changeAroundSnapshots(format, new Reading(rows), rows);
+        changeAroundSnapshots(format, new Nesting(new TreeMap<>(Map.of("a", Optional.of(rows))), List.of(rows)), rows);
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <S> void changeAroundSnapshots(Format format, S state, Table<Long, Entry> rows) throws IOException {
+        var codec = format.protocol().stateCodec((Class<S>) state.getClass());
+        StateKeeper<S> keeper = new StateKeeper<>(codec, () -> state, false);
+        for (long largeBytes : new long[] {0, Long.MAX_VALUE}) {
+            byte[] before = codec.encode(state);
+            StateSnapshot first = keeper.snapshot(() -> null, largeBytes);
+            rows.replaceAll((key, _) -> new Debit(key + rows.size()));
+            byte[] between = codec.encode(state);
+            StateSnapshot second = keeper.snapshot(() -> null, largeBytes);
+            rows.replaceAll((key, _) -> new Credit(key + rows.size()));
+
+            assertThat(written(first)).isEqualTo(before);
+            rows.pollLastEntry();
+            assertThat(written(second)).isEqualTo(between);
+            assertThatThrownBy(() -> written(first)).hasMessageContaining("only once");
+        }
+    }
+
     @Test
     void theLoopReadsNoRowForASnapshotOrAHash() {
         record State(Table<Long, Counted> rows, List<String> small) {}

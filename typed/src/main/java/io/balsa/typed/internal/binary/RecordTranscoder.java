@@ -24,6 +24,13 @@ final class RecordTranscoder implements Transcoder {
     /** For each declared component, its position among the sorted ones; null if the two orders are equal. */
     private int @Nullable [] order;
 
+    /** The sorted components if all are integers without a default, which need neither offsets nor reordering; else null. */
+    private Packed @Nullable [] numbers;
+
+    private int numbersWidth;
+
+    private record Packed(int key, int offset, int width, long min, long max) {}
+
     /** @param absent the default as a page holds it */
     @SuppressWarnings("ArrayRecordComponent")
     record Slot(int position, int key, Transcoder content, byte @Nullable [] absent) {}
@@ -44,6 +51,19 @@ final class RecordTranscoder implements Transcoder {
         order = byKey.equals(slots)
                 ? null
                 : slots.stream().mapToInt(byKey::indexOf).toArray();
+        if (slots.stream().allMatch(slot -> slot.absent == null && slot.content instanceof ScalarTranscoders.Whole)) {
+            numbers = byKey.stream().map(slot -> numberOf(slot, slots)).toArray(Packed[]::new);
+            numbersWidth = widthOf(slots);
+        }
+    }
+
+    private static Packed numberOf(Slot slot, List<Slot> slots) {
+        ScalarTranscoders.Whole whole = (ScalarTranscoders.Whole) slot.content;
+        return new Packed(slot.key, widthOf(slots.subList(0, slot.position)), whole.width(), whole.min(), whole.max());
+    }
+
+    private static int widthOf(List<Slot> slots) {
+        return slots.stream().mapToInt(slot -> slot.content.width()).sum();
     }
 
     @Override
@@ -52,6 +72,26 @@ final class RecordTranscoder implements Transcoder {
             coder.write(page.read(type), out);
             return;
         }
+        out.enter();
+        out.putByte(Tags.RECORD);
+        if (numbers == null) {
+            storeComponents(page, out, offsets);
+        } else {
+            storeNumbers(numbers, page, out);
+        }
+        out.putByte(Tags.END);
+        out.leave();
+    }
+
+    private void storeNumbers(Packed[] all, RowReader page, Output.Buffered out) {
+        int start = page.skip(numbersWidth);
+        for (Packed number : all) {
+            out.putInt(number.key);
+            out.putInteger(page.numberAt(start + number.offset, number.width));
+        }
+    }
+
+    private void storeComponents(RowReader page, Output.Buffered out, Offsets offsets) {
         int first = offsets.size;
         for (Slot slot : declared) {
             offsets.push(page.offset());
@@ -59,8 +99,6 @@ final class RecordTranscoder implements Transcoder {
         }
         int end = page.offset();
         offsets.push(end);
-        out.enter();
-        out.putByte(Tags.RECORD);
         for (Slot slot : sorted) {
             int from = offsets.values[first + slot.position];
             int to = offsets.values[first + slot.position + 1];
@@ -70,8 +108,6 @@ final class RecordTranscoder implements Transcoder {
                 slot.content.store(page, out, offsets);
             }
         }
-        out.putByte(Tags.END);
-        out.leave();
         page.moveTo(end);
         offsets.size = first;
     }
@@ -82,9 +118,34 @@ final class RecordTranscoder implements Transcoder {
             page.stop();
             return;
         }
-        int first = offsets.size;
         in.enter();
         in.expect(Tags.RECORD);
+        if (numbers == null) {
+            loadComponents(in, page, offsets);
+        } else {
+            loadNumbers(numbers, in, page);
+        }
+        if (page.isStopped() || !in.take(Tags.END)) {
+            page.stop();
+        }
+        in.leave();
+    }
+
+    private void loadNumbers(Packed[] all, Input in, RowWriter page) {
+        int start = page.leaveRoom(numbersWidth);
+        for (Packed number : all) {
+            int tag = in.takeKeyAndTag(number.key, Tags.POSITIVE, Tags.BYTES);
+            if (tag < 0) {
+                page.stop();
+                return;
+            }
+            page.setNumber(
+                    start + number.offset, Input.inRange(in.integerAfter(tag), number.min, number.max), number.width);
+        }
+    }
+
+    private void loadComponents(Input in, RowWriter page, Offsets offsets) {
+        int first = offsets.size;
         for (int i = 0; i < sorted.length && !page.isStopped(); i++) {
             Slot slot = sorted[i];
             offsets.push(page.length());
@@ -96,13 +157,10 @@ final class RecordTranscoder implements Transcoder {
                 page.stop();
             }
         }
-        if (page.isStopped() || !in.take(Tags.END)) {
-            page.stop();
-        } else if (order != null) {
+        if (!page.isStopped() && order != null) {
             offsets.push(page.length());
             page.reorder(offsets.values, first, order);
         }
-        in.leave();
         offsets.size = first;
     }
 

@@ -54,17 +54,7 @@ final class ScalarTranscoders {
         return new Constant(keys, ordinals);
     }
 
-    /** Has the same length in every page. */
-    private interface Fixed extends Transcoder {
-        int width();
-
-        @Override
-        default void skip(RowReader page) {
-            page.skip(width());
-        }
-    }
-
-    private record Whole(int width, long min, long max) implements Fixed {
+    record Whole(int width, long min, long max) implements Transcoder {
         @Override
         public void store(RowReader page, Output.Buffered out, Offsets offsets) {
             out.putInteger(page.readNumber(width));
@@ -76,7 +66,7 @@ final class ScalarTranscoders {
         }
     }
 
-    private record Flag() implements Fixed {
+    private record Flag() implements Transcoder {
         @Override
         public int width() {
             return 1;
@@ -94,7 +84,7 @@ final class ScalarTranscoders {
     }
 
     /** A page holds a float as a double. */
-    private record Floating(boolean isFloat) implements Fixed {
+    private record Floating(boolean isFloat) implements Transcoder {
         @Override
         public int width() {
             return Long.BYTES;
@@ -117,7 +107,7 @@ final class ScalarTranscoders {
         }
     }
 
-    private record Id() implements Fixed {
+    private record Id() implements Transcoder {
         @Override
         public int width() {
             return ScalarCoder.UUID_LENGTH;
@@ -139,7 +129,7 @@ final class ScalarTranscoders {
     }
 
     @SuppressWarnings("ArrayRecordComponent")
-    private record Constant(int[] keys, Int2IntHashMap ordinals) implements Fixed {
+    private record Constant(int[] keys, Int2IntHashMap ordinals) implements Transcoder {
         @Override
         public int width() {
             return Short.BYTES;
@@ -239,8 +229,9 @@ final class ScalarTranscoders {
     private record Text() implements Transcoder {
         @Override
         public void store(RowReader page, Output.Buffered out, Offsets offsets) {
-            int length = page.textLength();
-            if (isAlike(page.bytes(), page.offset(), page.offset() + length)) {
+            int plain = page.plainLength();
+            int length = plain < 0 ? page.textLength() : plain;
+            if (plain >= 0 || isAlike(page.bytes(), page.offset(), page.offset() + length)) {
                 copy(page, length, Tags.TEXT, out);
                 page.skip(1);
             } else {

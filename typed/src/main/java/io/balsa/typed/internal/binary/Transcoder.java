@@ -14,7 +14,14 @@ interface Transcoder {
     /** Stops the writer, or throws {@link IllegalArgumentException}, at anything that only a {@link Coder} can judge. */
     void load(Input in, RowWriter page, Offsets offsets);
 
-    void skip(RowReader page);
+    /** The length of every value in a page; 0 if it varies. */
+    default int width() {
+        return 0;
+    }
+
+    default void skip(RowReader page) {
+        page.skip(width());
+    }
 
     /** A stack of the offsets of components, for the records that are being converted. */
     final class Offsets {

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.state;
 
+import io.balsa.typed.internal.model.ClassFiles;
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.Records;
 import io.balsa.typed.internal.table.Loan;
@@ -36,6 +37,20 @@ public final class FrozenCopy {
         FrozenCopy copier = new FrozenCopy(loan);
         Object copy = copier.copy(root, state);
         return copier.isTooLarge() ? null : (S) copy;
+    }
+
+    /** Whether a copy and its binary encoding run none of the application's code, nor a set's, on anything that holds a table. */
+    public static boolean hidesTables(Part root) {
+        return root.reachable().stream()
+                .filter(part -> !part.isTable() && part.reachable().stream().anyMatch(Part::isTable))
+                .allMatch(part -> switch (part.kind) {
+                    case RECORD ->
+                        ClassFiles.hasPlainConstructor(part.type.raw())
+                                && ClassFiles.hasPlainAccessors(part.type.raw());
+                    case COLLECTION -> part.container == Container.LIST;
+                    case MAP -> part.child(0).kind == Part.Kind.LEAF;
+                    case LEAF, SEALED, OPTIONAL, ARRAY -> true;
+                });
     }
 
     private boolean isTooLarge() {

@@ -52,6 +52,13 @@ final class Bytes {
         return (length < Long.BYTES ? word & ~(-1L >>> (Byte.SIZE * length)) : word) ^ Long.MIN_VALUE;
     }
 
+    /** Faster than {@code arraycopy} for a few bytes. Overwrites up to seven more. */
+    static void copyWords(byte[] source, int from, byte[] target, int to, int length) {
+        for (int i = 0; i < length; i += Long.BYTES) {
+            putLong(target, to + i, getLong(source, from + i));
+        }
+    }
+
     /** Compares two ranges of one length as unsigned bytes. */
     static int compare(byte[] first, int firstOffset, byte[] second, int secondOffset, int length) {
         for (int i = 0; i < length; i += Long.BYTES) {

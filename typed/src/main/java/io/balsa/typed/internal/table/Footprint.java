@@ -27,17 +27,8 @@ public final class Footprint {
     }
 
     public void add(Object table) {
-        Tree tree = Tables.treeOf(table);
-        addPages(tree, tree.root);
-    }
-
-    private void addPages(Tree tree, Branch branch) {
-        for (int slot = 0; slot < branch.size; slot++) {
-            if (branch.isBottom) {
-                addLeaf(new Cursor(tree, branch, slot, branch.leaf(slot), 0));
-            } else {
-                addPages(tree, branch.branch(slot));
-            }
+        for (Leaves leaves = new Leaves(Tables.treeOf(table)); leaves.next(); ) {
+            addLeaf(leaves);
         }
     }
 

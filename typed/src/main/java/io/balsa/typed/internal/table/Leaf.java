@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * the key's <i>head</i>, the eight bytes after the prefix that all keys of the leaf share, so that most comparisons read only slots.
  *
  * <pre>
- * header   epoch (8), size, length of the prefix, tag of a packed leaf or 0, length of a slot
+ * header   epoch (8), size, length of the prefix, tag of a packed leaf or 0, length of a slot, position in {@link SavedLeaves} (8)
  * packed   header | key, row | key, row | ... free
  * slotted  header | head, distance (2), length of the key, tag | ... free ... | entry 1 | entry 0 | prefix | padding
  * </pre>
@@ -28,7 +28,8 @@ final class Leaf {
     private static final int PREFIX = 9;
     private static final int PACKED_TAG = 10;
     private static final int STRIDE = 11;
-    private static final int HEADER = 12;
+    private static final int SAVED_AT = 12;
+    private static final int HEADER = 20;
 
     private static final int DISTANCE = 8;
     private static final int KEY_LENGTH = 10;
@@ -46,7 +47,7 @@ final class Leaf {
     /** A leaf of at least one row, with room for so many more of their average length. */
     static byte[] of(List<Row> rows, Layout layout, long epoch, int spareRows) {
         Key first = rows.getFirst().key;
-        int prefix = prefixOf(rows);
+        int prefix = first.isNumber ? 0 : prefixOf(rows);
         boolean isPacked = layout.packs;
         int content = 0;
         for (Row row : rows) {
@@ -55,15 +56,48 @@ final class Leaf {
         }
         content += rows.size() * (isPacked ? Long.BYTES : SLOT);
         byte[] leaf = new byte[HEADER + content + content * spareRows / rows.size() + prefix + Bytes.PADDING];
-        Bytes.putLong(leaf, 0, epoch);
+        setEpoch(leaf, epoch);
         leaf[PREFIX] = (byte) prefix;
         leaf[PACKED_TAG] = (byte) (isPacked ? Layout.PACKED_TAG : 0);
         leaf[STRIDE] = (byte) (isPacked ? layout.stride : SLOT);
-        System.arraycopy(first.bytes, 0, leaf, end(leaf) - prefix, prefix);
-        for (Row row : rows) {
-            insert(leaf, size(leaf), row);
+        leaf[SIZE] = (byte) rows.size();
+        if (isPacked) {
+            fillPacked(leaf, rows);
+        } else {
+            fillSlotted(leaf, rows, prefix + content - rows.size() * SLOT);
+            System.arraycopy(first.bytes, 0, leaf, end(leaf) - prefix, prefix);
         }
         return leaf;
+    }
+
+    private static void fillPacked(byte[] leaf, List<Row> rows) {
+        for (int at = 0; at < rows.size(); at++) {
+            Row row = rows.get(at);
+            int slot = HEADER + at * stride(leaf);
+            Bytes.putLong(leaf, slot, row.key.number);
+            Bytes.copyWords(row.bytes, row.offset, leaf, slot + Long.BYTES, row.length);
+        }
+    }
+
+    /** From the last row on, so that each entry overwrites what was copied beyond the one before. */
+    private static void fillSlotted(byte[] leaf, List<Row> rows, int lastDistance) {
+        int prefix = prefixLength(leaf);
+        int distance = lastDistance;
+        for (int at = rows.size() - 1; at >= 0; at--) {
+            Row row = rows.get(at);
+            int suffix = suffixLength(row.key.length, prefix);
+            putSlot(leaf, HEADER + at * SLOT, row, distance);
+            Bytes.copyWords(row.key.bytes, prefix + Long.BYTES, leaf, end(leaf) - distance, suffix);
+            Bytes.copyWords(row.bytes, row.offset, leaf, end(leaf) - distance + suffix, row.length);
+            distance -= suffix + row.length;
+        }
+    }
+
+    private static void putSlot(byte[] leaf, int slot, Row row, int distance) {
+        Bytes.putLong(leaf, slot, row.key.head(prefixLength(leaf)));
+        Bytes.putChar(leaf, slot + DISTANCE, distance);
+        leaf[slot + KEY_LENGTH] = (byte) row.key.length;
+        leaf[slot + TAG] = (byte) row.tag;
     }
 
     /** No longer than it takes to save bytes, and rounded down, so that neighbouring leaves and new keys mostly have the same. */
@@ -129,12 +163,24 @@ final class Leaf {
 
     static byte[] copy(byte[] leaf, long epoch) {
         byte[] copy = leaf.clone();
-        Bytes.putLong(copy, 0, epoch);
+        setEpoch(copy, epoch);
         return copy;
     }
 
     static long epoch(byte[] leaf) {
         return Bytes.getLong(leaf, 0);
+    }
+
+    static void setEpoch(byte[] leaf, long epoch) {
+        Bytes.putLong(leaf, 0, epoch);
+    }
+
+    static long savedAt(byte[] leaf) {
+        return Bytes.getLong(leaf, SAVED_AT);
+    }
+
+    static void setSavedAt(byte[] leaf, long position) {
+        Bytes.putLong(leaf, SAVED_AT, position);
     }
 
     static int size(byte[] leaf) {
@@ -180,12 +226,10 @@ final class Leaf {
     /** Copies the bytes of a key that is not numeric to the start of a padded array. */
     static void copyKey(byte[] leaf, int at, byte[] target) {
         int prefix = prefixLength(leaf);
-        System.arraycopy(leaf, end(leaf) - prefix, target, 0, prefix);
+        Bytes.copyWords(leaf, end(leaf) - prefix, target, 0, prefix);
         Bytes.putNumber(target, prefix, head(leaf, at), Long.BYTES);
         int suffix = suffixLength(keyLength(leaf, at), prefix);
-        if (suffix > 0) {
-            System.arraycopy(leaf, end(leaf) - distance(leaf, at), target, prefix + Long.BYTES, suffix);
-        }
+        Bytes.copyWords(leaf, end(leaf) - distance(leaf, at), target, prefix + Long.BYTES, suffix);
     }
 
     /**
@@ -334,11 +378,7 @@ final class Leaf {
         int suffix = suffixLength(row.key.length, prefix);
         shift(leaf, at, suffix + row.length);
         int distance = distance(leaf, at - 1) + suffix + row.length;
-        int slot = openSlot(leaf, at);
-        Bytes.putLong(leaf, slot, row.key.head(prefix));
-        Bytes.putChar(leaf, slot + DISTANCE, distance);
-        leaf[slot + KEY_LENGTH] = (byte) row.key.length;
-        leaf[slot + TAG] = (byte) row.tag;
+        putSlot(leaf, openSlot(leaf, at), row, distance);
         if (suffix > 0) {
             System.arraycopy(row.key.bytes, prefix + Long.BYTES, leaf, end(leaf) - distance, suffix);
         }

@@ -2,16 +2,15 @@ package io.balsa.typed.internal.table;
 
 import org.jspecify.annotations.Nullable;
 
-/** Goes through the rows of a table that does not change, and presents those that are bytes without building them. */
+/** Goes through the rows of a table or of its copy for a snapshot, and presents those that are bytes without building them. */
 public final class PageScan {
-    private final Scan scan;
+    private final Leaves scan;
     private final RowReader reader;
     private final byte[] key = new byte[RowWriter.MAX_LENGTH + 2 * Bytes.PADDING];
-    private boolean hasBegun;
 
     public PageScan(Object table) {
         Tree tree = Tables.treeOf(table);
-        scan = new Scan(tree, false, null, true);
+        scan = new Leaves(tree);
         reader = new RowReader(key, 0, tree.forms());
     }
 
@@ -28,9 +27,7 @@ public final class PageScan {
 
     /** Moves to the first or next row. Returns whether there is one. */
     public boolean next() {
-        boolean hasRow = hasBegun ? scan.advance() : scan.seek(null, true);
-        hasBegun = true;
-        return hasRow;
+        return (scan.isFound() && ++scan.at < Leaf.size(scan.leaf)) || scan.next();
     }
 
     /** A reader at the key, which has no tag; null if the key is an object. */

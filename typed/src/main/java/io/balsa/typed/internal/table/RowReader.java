@@ -85,6 +85,10 @@ public final class RowReader {
         return number;
     }
 
+    public long numberAt(int position, int width) {
+        return Bytes.getNumber(bytes, position, width);
+    }
+
     /** Passes over bytes, and returns their offset. */
     public int skip(int count) {
         offset += count;
@@ -102,7 +106,7 @@ public final class RowReader {
     }
 
     /** The length of the next string if each of its bytes is a character; else -1. */
-    int plainLength() {
+    public int plainLength() {
         int at = offset;
         long special = specialBytes(Bytes.getLong(bytes, at));
         while (special == 0) {

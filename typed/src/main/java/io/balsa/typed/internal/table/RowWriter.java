@@ -105,6 +105,18 @@ public sealed class RowWriter permits Key {
         }
     }
 
+    /** Leaves room for numbers that are {@linkplain #setNumber set} in any order, and returns its offset. */
+    public final int leaveRoom(int count) {
+        int offset = length;
+        reserve(count);
+        advance(count);
+        return offset;
+    }
+
+    public final void setNumber(int offset, long number, int width) {
+        Bytes.replaceNumber(bytes, offset, number, width);
+    }
+
     /** The bits of floating-point numbers do not sort like them. */
     public final void putFloating(long bits, int width) {
         isStopped |= isSortKey();
@@ -172,14 +184,14 @@ public sealed class RowWriter permits Key {
      */
     public final void reorder(int[] offsets, int first, int[] order) {
         int start = offsets[first];
-        reserve(length - start);
-        int copied = length;
+        reserve(length - start + Bytes.PADDING);
+        int copied = length + Bytes.PADDING;
         for (int part : order) {
             int count = offsets[first + part + 1] - offsets[first + part];
-            System.arraycopy(bytes, offsets[first + part], bytes, copied, count);
+            Bytes.copyWords(bytes, offsets[first + part], bytes, copied, count);
             copied += count;
         }
-        System.arraycopy(bytes, length, bytes, start, length - start);
+        Bytes.copyWords(bytes, length + Bytes.PADDING, bytes, start, length - start);
     }
 
     final void expectSame(long component, long rebuilt) {

@@ -4,6 +4,7 @@ import io.balsa.typed.internal.model.Container;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Builds one table from rows in ascending order: first full leaves, and then each level above them. */
@@ -20,6 +21,8 @@ public final class TableBuilder {
     private @Nullable Row[] reused = {};
 
     private final RowReader reader = new RowReader(new byte[0], 0, Forms.NONE);
+    private @Nullable Row begun;
+    private int nextOffset;
     private boolean keepsRows = true;
     private @Nullable Key lastKey;
     private boolean isBuilt;
@@ -63,7 +66,7 @@ public final class TableBuilder {
             insert(key, value);
             return false;
         }
-        append(tree.encoder.newRow(encoded, value, isSmall(), nextOffset()));
+        append(tree.encoder.newRow(encoded, value, isSmall(), nextOffset));
         return true;
     }
 
@@ -72,20 +75,20 @@ public final class TableBuilder {
         if (tree.size == 0 || isBuilt || isSmall()) {
             return null;
         }
-        Key key = nextRow().key;
-        key.begin(0);
-        return key;
+        begun = nextRow();
+        begun.key.begin(0);
+        return begun.key;
     }
 
     /** The writer of that row's value, which begins with its tag. */
     public RowWriter beginValue() {
-        tree.encoder.out.begin(nextOffset());
+        tree.encoder.out.begin(nextOffset);
         return tree.encoder.out;
     }
 
     /** Adds that row. Returns false, with nothing added, if a writer has stopped or the key is out of order. */
     public boolean endRow() {
-        Row row = nextRow();
+        Row row = Objects.requireNonNull(begun);
         RowWriter out = tree.encoder.out;
         if (row.key.isStopped || out.isStopped) {
             return false;
@@ -99,8 +102,8 @@ public final class TableBuilder {
             return false;
         }
         row.bytes = out.bytes;
-        row.tag = out.bytes[nextOffset()];
-        row.offset = nextOffset() + 1;
+        row.tag = out.bytes[nextOffset];
+        row.offset = nextOffset + 1;
         row.length = out.length - row.offset;
         Forms forms = out.forms();
         row.hash = RowType.hashOfRow(
@@ -139,13 +142,10 @@ public final class TableBuilder {
         return Math.max(expectedSize, tree.size) < tree.smallSize;
     }
 
-    private int nextOffset() {
-        return rows.isEmpty() ? 0 : rows.getLast().offset + rows.getLast().length;
-    }
-
     private void append(Row row) {
         rows.add(row);
         lastKey = row.key;
+        nextOffset = row.offset + row.length;
         tree.hash += row.hash;
         tree.size++;
         if (rows.size() == Leaf.MAX_SIZE) {
@@ -154,6 +154,7 @@ public final class TableBuilder {
     }
 
     private void closeLeaf() {
+        nextOffset = 0;
         if (rows.isEmpty() || !keepsRows) {
             rows.clear();
             return;

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * A B+tree with copy-on-write by epoch. Sharing its pages begins a new epoch, and a write first copies the pages on its path that are of
  * a shared epoch. So shared pages never change, each is copied at most once, and the ancestors of a writable page are writable.
  *
+ * <p>The exception is a leaf that is shared only with a snapshot. It is {@linkplain SavedLeaves saved}, and then changed in place.
+ *
  * <p>An operation descends once, to {@link #find} its key. It walks the path again only to copy, split or merge pages. The root is always a
  * branch, no leaf is empty, and every other branch has at least two children. Reads change nothing, so threads may share them.
  */
@@ -51,8 +53,13 @@ final class Tree {
     private @Nullable Loan lent;
 
     private long sharedBeforeLoan;
+    private boolean savesForLent;
     /** The loan under which this tree has its pages. */
     private @Nullable Loan borrowed;
+    /** The latest loan for which this tree saves its leaves. A leaf can be saved for only one at a time. */
+    private @Nullable Loan savedFor;
+    /** In place of {@link #root} if the lender saves its leaves, so that no search can read them. */
+    private @Nullable Branch scannedRoot;
 
     /** Replaces the rows by those of another tree, in constant time. */
     void share(Tree source) {
@@ -75,10 +82,29 @@ final class Tree {
     /** As {@link #share}, but this tree is not read after the end of the loan. */
     void borrow(Tree source, Loan loan) {
         source.reclaim();
+        boolean isSaving = source.savedFor != null && source.savedFor.saved() != null;
         source.sharedBeforeLoan = source.sharedEpoch;
         share(source);
         source.lent = loan;
         borrowed = loan;
+        source.savesForLent = !isSaving && size >= SMALL_SIZE && loan.saved() != null;
+        if (source.savesForLent) {
+            source.savedFor = loan;
+            scannedRoot = root;
+            root = EMPTY;
+        }
+    }
+
+    Branch scannedRoot() {
+        return scannedRoot == null ? root : scannedRoot;
+    }
+
+    /** Null unless the leaves of this tree are changed by its lender. */
+    @Nullable
+    SavedLeaves savedLeaves() {
+        return scannedRoot == null || borrowed == null
+                ? null
+                : Objects.requireNonNull(borrowed.saved(), "the loan has ended");
     }
 
     private void reclaim() {
@@ -545,8 +571,15 @@ final class Tree {
             branch = writableChild(branch, branch.floor(key));
         }
         cursor.parent = branch;
-        cursor.leaf = Leaf.copy(cursor.leaf, epoch);
-        branch.setChild(cursor.slot, cursor.leaf);
+        if (savesForLent
+                && lent != null
+                && Leaf.epoch(cursor.leaf) > sharedBeforeLoan
+                && lent.saved() instanceof SavedLeaves saved) {
+            saved.save(cursor.leaf, epoch);
+        } else {
+            cursor.leaf = Leaf.copy(cursor.leaf, epoch);
+            branch.setChild(cursor.slot, cursor.leaf);
+        }
         @Nullable Object[] objects = branch.objects(cursor.slot);
         if (objects != null) {
             branch.setObjects(cursor.slot, objects.clone());

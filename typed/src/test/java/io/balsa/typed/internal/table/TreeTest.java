@@ -354,7 +354,7 @@ class TreeTest {
     @Test
     void pagesChangeInPlaceAgainAfterALoan() {
         Table<Long, Long> table = numbers(40_000);
-        Loan loan = new Loan();
+        Loan loan = new Loan(false);
         Object frozen = Tables.copyOf(table, loan);
         table.put(0L, -1L);
         assertThat(frozen).isEqualTo(numbers(40_000));
@@ -374,12 +374,12 @@ class TreeTest {
         Table<Long, Long> table = numbers(40_000);
         List<Map.Entry<Loan, Runnable>> copies = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
-            Loan loan = new Loan();
             int kind = random.nextInt(6);
+            Loan loan = new Loan(kind > 2);
             Map<Long, Long> lent = kind == 0 ? table : (Map<Long, Long>) Tables.copyOf(table, loan);
             Map<Long, Long> copy = kind < 2 ? new Table<>(lent) : lent;
             long hash = Tables.hashOf(copy);
-            copies.add(Map.entry(loan, () -> assertThat(sumOfRows(copy)).isEqualTo(hash)));
+            copies.add(Map.entry(loan, () -> assertThat(sumOfPages(copy)).isEqualTo(hash)));
             if (kind < 2) {
                 loan.close();
             }
@@ -394,6 +394,44 @@ class TreeTest {
         }
         copies.forEach(each -> each.getValue().run());
         assertThat(Tables.hashOf(table)).isEqualTo(sumOfRows(table));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DENSE", "ID", "LONG_TEXT"})
+    void leavesChangeInPlaceWhileAnotherThreadScansThem(Keys keys) {
+        SplittableRandom random = new SplittableRandom(1);
+        Rows rows = keys == Keys.DENSE ? Rows.PACKED : Rows.NAMED;
+        Table<Object, @Nullable Object> table = Shapes.flatTable();
+        int count = 0;
+        while (table.size() < 2 * Tree.SMALL_SIZE) {
+            table.put(keys.of(count++), rows.next(random));
+        }
+        for (int round = 0; round < 10 * Integer.getInteger("test.effort", 1); round++) {
+            try (Loan loan = new Loan(true)) {
+                Object copy = Tables.copyOf(table, loan);
+                long hash = Tables.hashOf(table);
+                CompletableFuture<Long> scanned = CompletableFuture.supplyAsync(() -> sumOfPages(copy));
+                for (int write = 0; write < 1000; write++) {
+                    table.compute(
+                            keys.of(random.nextInt(count)),
+                            (_, _) -> random.nextInt(4) == 0 ? null : rows.next(random));
+                }
+                assertThat(scanned.join()).isEqualTo(sumOfPages(copy)).isEqualTo(hash);
+            }
+        }
+        assertThat(Tables.hashOf(table)).isEqualTo(sumOfRows(table));
+    }
+
+    @Test
+    void aSnapshotThatIsOnlyScannedMakesATableCopyNoLeaf() {
+        Table<Long, Long> table = numbers(40_000);
+        List<byte[]> leaves = leavesOf(table);
+        Object copy = Tables.copyOf(table, new Loan(true));
+
+        table.replaceAll((_, value) -> value + 1);
+
+        assertThat(new HashSet<>(leavesOf(table))).isEqualTo(new HashSet<>(leaves));
+        assertThat(sumOfPages(copy)).isEqualTo(sumOfRows(numbers(40_000)));
     }
 
     @Test
@@ -481,6 +519,14 @@ class TreeTest {
         return rows.entrySet().stream()
                 .mapToLong(row -> Tables.hashOfRow(row.getKey(), row.getValue()))
                 .sum();
+    }
+
+    private static long sumOfPages(Object table) {
+        long sum = 0;
+        for (PageScan rows = new PageScan(table); rows.next(); ) {
+            sum += Tables.hashOfRow(rows.key(), rows.value());
+        }
+        return sum;
     }
 
     private static List<Object> objectsOf(Table<?, ?> table) {
