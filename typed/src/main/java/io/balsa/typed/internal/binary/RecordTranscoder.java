@@ -39,7 +39,7 @@ final class RecordTranscoder implements Transcoder {
         this.type = type;
         this.coder = coder;
         this.canStore = ClassFiles.hasPlainAccessors(type);
-        this.canLoad = Forms.hasForm(type) && ClassFiles.hasPlainConstructor(type);
+        this.canLoad = canStore && Forms.hasForm(type) && ClassFiles.hasPlainConstructor(type);
     }
 
     /** Completes this transcoder with its components. A separate step, because they may contain the record. */

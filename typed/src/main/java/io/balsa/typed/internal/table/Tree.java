@@ -1,6 +1,7 @@
 package io.balsa.typed.internal.table;
 
 import io.balsa.typed.internal.model.KeyComparator;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -56,8 +57,8 @@ final class Tree {
     private boolean savesForLent;
     /** The loan under which this tree has its pages. */
     private @Nullable Loan borrowed;
-    /** The latest loan for which this tree saves its leaves. A leaf can be saved for only one at a time. */
-    private @Nullable Loan savedFor;
+    /** The latest tree for which this one saves its leaves, which it can do for only one. Weak, because its loan may never be closed. */
+    private @Nullable WeakReference<Tree> savedFor;
     /** In place of {@link #root} if the lender saves its leaves, so that no search can read them. */
     private @Nullable Branch scannedRoot;
 
@@ -82,14 +83,16 @@ final class Tree {
     /** As {@link #share}, but this tree is not read after the end of the loan. */
     void borrow(Tree source, Loan loan) {
         source.reclaim();
-        boolean isSaving = source.savedFor != null && source.savedFor.saved() != null;
+        boolean isSaving = source.savedFor != null
+                && source.savedFor.get() instanceof Tree earlier
+                && Objects.requireNonNull(earlier.borrowed).saved() != null;
         source.sharedBeforeLoan = source.sharedEpoch;
         share(source);
         source.lent = loan;
         borrowed = loan;
         source.savesForLent = !isSaving && size >= SMALL_SIZE && loan.saved() != null;
         if (source.savesForLent) {
-            source.savedFor = loan;
+            source.savedFor = new WeakReference<>(this);
             scannedRoot = root;
             root = EMPTY;
         }
