@@ -34,7 +34,7 @@ final class PackageCircles {
         PackageCircles packages = new PackageCircles(sources);
         for (SourceFile source : sources) {
             for (String other : packages.importsOf(source)) {
-                if (packages.sees(other, source.packageName())) {
+                if (reachable(packages.imported, other).contains(source.packageName())) {
                     String advice = "that package sees " + source.packageName() + " already: move what both need";
                     violations.add(new Violation("package-circle", source.path(), 1, other, advice));
                 }
@@ -54,19 +54,17 @@ final class PackageCircles {
         return packages;
     }
 
-    private boolean sees(String from, String sought) {
+    /** The nodes of a graph that paths from that one lead to, and itself. */
+    static Set<String> reachable(Map<String, Set<String>> edges, String from) {
         Set<String> seen = new HashSet<>(Set.of(from));
         Deque<String> open = new ArrayDeque<>(seen);
         while (!open.isEmpty()) {
-            for (String next : imported.getOrDefault(open.pop(), Set.of())) {
-                if (next.equals(sought)) {
-                    return true;
-                }
-                if (seen.add(next)) {
+            for (String next : edges.getOrDefault(open.pop(), Set.of())) {
+                if (edges.containsKey(next) && seen.add(next)) {
                     open.push(next);
                 }
             }
         }
-        return false;
+        return seen;
     }
 }

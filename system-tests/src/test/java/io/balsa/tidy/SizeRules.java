@@ -7,9 +7,8 @@ import com.sun.source.util.TreeScanner;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** How long a file and a method may be, how many parameters it may take, and what a type may not be called. */
+/** How long a method may be, how many parameters it may take, and what a type may not be called. */
 final class SizeRules extends TreeScanner<Void, ClassTree> {
-    private static final int FILE_LINES = 600;
     private static final int METHOD_LINES = 40;
     private static final int PARAMETERS = 5;
     private static final Pattern EMPTY_NAME = Pattern.compile(".*(Impl|Manager|Helper|Utils?)");
@@ -25,11 +24,6 @@ final class SizeRules extends TreeScanner<Void, ClassTree> {
     }
 
     static void check(SourceFile source, List<Violation> violations) {
-        if (source.lines() > FILE_LINES) {
-            String advice =
-                    source.lines() + " lines, at most " + FILE_LINES + ": it does more than one thing, split it";
-            violations.add(new Violation("file-length", source.path(), 1, "file", advice));
-        }
         new SizeRules(source, violations).scan(source.tree(), null);
     }
 

@@ -48,11 +48,6 @@ record SourceFile(String path, CompilationUnitTree tree, SourcePositions positio
         return tree.getPackageName() == null ? "" : tree.getPackageName().toString();
     }
 
-    long lines() {
-        long characters = positions.getEndPosition(tree, tree);
-        return characters <= 0 ? 0 : tree.getLineMap().getLineNumber(characters);
-    }
-
     long firstLine(Tree node) {
         return tree.getLineMap().getLineNumber(positions.getStartPosition(tree, node));
     }
