@@ -112,7 +112,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has not replaced a lost snapshot for 10 minutes"
-          action: "Its log says why, and which entries are gone if no member has a copy: see docs/scrubbing.md."
+          action: "Its log says why, and which entries are gone if no member has a copy: see docs/repair.md."
 
       - alert: BalsaReplicaDiverged
         expr: increase(balsa_divergence_detected_total[1h]) + balsa_divergence_fenced > 0
@@ -127,7 +127,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} differs from another member, and no majority agrees with either"
-          action: "Clients may get different answers. Name the member that is right with balsa dispute resolve: see docs/disputes.md."
+          action: "Clients may get different answers. Name the member that is right with balsa dispute resolve: see docs/divergence.md."
 
       - alert: BalsaDiskNearlyFull
         expr: balsa_disk_free_bytes < balsa_disk_free_limit_bytes

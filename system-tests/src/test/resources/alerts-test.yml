@@ -135,7 +135,7 @@ tests:
         alertname: BalsaSnapshotNotRepaired
         exp_alerts: [ { exp_labels: { job: balsa, instance: b, severity: critical }, exp_annotations: {
           summary: "b has not replaced a lost snapshot for 10 minutes",
-          action: "Its log says why, and which entries are gone if no member has a copy: see docs/scrubbing.md." } } ]
+          action: "Its log says why, and which entries are gone if no member has a copy: see docs/repair.md." } } ]
 
   - name: one node diverges and is repaired between two scrapes, and another is in a dispute
     interval: 1m
@@ -155,7 +155,7 @@ tests:
         alertname: BalsaReplicasDisagree
         exp_alerts: [ { exp_labels: { job: balsa, instance: b, severity: critical }, exp_annotations: {
           summary: "b differs from another member, and no majority agrees with either",
-          action: "Clients may get different answers. Name the member that is right with balsa dispute resolve: see docs/disputes.md." } } ]
+          action: "Clients may get different answers. Name the member that is right with balsa dispute resolve: see docs/divergence.md." } } ]
 
   - name: the disk of the leader is full, and no majority has room
     interval: 1m

@@ -28,7 +28,7 @@ public interface StateMachine {
 
     /**
      * Answers a read. Must not change the state. Reads are linearizable: the state reflects every command that was acknowledged before the
-     * read began. An exception fails only this query, with {@link Reason#FAILED}; the first one is logged.
+     * read began. An exception fails only this query, with {@link Reason#FAILED}. The 1st, 10th, 100th one and so on are logged.
      *
      * @param query buffer with the query's bytes; valid only during the call
      * @param offset of the first byte

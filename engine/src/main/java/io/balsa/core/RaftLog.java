@@ -136,7 +136,7 @@ final class RaftLog {
         return stays <= keepFrom && isWrittenBefore(stays);
     }
 
-    /** Whether a frame of this length fits without pushing out what the journal has not taken yet. */
+    /** Whether a frame of this length fits without pushing out what the journal has not taken yet (Rule 25). */
     boolean takes(int frameLength) {
         return isWrittenBefore(tail.firstIndexAfter(frameLength));
     }

@@ -1,7 +1,7 @@
 package io.balsa.spi;
 
 /**
- * Whether a number that was received or read can be. The protocol's numbers only rise, and who takes one over takes over its
+ * Whether a number that was received or read can be (Rule 24). The protocol's numbers only rise, and who takes one over takes over its
  * future too: after a term near the end of its range there is no next one, so a cluster that believed it could never elect a leader
  * again, on no node and after no restart.
  *

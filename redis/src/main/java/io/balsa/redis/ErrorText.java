@@ -171,7 +171,9 @@ final class ErrorText {
             case CLOSED -> "the node is closing";
             case TOO_MANY_CLIENTS -> "the node has too many clients";
             case GROUP_STOPPED, GROUP_DELETED -> "the group has stopped or was deleted";
-            case DIVERGED -> "this node's data differs from the majority's and is being replaced";
+            case DIVERGED ->
+                "this node's data differs from the majority's and is being replaced, or its release is too old for the"
+                        + " log";
             case STREAM_BROKEN, OUT_OF_ORDER -> "an earlier command of this connection failed";
             case FAILED -> "the store failed to answer; see the node's log for the cause";
             case WRITE_ROLE_NEEDED -> "this needs a certificate with the role write";

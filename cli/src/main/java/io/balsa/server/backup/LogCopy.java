@@ -158,7 +158,7 @@ final class LogCopy implements AutoCloseable {
         context.warnings()
                 .accept("the members of " + name
                         + " are in a dispute, so a snapshot in the backup may hold a wrong state; see"
-                        + " docs/disputes.md, and start a new backup once it has ended");
+                        + " docs/divergence.md, and start a new backup once it has ended");
     }
 
     /** Since the last call. */

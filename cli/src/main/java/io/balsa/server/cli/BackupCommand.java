@@ -131,7 +131,7 @@ final class BackupCommand implements Callable<Integer> {
             SnapshotHead head = copyUnlessFenced(file, skipped);
             if (hasNote(DivergenceMonitor.DISPUTE_NOTE)) {
                 err.println("balsa: warning: this node's state differs from another member's and may be the wrong one;"
-                        + " back up the other side too, and see docs/disputes.md");
+                        + " back up the other side too, and see docs/divergence.md");
                 err.flush();
             }
             if (!skipped.isEmpty()) {

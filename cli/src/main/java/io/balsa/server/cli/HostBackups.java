@@ -107,7 +107,7 @@ final class HostBackups {
         if (!disputed.isEmpty()) {
             warn("this host's replicas of " + disputed
                     + " differ from another member and may be the wrong ones; back up the other side too, and"
-                    + " see docs/disputes.md");
+                    + " see docs/divergence.md");
         }
     }
 

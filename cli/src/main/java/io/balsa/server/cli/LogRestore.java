@@ -113,7 +113,7 @@ final class LogRestore implements AutoCloseable {
 
     static String disputed(Path directory) {
         return "the state in " + directory
-                + " differs from another member's and may be the wrong one; see docs/disputes.md";
+                + " differs from another member's and may be the wrong one; see docs/divergence.md";
     }
 
     static String lackOfCommitted(LogSource source, long committedIndex) throws IOException {

@@ -21,7 +21,7 @@ public final class DivergenceNotes {
             case "disputed" ->
                 "its data differs from another member's " + range
                         + ", and no majority agrees: start the members that are down, or name the right one with"
-                        + " balsa dispute resolve (docs/disputes.md)";
+                        + " balsa dispute resolve (docs/divergence.md)";
             default -> "";
         };
     }

@@ -153,7 +153,7 @@ public record HostsStatus(
                 problems,
                 report,
                 HostReport.DISPUTED,
-                "disputed, see balsa dispute resolve --group and docs/disputes.md");
+                "disputed, see balsa dispute resolve --group and docs/divergence.md");
         advise(problems, report, HostReport.TIME_AHEAD, "cluster time ahead, see balsa time reset --group");
         NodeInfo catalogue = new NodeInfo(report.values());
         Stream.of(ReleaseReport.problemOf(catalogue), DivergenceNotes.of(catalogue), ClockNotes.of(catalogue, null))

@@ -38,7 +38,7 @@ final class DivergenceLog {
                 Level.WARNING,
                 "is fenced, because an operator has chosen the state of node " + chosen
                         + ". It keeps its own as *.diverged, and answers no reads until it has fetched the chosen one."
-                        + " If that is lost, name another member with balsa dispute resolve: see docs/disputes.md");
+                        + " If that is lost, name another member with balsa dispute resolve: see docs/divergence.md");
     }
 
     static void logIgnored(Envelope self, int member) {
@@ -47,7 +47,7 @@ final class DivergenceLog {
                 Level.ERROR,
                 "cannot fetch the chosen state from node " + member
                         + ", which is behind the start of this log. If no other member has that state, name another"
-                        + " with balsa dispute resolve: see docs/disputes.md");
+                        + " with balsa dispute resolve: see docs/divergence.md");
     }
 
     static void logWithheld(Envelope self, int member) {
@@ -56,7 +56,7 @@ final class DivergenceLog {
                 Level.ERROR,
                 "sends no snapshot to node " + member
                         + ", which has lost its state, while it differs from another member. Find out which state is"
-                        + " right, and name its member with balsa dispute resolve: see docs/disputes.md");
+                        + " right, and name its member with balsa dispute resolve: see docs/divergence.md");
     }
 
     static void logReplaced(Envelope self, long index) {
@@ -65,7 +65,7 @@ final class DivergenceLog {
                 Level.ERROR,
                 "fell behind during a dispute, and has installed the leader's snapshot at index " + index
                         + ". Its own state, which may be the right one, is kept in the folder snapshots, as *.diverged:"
-                        + " see docs/disputes.md");
+                        + " see docs/divergence.md");
     }
 
     /** A logger may wait for a disk, and the loop must not. */
@@ -85,7 +85,7 @@ final class DivergenceLog {
             case DISPUTED ->
                 "differs from another member " + range + ", and no majority agrees on either state. Nothing is fenced"
                         + " or overwritten." + sides + " Start the members that are down. If the dispute stays, name"
-                        + " the member that is right with balsa dispute resolve (see docs/disputes.md), and look for"
+                        + " the member that is right with balsa dispute resolve (see docs/divergence.md), and look for"
                         + " code in the state machine"
                         + " that is not deterministic";
             case REPAIRED ->

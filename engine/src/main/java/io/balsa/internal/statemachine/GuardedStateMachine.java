@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs entries and queries on the {@link Service}. The embedder's code can read its command or query and nothing beyond, an interrupt that it
- * leaves behind is put aside, and what it throws ends the node or the query.
+ * leaves behind is put aside, and what it throws ends the node (Rule 18) or the query.
  *
  * <p>An entry takes three steps: {@link #reach} fires timers, {@link #begin} checks the session once for all commands, and {@link #next} applies
  * them and returns a block of results, until none is left. The first and the last may take several turns. Loop thread.

@@ -9,7 +9,7 @@ import io.balsa.simulator.Simulation;
 import java.util.Comparator;
 import java.util.List;
 
-/** Plays the operator of docs/disputes.md, who knows the right state. It acts only in a dispute that the nodes must not decide. */
+/** Plays the operator of docs/divergence.md, who knows the right state. It acts only in a dispute that the nodes must not decide. */
 final class Disputes {
     /** A command can time out, for instance while a failed snapshot waits for its retry. */
     private static final int MAX_INTERVENTIONS = 3;

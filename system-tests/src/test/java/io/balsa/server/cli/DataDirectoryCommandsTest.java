@@ -107,7 +107,7 @@ class DataDirectoryCommandsTest {
         Result result = run("backup", source, backup);
 
         assertThat(result.code()).isZero();
-        assertThat(result.err()).contains("warning: ", "docs/disputes.md");
+        assertThat(result.err()).contains("warning: ", "docs/divergence.md");
         Files.write(source.resolve("disputed"), Notes.write(Map.of()));
         assertThat(run("backup", source, folder.resolve("later")).err()).doesNotContain("warning");
     }

@@ -295,22 +295,22 @@ abstract class CommandSuite {
 
             eventually(() -> {
                 pair.replica(1).node().submitAndWait(ADD, TIMEOUT);
-                assertThat(expect(1, "status --config " + pair.file(1), "disputes.md", "balsa dispute resolve"))
+                assertThat(expect(1, "status --config " + pair.file(1), "divergence.md", "balsa dispute resolve"))
                         .containsPattern("2 +require +\\d{4}-\\S+ +1 +none");
             });
             pair.takeSnapshots(1);
             eventually(() -> {
                 Files.deleteIfExists(folder.resolve("backup"));
-                expect(0, "backup " + pair.directory(1) + " " + folder.resolve("backup"), "warning", "disputes.md");
+                expect(0, "backup " + pair.directory(1) + " " + folder.resolve("backup"), "warning", "divergence.md");
             });
             pair.replicas().forEach(Replica::close);
             String stopped = pair.directory(1) + " --committed all";
             expect(
                     0,
                     "replay " + stopped + pair.groupOption() + " --class " + Tally.class.getName() + "#forReplay",
-                    "disputes.md");
+                    "divergence.md");
             try (EmbeddedCluster next = new EmbeddedCluster(cluster.kind, folder.resolve("next"), 1, "")) {
-                expect(0, "restore " + stopped + " --config " + next.file(1), "disputes.md");
+                expect(0, "restore " + stopped + " --config " + next.file(1), "divergence.md");
             }
             pair.startAll();
             endDispute(pair, authority);

@@ -310,7 +310,7 @@ class ContinuousBackupTest {
                 running.awaitComplete();
             }
 
-            assertThat(running.output()).contains("warning", "disputes.md");
+            assertThat(running.output()).contains("warning", "divergence.md");
             assertThat(ranges().getFirst().base()).isZero();
         }
     }
