@@ -161,6 +161,8 @@
             <validValue name="STRICT" sinceVersion="14" description="ORDER, and switches guarded batches and held numbers on. So do the following changes">10</validValue>
             <validValue name="BEGIN_STRICT" sinceVersion="14" description="STRICT and BEGIN in one entry; never in a request">11</validValue>
             <validValue name="HOLD" sinceVersion="14" description="`command` stays usable until it is settled (Rule 71). The result is one byte: 1 if the client may release that number">12</validValue>
+            <validValue name="MANAGE" sinceVersion="15" description="STRICT, and lets the state machine list and end sessions (Rule 78); never in a request">13</validValue>
+            <validValue name="BEGIN_MANAGED" sinceVersion="15" description="MANAGE and BEGIN in one entry; never in a request">14</validValue>
         </enum>
         <enum name="MemberChange" encodingType="uint8">
             <validValue name="PUT">1</validValue>

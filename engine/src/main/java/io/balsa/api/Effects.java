@@ -5,7 +5,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The side effects available to a state machine: timers and messages to clients. Every replica must perform them at the same log position,
+ * The side effects available to a state machine: timers, messages to clients, and ending their sessions. Every replica must perform them at the same log position,
  * so they may be used only while a command is applied, a timer fires, or a session opens or ends.
  *
  * @see StateMachine#attach
@@ -42,6 +42,57 @@ public interface Effects {
      */
     default boolean send(long session, DirectBuffer message, int offset, int length) {
         throw new UnsupportedOperationException(getClass().getName() + " sends no messages");
+    }
+
+    /**
+     * Sends one message to every open session, as {@link #send} does, in the order of {@link #nextSession}.
+     *
+     * @return the number of those sessions; 0 unless {@link #canManageSessions}
+     * @throws IllegalStateException as {@link #schedule}
+     */
+    default int sendToAllSessions(DirectBuffer message, int offset, int length) {
+        int count = 0;
+        for (long session = nextSession(0); session != 0; session = nextSession(session)) {
+            count += send(session, message, offset, length) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /**
+     * Iterates over the open sessions in the order of their ids, which is the order in which they opened. Sessions may be ended during the
+     * iteration. Queries may call this too.
+     *
+     * <pre>{@code
+     * for (long session = effects.nextSession(0); session != 0; session = effects.nextSession(session)) { ... }
+     * }</pre>
+     *
+     * @param after 0 for the first session, or any id, whose session need not be open
+     * @return the lowest higher id of an open session; 0 if there is none, and unless {@link #canManageSessions}
+     */
+    default long nextSession(long after) {
+        throw new UnsupportedOperationException(getClass().getName() + " lists no sessions");
+    }
+
+    /**
+     * Evicts a session. From this call on it is not listed and gets no more messages; earlier ones are still delivered. It ends at the
+     * next log entry, which the leader appends at once, so the rest of a batch that is being applied still counts. There
+     * {@link StateMachine#onSessionEnded} is called with {@code EVICTED}. The client gets {@link MessageListener#onMissed}, and continues in
+     * a new session.
+     *
+     * @return false if there is no such open session, and unless {@link #canManageSessions}
+     * @throws IllegalStateException as {@link #schedule}
+     */
+    default boolean endSession(long session) {
+        throw new UnsupportedOperationException(getClass().getName() + " ends no sessions");
+    }
+
+    /**
+     * Whether {@link #sendToAllSessions}, {@link #nextSession} and {@link #endSession} work at this position of the log. That is so from the first
+     * session of a new cluster, and in an upgraded one once every member supports them. It is the same on every replica, and never becomes
+     * false again. Queries may ask too.
+     */
+    default boolean canManageSessions() {
+        return false;
     }
 
     /**

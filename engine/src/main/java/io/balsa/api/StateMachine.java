@@ -116,7 +116,7 @@ public interface StateMachine {
         CLOSED,
         /** Its client was silent for the session's timeout. */
         EXPIRED,
-        /** The cluster dropped it: it was open in the backup from which this cluster was restored. */
+        /** The state machine {@linkplain Effects#endSession ended} it, or it was open in the backup from which this cluster was restored. */
         EVICTED
     }
 

@@ -37,6 +37,9 @@ public final class BackupSessions {
     /** As {@link #ORDER}, and each session has its held numbers. */
     public static final long STRICT_ORDER = -17;
 
+    /** As {@link #STRICT_ORDER}, and the state machine may list and end these sessions. */
+    public static final long MANAGED = -18;
+
     private BackupSessions() {}
 
     public static void mark(ByteBuffer into, long mark) {
@@ -98,7 +101,10 @@ public final class BackupSessions {
         if (hasFeed(sessions)) {
             return afterRestore(withoutFeed(sessions));
         }
-        if (!hasMark(sessions, EVENTS) && !hasMark(sessions, ORDER) && !hasMark(sessions, STRICT_ORDER)) {
+        if (!hasMark(sessions, EVENTS)
+                && !hasMark(sessions, ORDER)
+                && !hasMark(sessions, STRICT_ORDER)
+                && !hasMark(sessions, MANAGED)) {
             return hasMark(sessions, EVICTED) ? sessions : new byte[0];
         }
         ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + sessions.length).order(ByteOrder.LITTLE_ENDIAN);

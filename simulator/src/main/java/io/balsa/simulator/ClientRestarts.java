@@ -78,7 +78,7 @@ public final class ClientRestarts {
         SessionTerms kept = isKeptAlive ? new SessionTerms(timeoutMs, resumes ? session : null, lastMessage) : null;
         RemoteProcess next = replace(client, chance, kept, !isKeptAlive);
         Hearer hearer = next.hearer();
-        if (hearer != null && session != null && lastMessage > 0) {
+        if (hearer != null && session != null && resumes) {
             hearer.resume(session.id(), lastMessage);
         }
         switch (chance.below(3)) {

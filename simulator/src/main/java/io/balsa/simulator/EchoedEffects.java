@@ -5,6 +5,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.StateMachineSchema;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -12,55 +13,85 @@ import org.jspecify.annotations.Nullable;
 /** Two instances of a state machine are given the same commands. What the first one does is done; the second one hears the same of it. */
 final class EchoedEffects {
     private final Simulation simulation;
+    private final Node node;
     private final Effects real;
     private final Consumer<String> onSchema;
     private final Transcript transcript;
     private final Deque<Boolean> answers = new ArrayDeque<>();
+    /** The sessions that the first instance has evicted, and the second not yet. */
+    private final TreeSet<Long> stillListed = new TreeSet<>();
+
     // Hashes of all that each instance has done.
     private long ofFirst;
     private long ofSecond;
 
-    EchoedEffects(Simulation simulation, Effects real, Transcript transcript, Consumer<String> onSchema) {
+    /** Of the input that is being applied; 0 between inputs. */
+    long index;
+
+    EchoedEffects(Simulation simulation, Node node, Effects real, Transcript transcript, Consumer<String> onSchema) {
         this.onSchema = onSchema;
         this.simulation = simulation;
+        this.node = node;
         this.real = real;
         this.transcript = transcript;
     }
 
     /** For the instance that is called first. */
     Effects first() {
-        return new WithSchema() {
-            @Override
-            public void checkCommandsWith(Consumer<Command> check) {
-                real.checkCommandsWith(check);
-            }
-
-            @Override
-            public void schedule(long timer, long atMs) {
-                ofFirst = fold(ofFirst, timer, atMs);
-                real.schedule(timer, atMs);
-            }
-
-            @Override
-            public boolean cancel(long timer) {
-                ofFirst = fold(ofFirst, timer, -1);
-                return told(real.cancel(timer));
-            }
-
-            @Override
-            public boolean send(long session, DirectBuffer message, int offset, int length) {
-                boolean isSent = real.send(session, message, offset, length);
-                ofFirst = fold(ofFirst, session, hashOf(message, offset, length));
-                if (isSent) {
-                    transcript.onMessage(session, message, offset, length);
-                    simulation.hearing.onSend(session, message, offset);
-                }
-                return told(isSent);
-            }
-        };
+        return new First();
     }
 
-    /** Whether both instances have set the same timers and sent the same messages. */
+    private final class First extends WithSchema {
+        @Override
+        public void checkCommandsWith(Consumer<Command> check) {
+            real.checkCommandsWith(check);
+        }
+
+        @Override
+        public void schedule(long timer, long atMs) {
+            ofFirst = fold(ofFirst, timer, atMs);
+            real.schedule(timer, atMs);
+        }
+
+        @Override
+        public boolean cancel(long timer) {
+            ofFirst = fold(ofFirst, timer, -1);
+            return told(real.cancel(timer));
+        }
+
+        @Override
+        public boolean send(long session, DirectBuffer message, int offset, int length) {
+            boolean isSent = real.send(session, message, offset, length);
+            ofFirst = fold(ofFirst, session, hashOf(message, offset, length));
+            if (isSent) {
+                transcript.onMessage(session, message, offset, length);
+                simulation.hearing.onSend(session, message, offset);
+            }
+            return told(isSent);
+        }
+
+        @Override
+        public long nextSession(long after) {
+            long next = real.nextSession(after);
+            if (index != 0 && real.canManageSessions()) {
+                simulation.observers().onNextSession(node, after, next, index);
+            }
+            return next;
+        }
+
+        @Override
+        public boolean endSession(long session) {
+            ofFirst = fold(ofFirst, session, -2);
+            boolean wasOpen = real.endSession(session);
+            if (wasOpen) {
+                stillListed.add(session);
+                simulation.observers().onEviction(node, session, index);
+            }
+            return wasOpen;
+        }
+    }
+
+    /** Whether both instances have set the same timers, sent the same messages and ended the same sessions. */
     boolean agree() {
         return ofFirst == ofSecond;
     }
@@ -101,6 +132,19 @@ final class EchoedEffects {
                 ofSecond = fold(ofSecond, session, hashOf(message, offset, length));
                 return !answers.isEmpty() && answers.remove();
             }
+
+            @Override
+            public long nextSession(long after) {
+                long next = real.nextSession(after);
+                Long evicted = stillListed.higher(after);
+                return evicted != null && (next == 0 || evicted < next) ? evicted : next;
+            }
+
+            @Override
+            public boolean endSession(long session) {
+                ofSecond = fold(ofSecond, session, -2);
+                return stillListed.remove(session);
+            }
         };
     }
 
@@ -113,6 +157,11 @@ final class EchoedEffects {
                 onSchema.accept(schema.text());
             }
             return isStored;
+        }
+
+        @Override
+        public boolean canManageSessions() {
+            return real.canManageSessions();
         }
 
         @Override

@@ -9,7 +9,7 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Who hears the messages of the state machine in one process. Now and then there is no room, by chance. Each message names its session and its
- * number, as the state machine counts them.
+ * number, as the state machine counts them. A broadcast has such a pair for each recipient.
  *
  * @hidden Internal, not part of the API.
  */
@@ -17,12 +17,16 @@ public final class Hearer implements MessageTaker {
     /** Bytes of a message. */
     public static final int LENGTH = 2 * Long.BYTES;
 
+    /** In place of a session: a broadcast. The number is that of the pairs which follow. */
+    public static final long BROADCAST = -1;
+
     /** One of so many is refused. */
     private static final int ROOM = 12;
 
     private final Simulation simulation;
     private final String process;
     private final Chance chance;
+    private long resumedSession;
     private long session;
     private long number;
     private boolean hasMissed;
@@ -34,9 +38,10 @@ public final class Hearer implements MessageTaker {
         this.chance = chance;
     }
 
-    /** Its process resumes a session after that message. */
+    /** Its process resumes a session after that message; 0 for none. */
     void resume(long resumed, long lastNumber) {
-        session = resumed;
+        resumedSession = resumed;
+        session = lastNumber == 0 ? 0 : resumed;
         number = lastNumber;
     }
 
@@ -44,6 +49,19 @@ public final class Hearer implements MessageTaker {
     public static void write(MutableDirectBuffer into, long session, long number) {
         into.putLong(0, session, ByteOrder.LITTLE_ENDIAN);
         into.putLong(Long.BYTES, number, ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** The offset of the pair for a recipient, who has one of two ids. The head of a broadcast if it has none. */
+    static int find(DirectBuffer message, int offset, long id, long otherId) {
+        long pairs = sessionOf(message, offset) == BROADCAST ? numberOf(message, offset) : 0;
+        int found = offset;
+        for (int at = offset + LENGTH; at <= offset + pairs * LENGTH; at += LENGTH) {
+            if (sessionOf(message, at) == id) {
+                return at;
+            }
+            found = sessionOf(message, at) == otherId ? at : found;
+        }
+        return found;
     }
 
     static long sessionOf(DirectBuffer message, int offset) {
@@ -59,8 +77,9 @@ public final class Hearer implements MessageTaker {
         if (chance.below(ROOM) == 0) {
             return false;
         }
-        long toSession = sessionOf(message.buffer(), message.offset());
-        long toNumber = numberOf(message.buffer(), message.offset());
+        int at = find(message.buffer(), message.offset(), message.session(), resumedSession);
+        long toSession = sessionOf(message.buffer(), at);
+        long toNumber = numberOf(message.buffer(), at);
         simulation.note("%s hears message %d to session %d", process, toNumber, toSession);
         simulation.coverage().exercised(Coverage.Feature.MESSAGE);
         simulation.observers().onMessage(this, toSession, toNumber);

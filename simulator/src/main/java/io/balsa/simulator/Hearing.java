@@ -39,7 +39,11 @@ public final class Hearing {
 
     void onSend(long session, DirectBuffer message, int offset) {
         if (hasBegun) {
-            newest.put(session, Math.max(newest.get(session), Hearer.numberOf(message, offset)));
+            newest.put(
+                    session,
+                    Math.max(
+                            newest.get(session),
+                            Hearer.numberOf(message, Hearer.find(message, offset, session, session))));
         }
     }
 

@@ -56,6 +56,20 @@ public interface NodeObserver {
     default void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {}
 
     /**
+     * At that index, the state machine has evicted a session.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onEviction(Node node, long session, long index) {}
+
+    /**
+     * At that index, the state machine was told which session follows another; 0 for none.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onNextSession(Node node, long after, long next, long index) {}
+
+    /**
      * The state machine is about to get an input other than a command.
      *
      * @hidden Internal, not part of the API.

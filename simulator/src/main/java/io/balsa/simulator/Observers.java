@@ -92,6 +92,14 @@ final class Observers {
         tell(node, observer -> observer.onSessionEvent(node, session, end, index));
     }
 
+    void onEviction(Node node, long session, long index) {
+        tell(node, observer -> observer.onEviction(node, session, index));
+    }
+
+    void onNextSession(Node node, long after, long next, long index) {
+        tell(node, observer -> observer.onNextSession(node, after, next, index));
+    }
+
     void onEvent(Node node, SimEvent event) {
         tell(node, observer -> observer.onEvent(node, event));
     }

@@ -119,7 +119,7 @@ final class Replica implements StateMachine {
 
     @Override
     public void attach(Effects effects) {
-        echoed = new EchoedEffects(simulation, effects, transcript, text -> node.host().schema = text);
+        echoed = new EchoedEffects(simulation, node, effects, transcript, text -> node.host().schema = text);
         first.attach(echoed.first());
         second.attach(echoed.second());
         node.host().highestVersion = first.highestVersion();
@@ -133,6 +133,7 @@ final class Replica implements StateMachine {
         simulation.observers().onEvent(node, SimEvent.timer(timer, index, clusterTimeMs));
         coverage.exercised(Coverage.Feature.TIMER);
         transcript.onTimer(timer, index, clusterTimeMs);
+        beginEffects(index);
         first.onTimer(timer, index, clusterTimeMs);
         second.onTimer(timer, index, clusterTimeMs);
         appliedStateHash = hashOf(first);
@@ -146,10 +147,12 @@ final class Replica implements StateMachine {
     public void onTimeReset(TimeReset reset) {
         simulation.observers().onEvent(node, SimEvent.reset(reset));
         transcript.onTimeReset(reset);
+        beginEffects(reset.index());
         first.onTimeReset(reset);
         second.onTimeReset(reset);
         appliedStateHash = hashOf(first);
         require(hashOf(second) == appliedStateHash, "two states after the reset of the time at", reset.index());
+        requireSameEffects(reset.index());
         lastCommand = 0;
     }
 
@@ -182,6 +185,7 @@ final class Replica implements StateMachine {
     private void onEvent(String kind, long index, Consumer<StateMachine> event) {
         requireState("a " + kind);
         long before = hashOf(first);
+        beginEffects(index);
         event.accept(first);
         event.accept(second);
         long hash = hashOf(first);
@@ -201,6 +205,7 @@ final class Replica implements StateMachine {
         }
         simulation.onApply(node, command);
         transcript.onCommand(command);
+        beginEffects(command.index());
         first.apply(command, result.over(writer));
         second.apply(command, repeated.over(null));
         // A rejection stays intact, or the node would apply the rest of its batch and differ in its state too.
@@ -508,7 +513,14 @@ final class Replica implements StateMachine {
         return appliedStateHash;
     }
 
+    private void beginEffects(long index) {
+        if (echoed != null) {
+            echoed.index = index;
+        }
+    }
+
     private void requireSameEffects(long index) {
+        beginEffects(0);
         require(echoed == null || echoed.agree(), "two sets of messages or timers at", index);
     }
 

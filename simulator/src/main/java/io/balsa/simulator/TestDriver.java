@@ -145,7 +145,7 @@ public final class TestDriver<C, Q, R> {
         replica.hold(false);
     }
 
-    /** The session of one client. It stays open, however much time passes, until the test ends it. */
+    /** The session of one client. It stays open, however much time passes, until the test or the state machine ends it. */
     public final class Session {
         private final DrivenReplica.Client client;
 
@@ -181,6 +181,11 @@ public final class TestDriver<C, Q, R> {
         /** How many messages to this session were longer than their limit. A listener is told of a gap in place of each. */
         public int missedMessages() {
             return client.missed;
+        }
+
+        /** False once the test has ended the session, or the state machine has evicted it. */
+        public boolean isOpen() {
+            return replica.isOpen(client);
         }
 
         /** Ends the session with the reason {@code CLOSED}. */

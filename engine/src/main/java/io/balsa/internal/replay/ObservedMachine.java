@@ -199,6 +199,25 @@ final class ObservedMachine implements StateMachine {
         }
 
         @Override
+        public long nextSession(long after) {
+            return effects.nextSession(after);
+        }
+
+        @Override
+        public boolean endSession(long session) {
+            boolean wasOpen = effects.endSession(session);
+            if (wasOpen) {
+                observer.onEvicted(session, index);
+            }
+            return wasOpen;
+        }
+
+        @Override
+        public boolean canManageSessions() {
+            return effects.canManageSessions();
+        }
+
+        @Override
         public boolean declareSchema(StateMachineSchema schema) {
             return effects.declareSchema(schema);
         }

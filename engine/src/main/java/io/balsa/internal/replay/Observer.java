@@ -30,4 +30,6 @@ public interface Observer {
 
     /** Only if the timer was pending. */
     default void onCancelled(long timer, long index) {}
+
+    default void onEvicted(long session, long index) {}
 }

@@ -79,6 +79,14 @@ final class Outputs implements Observer {
         }
     }
 
+    @Override
+    public void onEvicted(long session, long index) {
+        add(~index, -session);
+        if (lines != null) {
+            lines.add("ends session " + session);
+        }
+    }
+
     private void add(long index, DirectBuffer bytes, int length) {
         add(index, (long) length << Integer.SIZE ^ (length == 0 ? 0 : checksum.of(bytes, 0, length)));
     }

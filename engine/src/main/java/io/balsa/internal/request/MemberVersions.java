@@ -5,6 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.core.Raft;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import org.agrona.collections.Int2IntHashMap;
 
 /** Which version of the schema each member spoke last, so that nobody is sent what it does not know. Loop thread. */
@@ -13,6 +14,23 @@ public final class MemberVersions {
 
     private final Int2IntHashMap versions = new Int2IntHashMap(UNKNOWN);
     private int lowest = MessageHeaderEncoder.SCHEMA_VERSION;
+    private IntUnaryOperator hosts = _ -> UNKNOWN;
+
+    /** On a host, what the process of a member speaks can be known before its replica has said anything. */
+    public void useHosts(IntUnaryOperator versionsOfHosts) {
+        hosts = versionsOfHosts;
+    }
+
+    /** Whether a member's host was last heard with an earlier version than that. */
+    boolean isAnyHostBefore(int version, Raft raft) {
+        for (Member member : raft.membership().all()) {
+            int ofHost = hosts.applyAsInt(member.id());
+            if (ofHost != UNKNOWN && ofHost < version) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     /** A member was heard. */
     public void onHeard(int member, int version) {

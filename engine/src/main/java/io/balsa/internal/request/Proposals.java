@@ -422,12 +422,13 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         return cluster.hasUpgrades() ? upgrades().entries.beforeRequest() : 0;
     }
 
-    /** Appends the version and schema of the state machine, and the wire version of an older member, if they are due. */
+    /** Appends the version and schema of the state machine, the wire version of an older member, and the switch to managed sessions, if they are due. */
     public void proposeSchema() {
         if (cluster.hasUpgrades()) {
             upgrades().poll();
         }
         sessions.recordOlderMember();
+        sessions.switchManagementOn();
     }
 
     /** Counts what this turn appended. */

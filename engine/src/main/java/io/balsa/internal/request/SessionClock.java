@@ -192,6 +192,9 @@ public final class SessionClock implements ClockSteps {
 
     /** Leader: how long until the state machine needs an entry, for a timer or the end of a session; {@link Long#MAX_VALUE} for never. */
     public long msUntilEntry() {
+        if (service.hasEvictions()) {
+            return 0;
+        }
         long timerMs = service.nextTimerMs();
         long untilMs =
                 timerMs == Long.MAX_VALUE ? timerMs : timerMs - context.clock().nowMs();

@@ -47,6 +47,9 @@ final class SessionRequests {
     /** Of the last entry from {@link #recordOlderMember}. */
     private long recordedIndex;
 
+    /** In which {@link #switchManagementOn} appended its entry. */
+    private long managedTerm;
+
     SessionRequests(LoopContext context, Service service, MemberVersions versions, SessionClock clock) {
         this.context = context;
         this.raft = context.raft();
@@ -112,7 +115,10 @@ final class SessionRequests {
         if (!mayUseOrder() && isOrderImminent()) {
             return Reason.BUSY;
         }
-        if (!service.hasStrictOrder() && isSupportedByAll(Features.STRICT_ORDER)) {
+        if (!service.hasManagedSessions() && mayManage()) {
+            encode(request, SessionChange.BEGIN_MANAGED, true);
+            raft.members().requireVersion(Features.MANAGED_SESSIONS);
+        } else if (!service.hasStrictOrder() && isSupportedByAll(Features.STRICT_ORDER)) {
             encode(request, SessionChange.BEGIN_STRICT, true);
         } else if (!service.hasOrder() && (mayUseOrder() || mayAssume(Features.ORDER))) {
             encode(request, SessionChange.BEGIN_ORDERED, true);
@@ -238,6 +244,31 @@ final class SessionRequests {
         }
     }
 
+    /** Rule 78: a member of an earlier release stops at the entry. A new cluster does not wait for a member that is away. */
+    private boolean mayManage() {
+        int version = Features.MANAGED_SESSIONS;
+        return isSupportedByAll(version) || (mayAssume(version) && !versions.isAnyHostBefore(version, raft));
+    }
+
+    /** After an upgrade, the open sessions may last for ever, so the switch cannot wait for a new one. */
+    void switchManagementOn() {
+        if (service.hasManagedSessions()
+                || service.sessions() == 0
+                || !raft.takesCommands()
+                || managedTerm == raft.term()
+                || service.reachedTerm() != raft.term()
+                || !mayManage()) {
+            return;
+        }
+        UnsafeBuffer payload = new UnsafeBuffer(new byte[WITH_TERMS]);
+        new SessionEntryEncoder().wrap(payload, 0).change(SessionChange.MANAGE);
+        raft.origin(0, 0, context.clock().nowMs());
+        if (raft.append(EntryType.SESSION, payload, 0, WITH_TERMS) > 0) {
+            managedTerm = raft.term();
+            raft.members().requireVersion(Features.MANAGED_SESSIONS);
+        }
+    }
+
     /** A session waits until earlier terms are applied, which its own entry could not overtake. In a new log it then waits briefly for the last member. */
     private boolean isOrderImminent() {
         if (service.reachedTerm() != raft.term()) {
@@ -300,6 +331,9 @@ final class SessionRequests {
     void poll() {
         if (service.hasSessionEvents()) {
             requireVersion(service.hasOrder(), service.hasStrictOrder());
+        }
+        if (service.hasManagedSessions()) {
+            raft.members().requireVersion(Features.MANAGED_SESSIONS);
         }
         if (service.hasKeptLog()) {
             raft.members().requireVersion(Features.KEPT_LOG);

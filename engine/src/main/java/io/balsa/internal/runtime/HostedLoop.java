@@ -5,6 +5,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.request.Authorizer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import org.agrona.DirectBuffer;
 
 /** The operations between turns with which a host schedules a loop that it does not turn all the time. Nodes use none of them. */
@@ -18,6 +19,11 @@ public record HostedLoop(NodeLoop loop) {
     public void refuseCommandsWhile(BooleanSupplier isOverloaded) {
         loop.pendingCalls().refuseCommandsWhile(isOverloaded);
         loop.parts.proposals.refuseCommandsWhile(isOverloaded);
+    }
+
+    /** Sets the source of each host's wire version, which is 0 while unknown. Before the first turn. */
+    public void useHostVersions(IntUnaryOperator versions) {
+        loop.parts.admission.versions().useHosts(versions);
     }
 
     /** Before each turn of a loop that is not turned all the time. */

@@ -103,6 +103,10 @@ final class Digest {
         effects = mix(mix(effects, timer), index);
     }
 
+    void addEviction(long session) {
+        effects = mix(effects, -session);
+    }
+
     long value() {
         return mix(mix(1, effects), Integer.toUnsignedLong(checksum()));
     }

@@ -93,7 +93,7 @@ public final class DrivenReplica implements Outbox {
         define(caller);
         Client client = new Client(applier.index() + 1, caller);
         clients.put(client.id, client);
-        changeSession(client, SessionChange.BEGIN_STRICT, 1, NEVER_MS);
+        changeSession(client, SessionChange.BEGIN_MANAGED, 1, NEVER_MS);
         return client;
     }
 
@@ -303,7 +303,20 @@ public final class DrivenReplica implements Outbox {
         append(type, payload, 0, 0, 0);
     }
 
+    /** Like a leader, it follows an eviction with another entry. That has no result, but reuses the buffer of this one. */
     private ResultBlock append(EntryType type, DirectBuffer payload, long session, long sequence, int callerId) {
+        ResultBlock result = appendOne(type, payload, session, sequence, callerId);
+        if (!applier.service.hasEvictions()) {
+            return result;
+        }
+        ResultBlock kept = new ResultBlock();
+        kept.single(new UnsafeBuffer(copy(result.buffer(), result.offset(), result.length())), 0, result.length())
+                .at(result.index(), term, false);
+        appendOne(EntryType.NO_OP, NO_PAYLOAD, 0, 0, 0);
+        return kept;
+    }
+
+    private ResultBlock appendOne(EntryType type, DirectBuffer payload, long session, long sequence, int callerId) {
         requireRunning();
         UnsafeBuffer bytes = new UnsafeBuffer(new byte[EntryFrame.frameLength(payload.capacity())]);
         writer.origin(session, sequence, now.toEpochMilli()).caller(callerId);
@@ -333,8 +346,12 @@ public final class DrivenReplica implements Outbox {
         }
     }
 
+    public boolean isOpen(Client client) {
+        return applier.service.publicIdOf(client.id) != 0;
+    }
+
     private void requireOpen(Client client) {
-        if (applier.service.publicIdOf(client.id) == 0) {
+        if (!isOpen(client)) {
             throw new IllegalStateException("session " + client.id + " has ended; open another one");
         }
     }

@@ -34,7 +34,7 @@ public final class Service {
     private final SessionConfig config;
     private final ServiceEffects effects;
     private final SessionLimits limits;
-    private final Consumer<Session> onExpired = session -> reportEnded(session, SessionEnd.EXPIRED);
+    private final Consumer<Session> onExpired = this::onExpired;
     private final boolean wantsSessionEvents;
     private final StoredSchemas schemas = new StoredSchemas();
     private Timers timers = new Timers();
@@ -223,10 +223,38 @@ public final class Service {
         if (sessions.hasEvicted()) {
             sessions.takeEvicted().forEach(session -> reportEnded(session, SessionEnd.EVICTED));
         }
+        endEvicted();
         sessions.reach(sessionTimeMs(), onExpired);
         if (entry.isBatch()) {
             sessions.onBatch();
         }
+    }
+
+    private void onExpired(Session session) {
+        reportEnded(session, SessionEnd.EXPIRED);
+        // Before the next one expires, because the state machine may just have evicted that.
+        endEvicted();
+    }
+
+    /** Rule 78: not inside the call that evicts, so that callbacks do not nest and batches stay whole. */
+    private void endEvicted() {
+        while (sessions.hasEvictions()) {
+            reportEnded(sessions.endFirstEvicted(sessionTimeMs()), SessionEnd.EVICTED);
+        }
+    }
+
+    /** Whether the state machine has evicted a session, which needs another entry to end. */
+    public boolean hasEvictions() {
+        return sessions.hasEvictions();
+    }
+
+    /** Whether an entry has let the state machine list and end sessions (Rule 78). */
+    public boolean hasManagedSessions() {
+        return sessions.areManaged();
+    }
+
+    Sessions sessionTable() {
+        return sessions;
     }
 
     /** First index of the last entry that has begun in this process; 0 for none. */

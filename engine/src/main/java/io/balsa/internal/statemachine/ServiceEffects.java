@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The calls that a state machine makes to the engine: timers, messages and its schema. Loop thread. */
+/** The calls that a state machine makes to the engine: timers, messages, sessions and its schema. Loop thread. */
 final class ServiceEffects implements Effects {
     private static final FailureLog LOG = new FailureLog("io.balsa.node");
 
@@ -27,6 +27,7 @@ final class ServiceEffects implements Effects {
     private final SessionMessage message = new SessionMessage();
     private boolean isApplying;
     private long longMessages;
+    private long earlyCalls;
 
     ServiceEffects(Service service, SessionConfig config) {
         this.service = service;
@@ -89,7 +90,7 @@ final class ServiceEffects implements Effects {
         requireApplying();
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
         Session to = service.findPublicSession(session);
-        if (to == null) {
+        if (to == null || to.isEvicted) {
             return false;
         }
         to.messages(to.messages() + 1);
@@ -113,11 +114,54 @@ final class ServiceEffects implements Effects {
         return true;
     }
 
+    @Override
+    public int sendToAllSessions(DirectBuffer buffer, int offset, int length) {
+        requireApplying();
+        Objects.checkFromIndexSize(offset, length, buffer.capacity());
+        return Effects.super.sendToAllSessions(buffer, offset, length);
+    }
+
+    @Override
+    public long nextSession(long after) {
+        return mayManage() ? service.sessionTable().nextPublicId(after) : 0;
+    }
+
+    @Override
+    public boolean endSession(long session) {
+        requireApplying();
+        Session open = mayManage() ? service.findPublicSession(session) : null;
+        if (open == null || open.isEvicted) {
+            return false;
+        }
+        service.sessionTable().evict(open);
+        if (service.digest != null) {
+            service.digest.addEviction(session);
+        }
+        return true;
+    }
+
+    @Override
+    public boolean canManageSessions() {
+        return service.hasManagedSessions();
+    }
+
+    /** An exception would stop every replica, so a call that comes too early only finds no session. */
+    private boolean mayManage() {
+        if (!canManageSessions() && service.sessions() > 0) {
+            LOG.warn(
+                    "the state machine cannot list, end or send to all sessions after index " + service.reachedIndex()
+                            + ", because the leader had not heard every member run Balsa 0.5.0 or later;"
+                            + " check Effects.canManageSessions() (see docs/sessions.md)",
+                    ++earlyCalls);
+        }
+        return canManageSessions();
+    }
+
     /** At any other time the replicas would not do the same. */
     private void requireApplying() {
         if (!isApplying) {
             throw new IllegalStateException(
-                    "timers are set and messages sent only while a command is applied or a timer fires,"
+                    "timers are set, messages sent and sessions ended only while a command is applied or a timer fires,"
                             + " or a session opens or ends");
         }
     }

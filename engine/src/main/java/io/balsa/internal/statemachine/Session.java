@@ -12,6 +12,10 @@ final class Session {
     private static final int TERMS_LENGTH = 3 * Long.BYTES + 2 * Integer.BYTES;
     private static final int ORDER_LENGTH = Long.BYTES + 1 + Integer.BYTES;
 
+    // Flags in a snapshot.
+    private static final int HAS_CHAIN = 1;
+    private static final int IS_EVICTED = 2;
+
     final long id;
     final RetainedResults results;
     /** Its key in the queue of {@link Sessions}: never later than {@link #endsAtMs}. Not replicated. */
@@ -40,6 +44,9 @@ final class Session {
     /** Null while no number is held. */
     @Nullable
     HeldNumbers held;
+
+    /** Whether the state machine has asked to end it, which the next entry does (Rule 78). */
+    boolean isEvicted;
 
     /** How long it is remembered after its last command, or after its end. */
     final long timeoutMs;
@@ -203,12 +210,14 @@ final class Session {
 
     /** Follows {@link #writeTerms} once the order is on. */
     void writeOrder(ByteBuffer into) {
-        into.putLong(nextNumber).put((byte) (hasChain ? 1 : 0));
+        into.putLong(nextNumber).put((byte) ((hasChain ? HAS_CHAIN : 0) | (isEvicted ? IS_EVICTED : 0)));
     }
 
     void readOrder(ByteBuffer from) {
         nextNumber = from.getLong();
-        hasChain = from.get() != 0;
+        int flags = from.get();
+        hasChain = (flags & HAS_CHAIN) != 0;
+        isEvicted = (flags & IS_EVICTED) != 0;
     }
 
     /** Only for the cache of the last session. */

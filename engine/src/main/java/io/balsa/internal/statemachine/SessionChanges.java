@@ -56,10 +56,13 @@ final class SessionChanges {
             if (kind.value() >= SessionChange.STRICT.value()) {
                 sessions.switchStrictOrderOn();
             }
+            if (kind.value() >= SessionChange.MANAGE.value()) {
+                sessions.switchManagementOn();
+            }
         }
         switch (kind) {
             case OPEN -> open();
-            case BEGIN, BEGIN_ORDERED, BEGIN_STRICT -> reply(open(), result);
+            case BEGIN, BEGIN_ORDERED, BEGIN_STRICT, BEGIN_MANAGED -> reply(open(), result);
             case SETTLE, RESOLVE -> settle(claim(sessions.find(change.session())), result);
             case KEEP_ALIVE -> reply(keepAlive(claim(sessions.find(change.session()))), result);
             case CLOSE -> reply(close(claim(sessions.find(change.session()))), result);

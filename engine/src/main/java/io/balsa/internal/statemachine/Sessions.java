@@ -60,9 +60,16 @@ final class Sessions {
     /** The sessions of a backup, from the restore until {@link #takeEvicted}. */
     private byte @Nullable [] backup;
 
+    /** The public ids of the open sessions that are not evicted; null until the state machine asks. */
+    private @Nullable SessionList listed;
+
+    /** The open sessions that the next entry ends, by their public ids; null for none. */
+    private @Nullable TreeMap<Long, Session> evicted;
+
     private boolean hasEvents;
     private boolean hasOrder;
     private boolean hasStrictOrder;
+    private boolean areManaged;
 
     /** Of the last entry, once events are on. */
     private long term;
@@ -113,6 +120,55 @@ final class Sessions {
 
     void switchStrictOrderOn() {
         hasStrictOrder = true;
+    }
+
+    /** Whether the state machine may list and end sessions (Rule 78). Implies {@link #hasStrictOrder}. */
+    boolean areManaged() {
+        return areManaged;
+    }
+
+    void switchManagementOn() {
+        areManaged = true;
+    }
+
+    /** The lowest public id above that one, of a session that is open and not evicted; 0 for none. */
+    long nextPublicId(long after) {
+        if (listed == null) {
+            listed = new SessionList(byId.values().stream()
+                    .filter(session -> session.isOpen() && !session.isEvicted)
+                    .mapToLong(session -> session.publicId)
+                    .sorted()
+                    .toArray());
+        }
+        return listed.next(after);
+    }
+
+    /** Rule 78: an open session is to end at the next entry. */
+    void evict(Session session) {
+        session.isEvicted = true;
+        unlist(session);
+        evicted = evicted == null ? new TreeMap<>() : evicted;
+        evicted.put(session.publicId, session);
+    }
+
+    boolean hasEvictions() {
+        return evicted != null;
+    }
+
+    /** Ends the evicted session with the lowest public id, and returns it. Only if {@link #hasEvictions}. */
+    Session endFirstEvicted(long nowMs) {
+        TreeMap<Long, Session> all = Objects.requireNonNull(evicted);
+        Session session = Objects.requireNonNull(all.pollFirstEntry()).getValue();
+        evicted = all.isEmpty() ? null : all;
+        session.isEvicted = false;
+        end(session, 0, nowMs);
+        return session;
+    }
+
+    private void unlist(Session session) {
+        if (listed != null) {
+            listed.remove(session.publicId);
+        }
     }
 
     /** As {@link Session#hold}. */
@@ -177,6 +233,11 @@ final class Sessions {
             resumed = resumed == null ? new Long2ObjectHashMap<>() : resumed;
             resumed.put(session.publicId, session);
         }
+        if (session.isEvicted) {
+            evict(session);
+        } else if (listed != null && session.isOpen()) {
+            listed.add(session.publicId);
+        }
         enqueue(session);
         nextLookMs = Math.min(nextLookMs, session.endsAtMs());
     }
@@ -185,6 +246,7 @@ final class Sessions {
     void end(Session session, long successor, long nowMs) {
         session.holder = successor;
         session.touch(nowMs);
+        unlist(session);
         listEnded(session);
         if (resumed != null) {
             resumed.remove(session.publicId);
@@ -224,6 +286,9 @@ final class Sessions {
     }
 
     private void forget(Session session) {
+        if (session.isOpen()) {
+            unlist(session);
+        }
         discardResults(session);
         byId.remove(session.id);
         recent = null;
@@ -255,6 +320,8 @@ final class Sessions {
         byEnd.clear();
         resumed = null;
         ended = null;
+        listed = null;
+        evicted = null;
         recent = null;
         return open;
     }
@@ -374,6 +441,9 @@ final class Sessions {
     }
 
     private long mark() {
+        if (areManaged) {
+            return BackupSessions.MANAGED;
+        }
         if (hasStrictOrder) {
             return BackupSessions.STRICT_ORDER;
         }
@@ -381,7 +451,8 @@ final class Sessions {
     }
 
     private void readMark(byte[] content) {
-        hasStrictOrder = BackupSessions.hasMark(content, BackupSessions.STRICT_ORDER);
+        areManaged = BackupSessions.hasMark(content, BackupSessions.MANAGED);
+        hasStrictOrder = areManaged || BackupSessions.hasMark(content, BackupSessions.STRICT_ORDER);
         hasOrder = hasStrictOrder || BackupSessions.hasMark(content, BackupSessions.ORDER);
     }
 

@@ -100,5 +100,8 @@ public final class Features {
     /** A {@code SnapshotRequest} for no bytes asks a member to keep its log. */
     public static final int LOG_HOLDS = 15;
 
+    /** The state machine lists and ends sessions. */
+    public static final int MANAGED_SESSIONS = 15;
+
     private Features() {}
 }

@@ -128,6 +128,25 @@ class OrderedDeliveryTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCommandThatEndsItsOwnSessionGetsItsMessageAndItsResult(boolean isKeptAlive) {
+        cluster.hearsSessions = true;
+        List<Node> all = List.copyOf(cluster.nodes.values());
+        all.forEach(cluster::kill);
+        all.forEach(node -> cluster.start(node.id));
+        startClient(isKeptAlive ? new SessionTerms(60_000, null, 0) : null, 1024);
+        turnsOfOneCommand(pending.forms());
+        long startNs = cluster.clock.nowNs();
+
+        call(pending.forms(), CallForms.SUBMIT, SessionRecorder.broadcastAndEnd(1, cluster.leader().adder.session));
+        awaitOutcomes();
+
+        long index = ((Outcome.Applied) outcomes.getLast().join()).index();
+        assertThat(recorder.places).isSorted().contains(10 * index + MESSAGE, 10 * index + COMMAND);
+        assertThat(cluster.clock.nowNs() - startNs).as("simulated time").isLessThan(100_000_000);
+    }
+
     @Test
     void messagesBeyondTheQueueAreAGap() {
         startClient(null, 1024);

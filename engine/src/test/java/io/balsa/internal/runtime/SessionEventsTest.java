@@ -272,13 +272,14 @@ class SessionEventsTest {
         nodes.aroundTransports = UnaryOperator.identity();
         nodes.start(3);
         cluster.pass(300);
+        long switchedAt = nodes.leader().loop.raft().lastIndex();
         Name after = cluster.keptAlive().session();
 
         assertEvents(before, OPENED);
         assertThat(nodes.leader().sessions.events)
                 .containsExactly(
-                        new SessionRecorder.Event(before.id(), OPENED, after.id()),
-                        new SessionRecorder.Event(neverClosed.id(), OPENED, after.id()),
+                        new SessionRecorder.Event(before.id(), OPENED, switchedAt),
+                        new SessionRecorder.Event(neverClosed.id(), OPENED, switchedAt),
                         new SessionRecorder.Event(after.id(), OPENED, after.id()));
     }
 }

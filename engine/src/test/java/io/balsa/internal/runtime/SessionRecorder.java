@@ -8,9 +8,12 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionRecorder implements StateMachine {
     static final long GREETING = 4711;
     static final String OPENED = "OPENED";
+    private static final int MANAGING_LENGTH = 2 * Long.BYTES + 1;
 
     final List<Event> events = new ArrayList<>();
     private final Adder adder;
@@ -28,6 +32,22 @@ final class SessionRecorder implements StateMachine {
 
     SessionRecorder(Adder adder) {
         this.adder = adder;
+    }
+
+    /** The command that adds a number, sends it to all sessions, and then ends one of them; 0 for none. */
+    static byte[] broadcastAndEnd(long number, long session) {
+        return ByteBuffer.allocate(MANAGING_LENGTH)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(number)
+                .putLong(session)
+                .array();
+    }
+
+    List<Long> listed() {
+        Effects attached = Objects.requireNonNull(effects);
+        return LongStream.iterate(attached.nextSession(0), session -> session != 0, attached::nextSession)
+                .boxed()
+                .toList();
     }
 
     List<String> of(long session) {
@@ -57,6 +77,11 @@ final class SessionRecorder implements StateMachine {
     @Override
     public void apply(Command command, ResultWriter result) {
         adder.apply(command, result);
+        if (command.length() == MANAGING_LENGTH) {
+            Effects attached = Objects.requireNonNull(effects);
+            attached.sendToAllSessions(command.buffer(), command.offset(), Long.BYTES);
+            attached.endSession(command.buffer().getLong(command.offset() + Long.BYTES, ByteOrder.LITTLE_ENDIAN));
+        }
     }
 
     @Override

@@ -71,6 +71,12 @@ abstract class Checker {
     /** The state machine hears that a session opens, or why it ends. */
     void onSessionEvent(NodeView node, long session, @Nullable SessionEnd end, long index) {}
 
+    /** The state machine has evicted a session. */
+    void onEviction(NodeView node, long session, long index) {}
+
+    /** The state machine was told which session follows another; 0 for none. */
+    void onNextSession(NodeView node, long after, long next, long index) {}
+
     /** A client learns what became of a command. */
     void onLookup(CommandId id, Outcome outcome) {}
 

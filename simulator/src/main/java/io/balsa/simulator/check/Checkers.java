@@ -78,6 +78,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             ReservesKept::new,
             TrueCallers::new,
             SessionsLast::new,
+            ManagedSessions::new,
             SessionEvents::new);
 
     private final ClusterView cluster;
@@ -283,6 +284,18 @@ public final class Checkers implements StepObserver, NodeObserver {
     @Override
     public void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {
         checkers.forEach(checker -> checker.onSessionEvent(cluster.node(node.id()), session, end, index));
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public void onEviction(Node node, long session, long index) {
+        checkers.forEach(checker -> checker.onEviction(cluster.node(node.id()), session, index));
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public void onNextSession(Node node, long after, long next, long index) {
+        checkers.forEach(checker -> checker.onNextSession(cluster.node(node.id()), after, next, index));
     }
 
     /** @hidden Internal, not part of the API. */

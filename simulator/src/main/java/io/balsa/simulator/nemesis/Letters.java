@@ -13,6 +13,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -26,22 +28,36 @@ import org.jspecify.annotations.Nullable;
  */
 final class Letters implements StateMachine {
     private static final int SHARE = 4;
+    private static final double SHARE_WITH_EVICTIONS = 0.15;
+    private static final int PERCENT = 100;
 
     private final Alarms alarms;
     private final boolean reportsSessions;
     private final boolean areLong;
+    private final int evictedPercent;
     private final TreeMap<Long, Long> sent = new TreeMap<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[LongOutput.MAX_LENGTH]);
     private @Nullable Effects effects;
 
     /**
      * {@code filling}: so many bytes more are in each snapshot. {@code reportsSessions}: session events send messages too. {@code areLong}: as
-     * {@link LongOutput} says.
+     * {@link LongOutput} says. {@code evictedPercent}: as {@link Parameter#EVICTED_PERCENT}.
      */
-    Letters(int filling, boolean reportsSessions, boolean areLong) {
+    Letters(int filling, boolean reportsSessions, boolean areLong, int evictedPercent) {
+        this.evictedPercent = evictedPercent;
         this.areLong = areLong;
         this.reportsSessions = reportsSessions;
         alarms = new Alarms(filling);
+    }
+
+    /** In some of the plans with messages. */
+    static Plan drawEvictions(Chance chance, Plan plan) {
+        Parameters parameters = plan.parameters();
+        if (parameters.get(Parameter.MESSAGES) == 0 || !chance.happens(SHARE_WITH_EVICTIONS)) {
+            return plan;
+        }
+        int percent = (int) chance.between(1, Parameter.EVICTED_PERCENT.most());
+        return plan.with(parameters.with(Parameter.EVICTED_PERCENT, percent));
     }
 
     @Override
@@ -57,12 +73,14 @@ final class Letters implements StateMachine {
         if (Math.floorMod(Chance.mix(command.index()), SHARE) == 0) {
             sendToAnother(command.session());
         }
+        manageSessions(command.index());
     }
 
     @Override
     public void onTimer(long timer, long index, long clusterTimeMs) {
         alarms.onTimer(timer, index, clusterTimeMs);
         sendToAnother(timer);
+        manageSessions(index + timer);
     }
 
     @Override
@@ -75,6 +93,7 @@ final class Letters implements StateMachine {
         if (reportsSessions) {
             send(session);
         }
+        manageSessions(index);
     }
 
     @Override
@@ -83,6 +102,35 @@ final class Letters implements StateMachine {
             sent.remove(session);
             sendToAnother(session);
         }
+        manageSessions(index + session);
+    }
+
+    /** Now and then, broadcasts and perhaps evicts one of the recipients. */
+    private void manageSessions(long occasion) {
+        int drawn = Math.floorMod(Chance.mix(~occasion), PERCENT);
+        if (drawn >= SHARE * evictedPercent) {
+            return;
+        }
+        Effects attached = Objects.requireNonNull(effects);
+        List<Long> open = new ArrayList<>();
+        for (long session = attached.nextSession(0); session != 0; session = attached.nextSession(session)) {
+            open.add(session);
+        }
+        broadcast(open);
+        if (drawn < evictedPercent && !open.isEmpty()) {
+            attached.endSession(open.get(Math.floorMod(Chance.mix(occasion), open.size())));
+        }
+    }
+
+    private void broadcast(List<Long> open) {
+        UnsafeBuffer pairs = new UnsafeBuffer(new byte[(1 + open.size()) * Hearer.LENGTH]);
+        Hearer.write(pairs, Hearer.BROADCAST, open.size());
+        int at = 0;
+        for (long session : open) {
+            at += Hearer.LENGTH;
+            Hearer.write(new UnsafeBuffer(pairs, at, Hearer.LENGTH), session, sent.merge(session, 1L, Long::sum));
+        }
+        Objects.requireNonNull(effects).sendToAllSessions(pairs, 0, pairs.capacity());
     }
 
     private void sendToAnother(long than) {

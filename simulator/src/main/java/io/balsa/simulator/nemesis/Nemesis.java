@@ -41,6 +41,7 @@ public final class Nemesis {
     private static final int DIVERGENCES = 48 << 20;
     private static final int DISPUTES = (55 << 20) + 70;
     private static final int LONG_OUTPUT = (53 << 20) + 0;
+    private static final int EVICTIONS = 78 << 20;
     private static final int FULL_DISKS = 46 << 20;
     private static final int REPAIRS = 50 << 20;
     private static final long MIN_GAP_MS = 100;
@@ -78,6 +79,7 @@ public final class Nemesis {
         Plan plan = DivergenceTrouble.draw(new Chance(seed).branch(DIVERGENCES), drawUnchecked(seed, nodes));
         plan = DisputeTrouble.draw(new Chance(seed).branch(DISPUTES), plan);
         plan = LongOutput.draw(new Chance(seed).branch(LONG_OUTPUT), plan);
+        plan = Letters.drawEvictions(new Chance(seed).branch(EVICTIONS), plan);
         plan = plan.and(new RepairTrouble(new Chance(seed).branch(REPAIRS), plan).draw());
         return SlowTransfers.draw(new Chance(seed).branch(SLOW_TRANSFERS), plan);
     }

@@ -111,6 +111,8 @@ public enum Parameter {
     RESERVED_PERCENT(0, 0, 30),
     /** 1: some results and messages exceed their limits, which differ between the members. */
     LONG_OUTPUT(0, 0, 1),
+    /** Of the commands, timers and session events: the state machine evicts a session. Above 0 it also broadcasts. Needs messages. */
+    EVICTED_PERCENT(0, 0, 10),
     /** {@code balsa.sessions.max-open}; 0: the default. */
     MAX_SESSIONS(0, 0, 4),
     /** When the steady load begins. */
@@ -151,6 +153,7 @@ public enum Parameter {
         APART.add(RESERVED_PERCENT);
         APART.add(MAX_SESSIONS);
         APART.add(LONG_OUTPUT);
+        APART.add(EVICTED_PERCENT);
         APART.add(FIRST_CALL_MS);
         APART.add(IDENTITIES);
         APART.add(RELEASE_PERCENT);

@@ -165,7 +165,11 @@ public final class Parameters {
     private StateMachine plainStateMachine() {
         int filling = get(Parameter.SNAPSHOT_FILL_BYTES);
         if (get(Parameter.MESSAGES) != 0) {
-            return new Letters(filling, get(Parameter.CLIENT_RESTARTS) != 0, get(Parameter.LONG_OUTPUT) != 0);
+            return new Letters(
+                    filling,
+                    get(Parameter.CLIENT_RESTARTS) != 0,
+                    get(Parameter.LONG_OUTPUT) != 0,
+                    get(Parameter.EVICTED_PERCENT));
         }
         return get(Parameter.SESSIONS) == 0 ? new Registers(filling) : new Alarms(filling);
     }

@@ -492,6 +492,12 @@ final class HostLinks implements Quiescence.Hosts {
         return peer != null && peer.version >= feature;
     }
 
+    /** The wire version with which another host was last heard; 0 if it was not. */
+    int versionOf(int id) {
+        Peer peer = byId.get(id);
+        return peer == null ? 0 : peer.version;
+    }
+
     /** See {@link FailedJoins}. The next heartbeats announce it. */
     void refuseReplicas(boolean refuses) {
         refusesReplicas = refuses;

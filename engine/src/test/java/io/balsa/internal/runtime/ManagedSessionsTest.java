@@ -1,0 +1,182 @@
+package io.balsa.internal.runtime;
+
+import static io.balsa.internal.client.Heard.MISSED;
+import static io.balsa.internal.runtime.SessionCluster.SESSION_MS;
+import static io.balsa.internal.runtime.SessionRecorder.GREETING;
+import static io.balsa.internal.runtime.SessionRecorder.OPENED;
+import static io.balsa.internal.runtime.SessionRecorder.broadcastAndEnd;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.Outcome;
+import io.balsa.internal.client.CallMethods;
+import io.balsa.internal.client.Heard;
+import io.balsa.internal.client.SessionCalls.Name;
+import io.balsa.internal.runtime.SessionCluster.Remote;
+import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.Features;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rule 78: the state machine lists its sessions, sends to all of them, and ends them. */
+class ManagedSessionsTest {
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    private final SessionCluster cluster = new SessionCluster();
+    private final TurnedCluster nodes = cluster.nodes;
+
+    private void assertListed(Name... expected) {
+        cluster.pass(200);
+        List<Long> ids = List.of(expected).stream().map(Name::id).toList();
+        assertThat(nodes.nodes.values())
+                .allSatisfy(node -> assertThat(node.sessions.listed()).isEqualTo(ids));
+    }
+
+    private void assertEvents(Name session, String... expected) {
+        cluster.pass(200);
+        SessionRecorder first = nodes.leader().sessions;
+        assertThat(first.of(session.id())).containsExactly(expected);
+        assertThat(nodes.nodes.values())
+                .allSatisfy(node -> assertThat(node.sessions.events).isEqualTo(first.events));
+    }
+
+    @Test
+    void theListFollowsOpeningResumingClosingAndExpiryAlsoAfterASnapshot() {
+        Remote resumed = cluster.keptAlive();
+        Name first = resumed.session();
+        Remote closed = cluster.client();
+        Name second = closed.session();
+        assertListed(first, second);
+        Remote crashed = cluster.keptAlive();
+        Name third = crashed.session();
+        resumed.crash();
+        cluster.resume(first, 0).session();
+        assertListed(first, second, third);
+
+        cluster.snapshotAll();
+        cluster.restartAll();
+        nodes.leader();
+        assertListed(first, second, third);
+
+        closed.submit(Adder.add(1)).asLong();
+        closed.close();
+        assertListed(first, third);
+        crashed.crash();
+        cluster.pass(SESSION_MS);
+        assertListed(first);
+    }
+
+    @Test
+    void aBroadcastReachesClientsAndNodes() {
+        Remote sender = cluster.client();
+        Remote other = cluster.keptAlive();
+        other.session();
+        Node node = nodes.follower();
+        Heard byNode = new Heard();
+        node.loop.deliverTo(byNode);
+        nodes.openSession(node);
+
+        sender.submit(broadcastAndEnd(7, 0)).asLong();
+        cluster.pass(200);
+
+        assertThat(List.of(sender.heard, other.heard, byNode))
+                .allSatisfy(heard -> assertThat(heard.numbers).containsExactly(GREETING, 7L));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anEvictedClientGetsItsLastMessageAndGoesOnInANewSession(boolean isKeptAlive) {
+        Remote victim = isKeptAlive ? cluster.keptAlive() : cluster.client();
+        Name session = victim.session();
+        cluster.pass(200);
+
+        cluster.client().submit(broadcastAndEnd(7, session.id())).asLong();
+
+        assertEvents(session, OPENED, "EVICTED");
+        assertThat(victim.heard.numbers).startsWith(GREETING, 7L, MISSED);
+        assertThat(victim.submit(Adder.add(1)).asLong()).isEqualTo(8);
+        assertThat(victim.session()).isNotEqualTo(session);
+    }
+
+    @Test
+    void aClientThatEvictsItselfHasEachCommandAppliedOnceAndInOrder() {
+        Remote client = cluster.client();
+        Name session = client.session();
+        var calls = new CallMethods(client.calls);
+        var evicting = calls.submit(broadcastAndEnd(1, session.id()), LONG);
+        var ofItsBatch = calls.submit(Adder.add(2), LONG);
+        cluster.pass(1);
+        var later = calls.submit(Adder.add(3), LONG);
+
+        assertThat(List.of(cluster.await(evicting), cluster.await(ofItsBatch), cluster.await(later)))
+                .allMatch(Outcome::isApplied);
+        assertThat(nodes.leader().adder.added).containsExactly(1L, 2L, 3L);
+        assertThat(nodes.leader().adder.session).isNotEqualTo(session.id());
+        assertEvents(session, OPENED, "EVICTED");
+    }
+
+    @Test
+    void anEvictedSessionCannotBeResumed() {
+        Remote victim = cluster.keptAlive();
+        Name session = victim.session();
+        victim.crash();
+        cluster.client().submit(broadcastAndEnd(1, session.id())).asLong();
+
+        assertThat(cluster.resume(session, 0).session()).isNotEqualTo(session);
+    }
+
+    @Test
+    void itBeginsOnceTheLastMemberIsUpgradedWithoutANewSession() {
+        Node old = nodes.follower();
+        nodes.kill(old);
+        nodes.aroundTransports = EarlierRelease.speaking(Features.MANAGED_SESSIONS - 1);
+        old = nodes.start(old.id);
+        cluster.pass(300);
+        Remote client = cluster.keptAlive();
+        Name session = client.session();
+        client.submit(broadcastAndEnd(1, session.id())).asLong();
+        assertListed();
+        assertEvents(session, OPENED);
+
+        // A leader that has never heard the old member must not take it for a new one.
+        nodes.aroundTransports = UnaryOperator.identity();
+        cluster.restartAll();
+        nodes.kill(Objects.requireNonNull(nodes.nodes.get(old.id)));
+        client.submit(Adder.add(1)).asLong();
+        assertListed();
+
+        nodes.start(old.id);
+        cluster.pass(300);
+        assertListed(session);
+        client.submit(broadcastAndEnd(2, 0)).asLong();
+        cluster.pass(200);
+        assertThat(client.heard.numbers).containsExactly(GREETING, 2L);
+    }
+
+    @Test
+    void aNewClusterDoesNotWaitForAMemberThatNeverRan() {
+        nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
+
+        assertListed(cluster.client().session());
+    }
+
+    @Test
+    void aRestoredClusterListsOnlyItsNewSessions() throws IOException {
+        Remote client = cluster.client();
+        Name session = client.session();
+        cluster.snapshotAll();
+        client.crash();
+
+        nodes.restore(nodes.store(1));
+        nodes.leader();
+
+        assertEvents(session, "EVICTED");
+        assertThat(nodes.leader().loop.service().hasManagedSessions()).isTrue();
+        assertListed(cluster.client().session());
+    }
+}

@@ -1,0 +1,27 @@
+package io.balsa.simulator.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.simulator.nemesis.Nemesis;
+import io.balsa.simulator.nemesis.Parameter;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The first seeds that draw broadcasts and evictions hold. */
+@Tag("thorough")
+class EvictionSeedsTest {
+    private static final int SEEDS = 12 * Integer.getInteger("test.effort", 1);
+
+    @Test
+    void everySeedHolds() {
+        assertThat(LongStream.iterate(1, seed -> seed + 1)
+                        .mapToObj(Nemesis::draw)
+                        .filter(plan -> plan.parameters().get(Parameter.EVICTED_PERCENT) != 0)
+                        .limit(SEEDS)
+                        .map(Run::of)
+                        .filter(result -> !result.isOk())
+                        .map(result -> result.failure() + "\n" + result.plan()))
+                .isEmpty();
+    }
+}
