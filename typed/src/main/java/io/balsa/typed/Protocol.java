@@ -443,7 +443,11 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
 
     static void writeCommandRejection(String cause, ResultWriter result) {
         byte[] bytes = (CommandStream.REJECTED_BECAUSE + cause).getBytes(StandardCharsets.UTF_8);
-        result.putBytes(bytes, 0, Math.min(bytes.length, MAX_REJECTION_LENGTH));
+        int length = Math.min(bytes.length, MAX_REJECTION_LENGTH);
+        while (length < bytes.length && (bytes[length] & 0xC0) == 0x80) {
+            length--; // not inside a character
+        }
+        result.putBytes(bytes, 0, length);
     }
 
     static void writeRejection(String explanation, ResultWriter result) {

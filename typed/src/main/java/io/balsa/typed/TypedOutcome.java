@@ -40,10 +40,10 @@ public sealed interface TypedOutcome<R> {
     }
 
     /**
-     * The cluster could not decode the command or query, or did not {@linkplain TypedStateMachine#accepts accept} it. Nothing changed.
+     * The cluster could not decode the command or query, or the state machine {@linkplain TypedStateMachine#reasonToReject rejected} it. Nothing changed.
      *
      * @param index as {@link Outcome.Applied#index()}; a rejected command is in the log too
-     * @param message names the component or check that refused it; for people, not for parsing
+     * @param message names the component or check that refused it, or ends with the state machine's reason; for people, not for parsing
      */
     record Rejected<R>(long index, String message) implements TypedOutcome<R> {
         @Override

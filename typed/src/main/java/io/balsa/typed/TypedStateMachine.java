@@ -91,12 +91,24 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     /**
      * Whether to apply a decoded command. If not, it is rejected like one that cannot be decoded. Must depend only on the
-     * command and the state.
+     * command and the state. To tell the caller why, override {@link #reasonToReject} instead.
      *
      * @return true unless overridden
      */
     protected boolean accepts(C command) {
         return true;
+    }
+
+    /**
+     * Why a decoded command is rejected instead of applied. The caller finds the reason at the end of
+     * {@link TypedOutcome.Rejected#message}, which is cut at about 1,000 bytes. Called before {@link #accepts}. Must change nothing, and
+     * decide only by its arguments and the replicated state. Replicas do not compare the text, so a release may reword it.
+     *
+     * @param entry as in {@link #apply(Object, Command)}
+     * @return null (the default) to apply the command
+     */
+    protected @Nullable String reasonToReject(C command, Command entry) {
+        return null;
     }
 
     /**
@@ -119,7 +131,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         return null;
     }
 
-    /** The timers of this state machine, for use in {@code apply} and in the callbacks. */
+    /** The timers and sessions of this state machine, for use in {@code apply} and in the callbacks. */
     protected final Effects effects() {
         if (effects == null) {
             throw new IllegalStateException("effects are available once a node runs this state machine");
@@ -131,6 +143,12 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     protected final boolean send(long session, R message) {
         byte[] bytes = protocol.encodeMessage(message, commandGate);
         return effects().send(session, new UnsafeBuffer(bytes), 0, bytes.length);
+    }
+
+    /** As {@link Effects#sendToAllSessions}. The message is encoded once. */
+    protected final int sendToAllSessions(R message) {
+        byte[] bytes = protocol.encodeMessage(message, commandGate);
+        return effects().sendToAllSessions(new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
     /**
@@ -172,6 +190,8 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         C command = commandGate.decode(entry);
         if (command == null) {
             Protocol.writeCommandRejection(commandGate.rejection(), result);
+        } else if (reasonToReject(command, entry) instanceof String reason) {
+            Protocol.writeCommandRejection(reason, result);
         } else if (!accepts(command)) {
             Protocol.writeCommandRejection(
                     "the state machine's accepts() returned false for this "

@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Command;
 import io.balsa.config.LimitsConfig;
@@ -38,6 +39,11 @@ class RejectionCauseTest {
         }
 
         @Override
+        protected @Nullable String reasonToReject(Order order, Command entry) {
+            return order.quantity() == 0 ? order.symbol() + ": no quantity at index " + entry.index() : null;
+        }
+
+        @Override
         protected Long apply(Order order, Command entry) {
             return ++state;
         }
@@ -64,6 +70,28 @@ class RejectionCauseTest {
             assertThat(cause(cluster, isBinary, new Unchecked("", 1, BigDecimal.ONE)))
                     .contains("accepts()", "Order");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theStateMachinesOwnReasonArrives(boolean isBinary) {
+        try (Simulation cluster = new Simulation(1, SimulationOptions.of(3).stateMachine(() -> new Book(isBinary)))) {
+            assertThat(cause(cluster, isBinary, new Unchecked("a", 0, BigDecimal.ONE)))
+                    .matches("the cluster rejected the command: a: no quantity at index \\d+");
+            assertThat(cause(cluster, isBinary, new Unchecked("", 0, BigDecimal.ONE)))
+                    .as("it takes precedence over accepts()")
+                    .contains("no quantity");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a", "aa"})
+    void aLongReasonIsCutBetweenCharactersAndNothingIsApplied(String prefix) {
+        var driver = TestDriver.of(Bank.protocol(Order.class, true), () -> new Book(true));
+
+        assertThatThrownBy(() -> driver.submit(new Order(prefix + "€".repeat(1000), 0, BigDecimal.ONE)))
+                .hasMessageEndingWith("€");
+        assertThat(driver.query("")).isZero();
     }
 
     @Test
