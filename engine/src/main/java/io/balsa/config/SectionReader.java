@@ -1,6 +1,5 @@
 package io.balsa.config;
 
-import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
@@ -173,15 +172,18 @@ public final class SectionReader {
         }
     }
 
-    /** True or false. */
+    /** True, yes or on; or false, no or off. Case and surrounding white space do not matter. */
     public boolean flag(String key) {
         ConfigValue value = find(key);
-        try {
-            return value != null && value.atKey("flag").getBoolean("flag");
-        } catch (ConfigException e) {
-            reject(key, "is neither true nor false; write one of them");
-            return false;
-        }
+        String word = value == null ? "false" : String.valueOf(value.unwrapped());
+        return switch (word.strip().toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on" -> true;
+            case "false", "no", "off" -> false;
+            default -> {
+                reject(key, "is neither true nor false; write one of them");
+                yield false;
+            }
+        };
     }
 
     /** A reader for each element of a list of objects. */

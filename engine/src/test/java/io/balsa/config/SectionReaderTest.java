@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,16 @@ class SectionReaderTest {
         assertThat(in.flag("b")).isFalse();
         in.flag("c");
         assertThat(in.isRejected("c")).isTrue();
+    }
+
+    @Test
+    void aFlagMayHaveAnyCaseAndBlanks() {
+        SectionReader in = reader("a = TRUE, b = False, c = \" Yes \", d = OFF, e = On, f = NO, g = [true]");
+        assertThat(Stream.of("a", "b", "c", "d", "e", "f").map(in::flag))
+                .containsExactly(true, false, true, false, true, false);
+        assertThat(Stream.of("a", "b", "c", "d", "e", "f")).noneMatch(in::isRejected);
+        in.flag("g");
+        assertThat(in.isRejected("g")).isTrue();
     }
 
     @Test

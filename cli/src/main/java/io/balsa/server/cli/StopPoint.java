@@ -8,6 +8,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,8 @@ final class StopPoint {
     /** The name of a zone may follow, and is ignored. */
     private static final Pattern OFFSET = Pattern.compile("(?i)(?:UTC|GMT)?(Z|[+-][\\d:]+)(?:\\s+[a-z]{3,5}|\\[.+])?");
 
-    private final ZoneId zone;
-    private final LocalDateTime now;
+    private final Supplier<@Nullable ZoneId> localZone;
+    private final Instant now;
 
     @Option(names = "--to-index", paramLabel = "N", description = "Stop after the entry with this log index.")
     private @Nullable Long index;
@@ -36,7 +37,7 @@ final class StopPoint {
     private @Nullable String time;
 
     StopPoint() {
-        this(ZoneId.systemDefault());
+        this(LocalZone::find, Instant.now());
     }
 
     /** @param zone of a time that is given without an offset */
@@ -45,8 +46,12 @@ final class StopPoint {
     }
 
     StopPoint(ZoneId zone, Instant now) {
-        this.zone = zone;
-        this.now = LocalDateTime.ofInstant(now, zone);
+        this(() -> zone, now);
+    }
+
+    private StopPoint(Supplier<@Nullable ZoneId> localZone, Instant now) {
+        this.localZone = localZone;
+        this.now = now;
     }
 
     boolean isGiven() {
@@ -88,7 +93,19 @@ final class StopPoint {
             return null;
         }
         Instant instant = Instant.ofEpochMilli(timeMs());
-        return "--to-time is " + instant + ", which is " + LocalDateTime.ofInstant(instant, zone) + " in " + zone;
+        ZoneId zone = localZone.get();
+        return "--to-time is " + instant
+                + (zone == null ? "" : ", which is " + LocalDateTime.ofInstant(instant, zone) + " in " + zone);
+    }
+
+    private ZoneId requireLocalZone() {
+        ZoneId zone = localZone.get();
+        if (zone == null) {
+            throw new UserError("--to-time " + time + " is a local time, but Java does not know the rules of this"
+                    + " machine's time zone; add an offset, as in 2026-07-15T14:05+02:00, or set TZ to a name such as"
+                    + " Europe/Berlin");
+        }
+        return zone;
     }
 
     private void requireAtMostOne() {
@@ -104,8 +121,10 @@ final class StopPoint {
         }
         if (text.matches("\\d\\d:\\d\\d:\\d\\d\\.\\d{3}")) {
             // As in the log of a release before 0.4.0, which has no date.
-            LocalDateTime today = now.with(LocalTime.parse(text));
-            return resolve(today.isAfter(now) ? today.minusDays(1) : today, zone);
+            ZoneId zone = requireLocalZone();
+            LocalDateTime localNow = LocalDateTime.ofInstant(now, zone);
+            LocalDateTime today = localNow.with(LocalTime.parse(text));
+            return resolve(today.isAfter(localNow) ? today.minusDays(1) : today, zone);
         }
         Matcher parts = DATE_AND_TIME.matcher(text);
         if (!parts.matches()) {
@@ -121,8 +140,8 @@ final class StopPoint {
             return ZoneOffset.of(offset.group(1).toUpperCase(Locale.ROOT));
         }
         String name = text.replaceFirst("^in\\s+", "");
-        if (name.isEmpty() || text.equals("in " + zone)) {
-            return zone;
+        if (name.isEmpty() || text.equals("in " + localZone.get())) {
+            return requireLocalZone();
         }
         if (name.matches("(?i)UTC|GMT")) {
             return ZoneOffset.UTC;

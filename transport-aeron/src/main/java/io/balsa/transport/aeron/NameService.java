@@ -63,10 +63,10 @@ final class NameService {
 
     private static List<InetAddress> sorted(List<InetAddress> found) {
         String first = System.getProperty("java.net.preferIPv6Addresses", "false");
-        if (first.equals("system")) {
+        if (first.equalsIgnoreCase("system")) {
             return found;
         }
-        boolean v6First = first.equals("true");
+        boolean v6First = first.equalsIgnoreCase("true");
         return found.stream()
                 .sorted((a, b) ->
                         Boolean.compare(a instanceof Inet4Address == v6First, b instanceof Inet4Address == v6First))
