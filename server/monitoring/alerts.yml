@@ -83,6 +83,15 @@ groups:
           summary: "{{ $labels.instance }} cannot write snapshots, so its log grows"
           action: "Its log says why; most often the disk is full."
 
+      - alert: BalsaUpgradeStopsCompaction
+        # Members of 0.4.0 report only the hold, which stops snapshots if the type of the state changes.
+        expr: (balsa_upgrade_snapshots_deferred or balsa_upgrade_held) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "a held or unfinished upgrade has kept {{ $labels.instance }} from compacting its log for 30 minutes"
+          action: "Upgrade the members that balsa status names and run balsa upgrade release, or roll back: see docs/releasing.md."
+
       - alert: BalsaJournalDamaged
         expr: balsa_journal_damaged_total > 0
         labels: { severity: warning }

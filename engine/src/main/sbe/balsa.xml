@@ -580,6 +580,7 @@
 
     <sbe:message name="StatusRequest" id="70" sinceVersion="8" description="Answered by StatusReply, without a hello or a leader, whichever cluster and group the header names; repeated until then">
         <field name="nonce" id="1" type="int64" sinceVersion="8" description="Echoed"/>
+        <field name="groupId" id="2" type="int32" sinceVersion="15" description="Unless 0, a host that runs a replica of this group reports only its code and what is in force there. A node ignores it"/>
     </sbe:message>
 
     <sbe:message name="TakeSnapshot" id="79" sinceVersion="13" description="From a client to one member, without a hello or a leader. Answered by StatusReply; repeated until that has the result">

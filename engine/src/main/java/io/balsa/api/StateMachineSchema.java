@@ -94,6 +94,11 @@ public interface StateMachineSchema {
         return null;
     }
 
+    /** False for a stored schema that {@link #withoutCommands} has made. */
+    default boolean takesCommands(String stored) {
+        return true;
+    }
+
     /**
      * Decides when a leader may put its schema in force.
      *

@@ -194,4 +194,25 @@ class ConversionRepairTest {
         write(3);
         assertThat(List.of(node(1), node(2))).allMatch(other -> other.stateHash() == node(3).stateHash());
     }
+
+    /** As {@code balsa status} advises. */
+    @Test
+    void aForgottenHoldIsReleasedOnFullDisks() {
+        var hold = simulation.leader().holdUpgrade(LONG);
+        simulation.until("the hold", hold::isDone);
+        restart(Converted::new, 1, 2, 3);
+        write(3);
+        long written = simulation.leader().lastIndex();
+        simulation.nodes().forEach(node -> node.storage().runOutOfSpace(1 << 16));
+        cluster.settle();
+        assertThat(simulation.nodes()).allMatch(node -> node.storage().highestSnapshotIndex() < written);
+
+        var release = simulation.leader().releaseUpgrade(LONG);
+
+        simulation.until("the release", release::isDone);
+        simulation.until(
+                "snapshots",
+                () -> simulation.nodes().stream()
+                        .allMatch(node -> node.storage().highestSnapshotIndex() > written));
+    }
 }

@@ -9,6 +9,7 @@ import io.balsa.server.backup.BackupText;
 import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.survey.HostsStatus;
+import io.balsa.server.survey.UpgradeNotes;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,7 +45,8 @@ final class BackupCheck {
                 throw new Failure("the backup " + path + " is older than --max-age allows; "
                         + (Files.isDirectory(path)
                                 ? "check that balsa backup --follow runs and reaches the cluster"
-                                : "run balsa snapshot, and take a new backup"));
+                                : "run balsa snapshot, and take a new backup. "
+                                        + UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT));
             }
         } catch (IOException e) {
             throw new Failure(FileErrors.describe(e));

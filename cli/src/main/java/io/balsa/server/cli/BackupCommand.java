@@ -1,11 +1,13 @@
 package io.balsa.server.cli;
 
 import io.balsa.internal.divergence.DivergenceMonitor;
+import io.balsa.internal.statemachine.SchemaHistory;
 import io.balsa.journal.JournalDump;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.BackupFile;
 import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.console.StillBusy;
+import io.balsa.server.survey.UpgradeNotes;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
@@ -137,7 +139,8 @@ final class BackupCommand implements Callable<Integer> {
             if (!skipped.isEmpty()) {
                 skipped.forEach(reason -> err.println("balsa: warning: " + reason));
                 err.println("balsa: warning: the backup is of another snapshot than the newest; for the present state,"
-                        + " run balsa snapshot and back up again");
+                        + " run balsa snapshot and back up again"
+                        + (hasSchema() ? ". " + UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT : ""));
                 err.flush();
             }
             spec.commandLine()
@@ -146,9 +149,21 @@ final class BackupCommand implements Callable<Integer> {
                             + Instant.ofEpochMilli(TimeStamps.millis(head.clusterTimeMs())));
             return ExitCode.OK;
         } catch (IOException e) {
-            skipped.add(FileErrors.describe(e));
+            skipped.add(FileErrors.describe(e) + (e instanceof BackupFile.NoSnapshot ? adviceWithoutSnapshot() : ""));
             throw new UserError(String.join("\n", skipped), e);
         }
+    }
+
+    /** A data directory does not show which release runs on it, so the advice that always works comes first. */
+    private String adviceWithoutSnapshot() {
+        return hasSchema()
+                ? "; balsa backup --follow DIR --config FILE needs none, because it copies the log. Unless a new type"
+                        + " of state is held or not yet in force, balsa snapshot has the node take one"
+                : "; balsa snapshot has the node take one";
+    }
+
+    private boolean hasSchema() {
+        return Files.exists(directory.resolve(SchemaHistory.NOTE));
     }
 
     /** The node may be fenced during the copy. It writes its note before the snapshot of its wrong state. */

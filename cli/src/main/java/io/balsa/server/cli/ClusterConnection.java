@@ -175,6 +175,12 @@ final class ClusterConnection implements AutoCloseable {
         return survey().take(SURVEY);
     }
 
+    /** The status values of the hosts that answer. */
+    List<NodeInfo> hostValues() {
+        status();
+        return survey().values();
+    }
+
     /** As {@link #status}, for the first question of a command. */
     @Nullable
     HostsStatus firstStatus() {

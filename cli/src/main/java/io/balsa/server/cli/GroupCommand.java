@@ -11,6 +11,8 @@ import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.console.Table;
 import io.balsa.server.survey.HostsStatus;
+import io.balsa.server.survey.NodeInfo;
+import io.balsa.server.survey.UpgradeNotes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,7 +180,7 @@ final class GroupCommand {
             } else if (report.snapshots().failed().count() > 0) {
                 problems.add("host " + host.id() + " has no new snapshot of "
                         + HostsStatus.names(report.snapshots().failed())
-                        + "; each needs a leader and a state machine that takes snapshots, or a longer --timeout");
+                        + whyNoSnapshots(report));
             } else {
                 hosts.print("host " + host.id() + " has snapshots of " + HostsStatus.count(report.replicas(), "group")
                         + " and of the catalogue");
@@ -187,6 +189,12 @@ final class GroupCommand {
         if (!problems.isEmpty()) {
             throw new Failure(String.join("\n", problems));
         }
+    }
+
+    private static String whyNoSnapshots(HostReport report) {
+        String upgrade = UpgradeNotes.ofDeferredSnapshots(new NodeInfo(report.values()));
+        return "; each needs a leader and a state machine that takes snapshots, or a longer --timeout"
+                + (upgrade.isEmpty() ? "" : "; " + upgrade + ". " + UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT);
     }
 
     /** Null if the host is down, or has not finished in time. */

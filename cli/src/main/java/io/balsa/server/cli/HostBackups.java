@@ -6,10 +6,12 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.journal.GroupNotes;
 import io.balsa.internal.host.restore.HostRestore;
 import io.balsa.internal.host.server.Shard;
+import io.balsa.internal.statemachine.SchemaHistory;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.snapshot.HostBackupFile;
+import io.balsa.server.survey.UpgradeNotes;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
@@ -48,7 +50,8 @@ final class HostBackups {
             backup = HostBackupFile.copyNewest(directory, file, Catalogue.GROUP_ID, this::warn);
         } catch (HostBackupFile.NoSnapshot none) {
             throw new UserError(
-                    directory + " has no intact snapshot of the catalogue; " + TAKE_SNAPSHOTS + " and back up again",
+                    directory + " has no intact snapshot of the catalogue; " + TAKE_SNAPSHOTS + " and back up again. "
+                            + UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT,
                     none);
         }
         HostRestore content = new HostRestore(List.of(sourceOf(file, backup)));
@@ -74,7 +77,14 @@ final class HostBackups {
             if (missing.size() > SHOWN_GROUPS) {
                 out.println("  and " + (missing.size() - SHOWN_GROUPS) + " more");
             }
+            if (before == null || missing.stream().anyMatch(group -> hasSchema(before, group))) {
+                out.println(UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT);
+            }
         }
+    }
+
+    private static boolean hasSchema(GroupNotes notes, Catalogue.Entry group) {
+        return notes.note(group.spec().id(), SchemaHistory.NOTE).length > 0;
     }
 
     private static @Nullable GroupNotes notesIn(Path directory) {

@@ -99,6 +99,12 @@ final class SnapshotCommand implements Callable<Integer> {
         return id;
     }
 
+    private static String explain(String failure) {
+        return failure.contains("until its schema is in force")
+                ? failure + ". For a backup meanwhile, use balsa backup --follow DIR --config FILE"
+                : failure;
+    }
+
     /** @return the index of the snapshot */
     private static long take(ClusterConnection connection, String address, int groupId) throws Failure {
         long requestId = ThreadLocalRandom.current().nextLong();
@@ -110,7 +116,8 @@ final class SnapshotCommand implements Callable<Integer> {
                 NodeInfo answer = probe.takeSnapshot(requestId).info();
                 if (answer != null
                         && !answer.text(StatusFrames.SNAPSHOT_FAILURE).isEmpty()) {
-                    throw new Failure(address + " took no snapshot: " + answer.text(StatusFrames.SNAPSHOT_FAILURE));
+                    throw new Failure(
+                            address + " took no snapshot: " + explain(answer.text(StatusFrames.SNAPSHOT_FAILURE)));
                 }
                 if (answer != null && !answer.text(StatusFrames.SNAPSHOT_TAKEN).isEmpty()) {
                     return answer.number(StatusFrames.SNAPSHOT_TAKEN);

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -107,7 +108,12 @@ final class StatusCommand implements Callable<Integer> {
                     .map(cell -> cell.isEmpty() ? "-" : cell)
                     .toArray());
         }
-        return "\n" + table;
+        return "\n" + table
+                + members.stream()
+                        .flatMap(member -> member.notes().stream())
+                        .distinct()
+                        .map(note -> note + "\n")
+                        .collect(Collectors.joining());
     }
 
     private static String upgrade(ReleaseReport member) {

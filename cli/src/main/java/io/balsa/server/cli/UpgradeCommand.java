@@ -4,11 +4,21 @@ import io.balsa.RaftClient;
 import io.balsa.RaftHost;
 import io.balsa.RaftHostClient;
 import io.balsa.api.ClusterOutcome;
+import io.balsa.api.ClusterRefusal;
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.survey.HostsStatus;
+import io.balsa.server.survey.RaftPorts;
+import io.balsa.server.survey.StatusProbe;
+import io.balsa.server.survey.UpgradeState;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,48 +32,105 @@ import picocli.CommandLine.Mixin;
 final class UpgradeCommand {
     private static final int GROUPS_IN_FLIGHT = 64;
     private static final int MAX_NAMED_FAILURES = 10;
+    private static final Duration SETTLING = Duration.ofSeconds(5);
+    private static final Duration REPEAT = Duration.ofMillis(50);
 
     @Command(
             description = {
                 "Keeps the present schema and version in force, so that members can be rolled back.",
+                "Prints what is in force; no rollback goes past that.",
                 "On hosts without --group: for every group that exists now."
             },
             mixinStandardHelpOptions = true)
-    void hold(@Mixin ConnectionOptions options, @Mixin GroupOption group) throws ClusterConnection.Failure {
+    void hold(@Mixin ConnectionOptions options, @Mixin GroupOption group) throws Failure {
         run(options, group, true);
     }
 
     @Command(
             description = {
                 "Lets a newer schema and version come into force once the members have them.",
+                "Prints what is in force, and which members are awaited.",
                 "On hosts without --group: for every group."
             },
             mixinStandardHelpOptions = true)
-    void release(@Mixin ConnectionOptions options, @Mixin GroupOption group) throws ClusterConnection.Failure {
+    void release(@Mixin ConnectionOptions options, @Mixin GroupOption group) throws Failure {
         run(options, group, false);
     }
 
-    private static void run(ConnectionOptions options, GroupOption group, boolean isHeld)
-            throws ClusterConnection.Failure {
-        String done = isHeld ? "upgrades are held" : "upgrades are released";
+    private static void run(ConnectionOptions options, GroupOption group, boolean isHeld) throws Failure {
         try (ClusterConnection connection = options.connect()) {
-            connection.requireMembers();
-            if (group.name == null && connection.areHosts()) {
-                connection.print(done + " in " + HostsStatus.count(callAllGroups(connection, isHeld), "group")
-                        + (isHeld ? "; a group that is created later is not held" : ""));
-                return;
+            ClusterOutcome.Done cluster = connection.requireMembers();
+            if (group.name != null) {
+                RaftClient client = connection.group(group.name);
+                int groupId = connection.findGroup(group.name).id();
+                runOnOne(connection, client, cluster.membership(), groupId, isHeld);
+            } else if (connection.areHosts()) {
+                runOnAllGroups(connection, isHeld);
+            } else {
+                runOnOne(connection, connection.cluster(), cluster.membership(), 0, isHeld);
             }
-            RaftClient client = group.name == null ? connection.cluster() : connection.group(group.name);
-            String failure = call(client, isHeld, connection.timeout).join();
-            if (!failure.isEmpty()) {
-                throw new ClusterConnection.Failure(failure);
-            }
-            connection.print(done);
         }
     }
 
+    /** @param groupId of a group of hosts; 0 for nodes */
+    private static void runOnOne(
+            ClusterConnection connection, RaftClient client, Membership members, int groupId, boolean isHeld)
+            throws Failure {
+        if (!(client.members(connection.timeout).join() instanceof ClusterOutcome.Done present)) {
+            throw new Failure("nothing was changed: " + ClusterCall.reason(ClusterRefusal.NOT_ASKED));
+        }
+        Member leader = members.find(present.leaderId());
+        try (StatusProbe probe = leader == null ? null : connection.probe(leader.address(), groupId)) {
+            Supplier<UpgradeState> state = () -> new UpgradeState(
+                    Stream.ofNullable(probe == null ? null : probe.ask(groupId).info())
+                            .toList());
+            boolean isUnchanged = state.get().isEverywhere(isHeld);
+            String failure = call(client, isHeld, connection.timeout).join();
+            if (!failure.isEmpty()) {
+                throw new Failure(failure);
+            }
+            connection.print(headline(isHeld, isUnchanged, ""));
+            UpgradeState after = await(state, isHeld);
+            if (after.members().stream().anyMatch(RaftPorts::isHost)) {
+                connection.print("host " + present.leaderId()
+                        + " runs a release before 0.5.0, and reports on all its groups together:");
+            }
+            after.describe(isHeld).forEach(connection::print);
+        }
+    }
+
+    private static void runOnAllGroups(ClusterConnection connection, boolean isHeld) throws Failure {
+        Supplier<UpgradeState> state = () -> new UpgradeState(connection.hostValues());
+        boolean isUnchanged = state.get().isEverywhere(isHeld);
+        int groups = callAllGroups(connection, isHeld);
+        connection.print(headline(isHeld, isUnchanged, " in " + HostsStatus.count(groups, "group"))
+                + (isHeld ? "; a group that is created later is not held" : ""));
+        if (groups > 0) {
+            await(state, isHeld).describe(isHeld).forEach(connection::print);
+        }
+    }
+
+    /** The request is sent even if it seems to change nothing, because a status is not a linearizable read. */
+    private static String headline(boolean isHeld, boolean isUnchanged, String scope) {
+        if (isUnchanged) {
+            return (isHeld ? "upgrades are held already" : "there was no hold") + scope + ", so nothing was changed";
+        }
+        return (isHeld ? "upgrades are held" : "upgrades are released") + scope;
+    }
+
+    /** A release comes into force a moment after the hold has ended. */
+    private static UpgradeState await(Supplier<UpgradeState> state, boolean isHeld) {
+        long deadlineNs = System.nanoTime() + SETTLING.toNanos();
+        UpgradeState now = state.get();
+        while (!now.isSettled(isHeld) && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(REPEAT.toNanos());
+            now = state.get();
+        }
+        return now;
+    }
+
     /** @return how many there are */
-    private static int callAllGroups(ClusterConnection connection, boolean isHeld) throws ClusterConnection.Failure {
+    private static int callAllGroups(ClusterConnection connection, boolean isHeld) throws Failure {
         RaftHostClient hosts = connection.client();
         List<RaftHost.Group> groups = connection.await(hosts.groups());
         List<String> failures = groups.stream()
@@ -77,7 +144,7 @@ final class UpgradeCommand {
                 .filter(failure -> !failure.isEmpty())
                 .toList();
         if (!failures.isEmpty()) {
-            throw new ClusterConnection.Failure("it failed for " + failures.size() + " of " + groups.size()
+            throw new Failure("it failed for " + failures.size() + " of " + groups.size()
                     + " groups; run it again\n"
                     + String.join("\n", failures.subList(0, Math.min(failures.size(), MAX_NAMED_FAILURES))));
         }

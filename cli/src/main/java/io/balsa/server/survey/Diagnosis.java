@@ -227,6 +227,7 @@ final class Diagnosis {
                 : Stream.of(
                                 StorageReport.of(own).note(),
                                 note(member, own),
+                                holdingUpgrade(own),
                                 fullDisk(own),
                                 StorageReport.slowDisk(own),
                                 holdingCursor(own),
@@ -336,6 +337,11 @@ final class Diagnosis {
             case "quota" -> DiskShortage.QUOTA.advice();
             default -> "make room there";
         };
+    }
+
+    /** As a cursor, an upgrade that stops snapshots is a problem only while the disk is short of room. */
+    static String holdingUpgrade(NodeInfo own) {
+        return fullDisk(own).isEmpty() ? "" : UpgradeNotes.ofDeferredSnapshots(own);
     }
 
     /** A cursor is a problem only while the disk is short of room. */

@@ -25,6 +25,7 @@ public final class HostSurvey {
     private final RaftHostClient client;
     private final List<String> given;
     private List<Member> hosts = List.of();
+    private List<NodeInfo> values = List.of();
 
     /** @param addresses of some hosts; one that answers is enough, because it names the others */
     public HostSurvey(RaftHostClient client, List<String> addresses) {
@@ -52,10 +53,18 @@ public final class HostSurvey {
             long tookNs = System.nanoTime() - beganNs;
             if (tookNs >= patience.toNanos() || (best != null && isComplete(best, answers, tookNs))) {
                 questions.values().forEach(question -> question.cancel(false));
+                values = answers.values().stream()
+                        .map(report -> new NodeInfo(report.values()))
+                        .toList();
                 return best == null ? null : HostsStatus.of(best.catalogue(), answers);
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
+    }
+
+    /** The status values of the hosts that answered the last {@link #take}. */
+    public List<NodeInfo> values() {
+        return values;
     }
 
     private static @Nullable HostReport bestInformed(Map<String, HostReport> answers) {

@@ -2,6 +2,7 @@ package io.balsa.server.survey;
 
 import io.balsa.internal.wire.StatusFrames;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** What a node's INFO says of itself. @param fields by name */
@@ -70,6 +71,11 @@ public record NodeInfo(Map<String, String> fields) {
 
     public String text(String name) {
         return fields.getOrDefault(name, "");
+    }
+
+    /** The items of a value that is separated by commas. */
+    public List<String> list(String name) {
+        return text(name).isEmpty() ? List.of() : List.of(text(name).split(","));
     }
 
     /** 0 when it is not there. */

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  * @param schema a hash of it, or {@code none}
  * @param held replicas whose upgrades are held
  * @param membersBehind the ids that an upgrade waits for
+ * @param notes explain an interim schema, and a log that is not compacted
  */
 public record ReleaseReport(
         int id,
@@ -22,7 +23,8 @@ public record ReleaseReport(
         String versionInForce,
         String schemaInForce,
         long held,
-        String membersBehind) {
+        String membersBehind,
+        List<String> notes) {
     /** By id. */
     static List<ReleaseReport> of(Stream<NodeInfo> members) {
         return members.filter(member -> member.number("node_id") > 0)
@@ -42,7 +44,8 @@ public record ReleaseReport(
                 member.text("version_in_force"),
                 member.text("schema_in_force"),
                 member.number("upgrade_held"),
-                member.text("members_behind"));
+                member.text("members_behind"),
+                UpgradeNotes.of(member));
     }
 
     /** Empty unless a replica is outdated. */

@@ -70,8 +70,13 @@ public final class StatusProbe implements AutoCloseable {
     }
 
     /** Blocks for a few seconds at most. The outcome is {@code ANSWERED}, {@code REFUSED} or {@code NOBODY}. */
-    public synchronized Inquiry ask() {
-        StatusFrames.writeRequest(request, envelope, ++nonce);
+    public Inquiry ask() {
+        return ask(0);
+    }
+
+    /** As {@link #ask()}, about the code of a host's replica of that group. A host before 0.5.0 reports on itself. */
+    public synchronized Inquiry ask(int groupId) {
+        StatusFrames.writeRequest(request, envelope, ++nonce, groupId);
         return exchange(StatusFrames.REQUEST_LENGTH);
     }
 

@@ -35,7 +35,12 @@ public record StorageReport(
         NodeInfo own = new NodeInfo(values);
         String cursor = Diagnosis.holdingCursor(own);
         String group = cursor.isEmpty() ? "" : " --group " + own.text(HostStorage.CURSOR_GROUP);
-        return Stream.of(Diagnosis.fullDisk(own), slowDisk(own), cursor + group, of(own).note())
+        return Stream.of(
+                        Diagnosis.holdingUpgrade(own),
+                        Diagnosis.fullDisk(own),
+                        slowDisk(own),
+                        cursor + group,
+                        of(own).note())
                 .filter(problem -> !problem.isEmpty())
                 .toList();
     }

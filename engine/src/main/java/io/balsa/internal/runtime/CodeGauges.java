@@ -18,6 +18,21 @@ import org.jspecify.annotations.Nullable;
  * then only read. There are no lambdas here, because linking one would hold up the event loop.
  */
 public final class CodeGauges {
+    /** The status value that counts the replicas which take no snapshot until their schema is in force. Absent before 0.5.0. */
+    public static final String SNAPSHOTS_DEFERRED = "snapshots_deferred";
+
+    /** How many of those are held. */
+    public static final String SNAPSHOTS_HELD = "snapshots_held";
+
+    /** Lists the schemas in force that only lack the commands which this release has removed. */
+    public static final String INTERIM_SCHEMAS = "interim_schemas";
+
+    /** Lists the schemas in force that take no commands. */
+    public static final String SCHEMAS_WITHOUT_COMMANDS = "schemas_without_commands";
+
+    /** Counts the replicas that have applied no entry of their term, and so may not know of a hold. */
+    public static final String REPLAYING = "upgrade_replaying";
+
     private static final String RELEASE =
             Objects.requireNonNullElse(CodeGauges.class.getPackage().getImplementationVersion(), "unknown");
 
@@ -31,7 +46,12 @@ public final class CodeGauges {
     private final Map<List<String>, Integer> replicas = new LinkedHashMap<>();
 
     private final Set<String> membersBehind = new TreeSet<>();
+    private final Set<String> interim = new TreeSet<>();
+    private final Set<String> withoutCommands = new TreeSet<>();
     private int held;
+    private int deferred;
+    private int deferredAndHeld;
+    private int replaying;
     private int outdated;
 
     public void add(LoopView loop) {
@@ -48,6 +68,23 @@ public final class CodeGauges {
         outdated += service.isOutdated() ? 1 : 0;
         for (int member : loop.membersBehind()) {
             membersBehind.add(Integer.toString(member));
+        }
+        replaying += service.reachedTerm() < loop.raft().term() ? 1 : 0;
+        if (service.schemas().defersSnapshots()) {
+            deferred++;
+            deferredAndHeld += service.version().isHeld() ? 1 : 0;
+        }
+        String inForce = service.schemas().inForce();
+        if (own != null && inForce != null && !own.takesCommands(inForce)) {
+            addIfRoom(withoutCommands, nameOf(inForce));
+        } else if (service.schemas().isInterim()) {
+            addIfRoom(interim, nameOf(inForce));
+        }
+    }
+
+    private static void addIfRoom(Set<String> listed, String name) {
+        if (listed.size() < MAX_LISTED) {
+            listed.add(name);
         }
     }
 
@@ -72,6 +109,11 @@ public final class CodeGauges {
         values.put("upgrade_held", Integer.toString(held));
         values.put("members_behind", String.join(",", membersBehind));
         values.put("outdated", Integer.toString(outdated));
+        values.put(SNAPSHOTS_DEFERRED, Integer.toString(deferred));
+        values.put(SNAPSHOTS_HELD, Integer.toString(deferredAndHeld));
+        values.put(INTERIM_SCHEMAS, String.join(",", interim));
+        values.put(SCHEMAS_WITHOUT_COMMANDS, String.join(",", withoutCommands));
+        values.put(REPLAYING, Integer.toString(replaying));
     }
 
     List<Metric> metrics() {
@@ -89,6 +131,11 @@ public final class CodeGauges {
         metrics.add(gauge(
                 "balsa.upgrade.members.behind", "Members that an upgrade waits for.", Map.of(), membersBehind.size()));
         metrics.add(gauge("balsa.upgrade.outdated", "Replicas that are too old to apply the log.", Map.of(), outdated));
+        metrics.add(gauge(
+                "balsa.upgrade.snapshots.deferred",
+                "Replicas that take no snapshot, and keep their log, until their schema is in force.",
+                Map.of(),
+                deferred));
         return metrics;
     }
 

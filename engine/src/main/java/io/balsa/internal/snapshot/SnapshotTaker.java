@@ -31,6 +31,8 @@ public final class SnapshotTaker {
             "this node takes no snapshot, and keeps its log, until its schema is in force:"
                     + " the earlier release could not restore its state. Finish the upgrade, or roll it back";
 
+    private static final String HELD = ". The upgrade is held until balsa upgrade release";
+
     private final SnapshotStore store;
     private final Service service;
     private final BackgroundTasks tasks;
@@ -190,15 +192,19 @@ public final class SnapshotTaker {
     private void defer(long nowNs) {
         if (!isDeferring && (isWanted || config.isDue(logBytes, newestBytes, nowNs - newestAtNs))) {
             isDeferring = true;
-            tell(System.Logger.Level.WARNING, DEFERRED, null);
+            tell(System.Logger.Level.WARNING, whyDeferred(), null);
         }
         if (isWanted) {
             isWanted = false;
             failedCount++;
-            lastFailure = new IllegalStateException(DEFERRED);
+            lastFailure = new IllegalStateException(whyDeferred());
             awaitsRetry = true;
             retryAtNs = nowNs;
         }
+    }
+
+    private String whyDeferred() {
+        return service.version().isHeld() ? DEFERRED + HELD : DEFERRED;
     }
 
     private boolean isDue(long nowNs, long bytes) {

@@ -183,6 +183,20 @@ public final class StoredSchemas {
         return history.contains(text);
     }
 
+    /** Whether the schema in force is an earlier one without the commands that this node's release has removed. */
+    public boolean isInterim() {
+        if (own == null || inForce == null || inForce.equals(own.text())) {
+            return false;
+        }
+        for (SchemaHistory.Version earlier : history.versions()) {
+            if (!earlier.text().equals(inForce)
+                    && own.withoutRemoved(earlier.text(), own.text()).equals(inForce)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The last schema that is known to be committed; null for none. */
     public @Nullable String committed() {
         return noted.lastIndex() > history.lastIndex()

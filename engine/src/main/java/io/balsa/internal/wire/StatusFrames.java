@@ -43,12 +43,18 @@ public final class StatusFrames {
     /** In a status: the member whose state an operator has chosen, while this one does not have it yet. */
     public static final String AWAITS_STATE_OF = "awaits_state_of";
 
+    /** The {@link #KIND} of a host's reply about one of its replicas. */
+    public static final String REPLICA = "replica";
+
+    /** Before 0.5.0 a request ended with its nonce. */
+    private static final int SHORTEST_REQUEST_BLOCK = StatusRequestDecoder.groupIdEncodingOffset();
+
     private StatusFrames() {}
 
     /** Whether a client's frame is a valid request. Called for every frame, and allocates only for those of this template. */
     public static boolean isRequest(DirectBuffer frame, int offset, int length) {
         int templateAt = offset + MessageHeaderDecoder.templateIdEncodingOffset();
-        if (length < REQUEST_LENGTH
+        if (length < Envelope.LENGTH + SHORTEST_REQUEST_BLOCK
                 || frame.getShort(templateAt, MessageHeaderDecoder.BYTE_ORDER) != StatusRequestDecoder.TEMPLATE_ID) {
             return false;
         }
@@ -57,7 +63,18 @@ public final class StatusFrames {
                 && header.isOfSchema()
                 && header.version() >= Features.STATUS
                 && header.sender() == 0
-                && header.blockLength() >= StatusRequestDecoder.BLOCK_LENGTH;
+                && header.blockLength() >= SHORTEST_REQUEST_BLOCK
+                && length >= Envelope.LENGTH + Math.min(header.blockLength(), StatusRequestDecoder.BLOCK_LENGTH);
+    }
+
+    /** The group that a frame which passed {@link #isRequest} asks about; 0 for none. */
+    public static int groupOf(DirectBuffer request, int offset) {
+        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(request, offset);
+        return header.blockLength() < StatusRequestDecoder.BLOCK_LENGTH
+                ? 0
+                : request.getInt(
+                        offset + Envelope.LENGTH + StatusRequestDecoder.groupIdEncodingOffset(),
+                        StatusRequestDecoder.BYTE_ORDER);
     }
 
     /** The nonce of a frame that passed {@link #isRequest}. */
@@ -68,8 +85,13 @@ public final class StatusFrames {
 
     /** Writes {@link #REQUEST_LENGTH} bytes at the beginning of the frame. */
     public static void writeRequest(MutableDirectBuffer frame, Envelope envelope, long nonce) {
+        writeRequest(frame, envelope, nonce, 0);
+    }
+
+    /** As {@link #writeRequest(MutableDirectBuffer, Envelope, long)}, about a host's replica of one group. */
+    public static void writeRequest(MutableDirectBuffer frame, Envelope envelope, long nonce, int groupId) {
         envelope.write(frame, 0, StatusRequestEncoder.TEMPLATE_ID, StatusRequestEncoder.BLOCK_LENGTH);
-        new StatusRequestEncoder().wrap(frame, Envelope.LENGTH).nonce(nonce);
+        new StatusRequestEncoder().wrap(frame, Envelope.LENGTH).nonce(nonce).groupId(groupId);
     }
 
     /** Writes {@link #TAKE_SNAPSHOT_LENGTH} bytes at the beginning of the frame. The envelope must name the cluster and the group. */

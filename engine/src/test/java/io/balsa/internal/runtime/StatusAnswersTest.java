@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Identity;
+import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
@@ -146,6 +147,20 @@ class StatusAnswersTest {
                 .isTrue();
         assertThat(StatusFrames.isRequest(frame, 0, StatusFrames.REQUEST_LENGTH - 1))
                 .isFalse();
+    }
+
+    @Test
+    void aRequestOfAnEarlierReleaseNamesNoGroup() {
+        ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
+        StatusFrames.writeRequest(frame, NAMELESS, NONCE, 7);
+        assertThat(StatusFrames.groupOf(frame, 0)).isEqualTo(7);
+
+        new MessageHeaderEncoder().wrap(frame, 0).blockLength(Long.BYTES).version(14);
+
+        assertThat(StatusFrames.isRequest(frame, 0, Envelope.LENGTH + Long.BYTES))
+                .isTrue();
+        assertThat(StatusFrames.nonceOf(frame, 0)).isEqualTo(NONCE);
+        assertThat(StatusFrames.groupOf(frame, 0)).isZero();
     }
 
     private List<String> ask(Node node, @Nullable CertificateName certificate) {

@@ -67,8 +67,16 @@ public final class BackupFile implements Closeable {
             }
         }
         reportRejected(folder, 0, warnings);
-        throw new IOException(directory + (tried.isEmpty() ? " has no snapshot yet" : " has no intact snapshot")
-                + "; balsa snapshot has the node take one");
+        throw new NoSnapshot(directory + (tried.isEmpty() ? " has no snapshot yet" : " has no intact snapshot"));
+    }
+
+    /** A data directory has no snapshot that can be copied. The caller knows what to advise. */
+    public static final class NoSnapshot extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NoSnapshot(String message) {
+            super(message);
+        }
     }
 
     /** Writes the state and what follows it. */

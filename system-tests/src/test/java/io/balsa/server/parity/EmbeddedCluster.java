@@ -9,6 +9,7 @@ import io.balsa.RaftNode;
 import io.balsa.api.MessageListener;
 import io.balsa.api.RaftListener;
 import io.balsa.api.RoleName;
+import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.metrics.NodeMetrics;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
@@ -183,6 +185,16 @@ final class EmbeddedCluster implements AutoCloseable {
 
     void startAll() {
         ids().forEach(this::start);
+        createGroup();
+    }
+
+    /** With another state machine than the {@link Tally}. */
+    void startAll(Supplier<StateMachine> release) {
+        ids().forEach(id -> start(id, release));
+        createGroup();
+    }
+
+    private void createGroup() {
         RaftHost host = replica(1).host;
         if (host != null) {
             host.createGroup(GROUP, "tally", ids()).join();
@@ -194,14 +206,22 @@ final class EmbeddedCluster implements AutoCloseable {
     }
 
     Replica start(int id, int highestVersion) {
-        BalsaConfig config = BalsaConfig.load(file(id));
         Replica replica = new Replica(id);
         replica.tally.highestVersion = highestVersion;
+        return start(replica, () -> replica.tally);
+    }
+
+    Replica start(int id, Supplier<StateMachine> release) {
+        return start(new Replica(id), release);
+    }
+
+    private Replica start(Replica replica, Supplier<StateMachine> release) {
+        BalsaConfig config = BalsaConfig.load(file(replica.id));
         if (kind == Kind.NODES) {
             replica.node = RaftNode.builder(config)
                     .journal(ChronicleJournal::open)
                     .transport(AeronTransport::open)
-                    .stateMachine(replica.tally)
+                    .stateMachine(release.get())
                     .listener(replica)
                     .messages(replica.inbox)
                     .start();
@@ -209,12 +229,12 @@ final class EmbeddedCluster implements AutoCloseable {
             replica.host = RaftHost.builder(config)
                     .journal(ChronicleJournal::open)
                     .transport(AeronTransport::open)
-                    .stateMachines(_ -> replica.tally)
+                    .stateMachines(_ -> release.get())
                     .groupListeners(_ -> replica)
                     .messages(_ -> replica.inbox)
                     .start();
         }
-        replicas.put(id, replica);
+        replicas.put(replica.id, replica);
         return replica;
     }
 

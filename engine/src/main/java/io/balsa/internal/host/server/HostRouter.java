@@ -185,7 +185,7 @@ final class HostRouter implements FrameReceiver {
     @Override
     public void onClientFrame(long link, DirectBuffer frame, int offset, int length) {
         if (StatusFrames.isRequest(frame, offset, length)) {
-            status.onRequest(link, StatusFrames.nonceOf(frame, offset));
+            status.onRequest(link, StatusFrames.nonceOf(frame, offset), StatusFrames.groupOf(frame, offset));
         } else if (!header.wrap(frame, offset, length)) {
             fromClientToGroup(link, frame, offset, length);
         } else if (header.template() == LogEndsRequestDecoder.TEMPLATE_ID) {

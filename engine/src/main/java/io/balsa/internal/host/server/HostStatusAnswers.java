@@ -9,6 +9,7 @@ import io.balsa.internal.host.HostValues;
 import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
+import io.balsa.internal.runtime.CodeGauges;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.StatusValues;
 import io.balsa.internal.wire.Envelope;
@@ -39,14 +40,26 @@ final class HostStatusAnswers {
     }
 
     /** A {@code StatusRequest}. Every role may ask, but not a removed host. */
-    void onRequest(long link, long nonce) {
+    void onRequest(long link, long nonce, int groupId) {
         LoopView loop = shard.catalogueLoop();
         if (loop != null) {
             Map<String, String> values = shard.security.mayRead(link)
-                    ? HostValues.of(recentReport(loop))
+                    ? (groupId == 0 ? HostValues.of(recentReport(loop)) : valuesOf(shard.find(groupId)))
                     : Map.of(StatusFrames.REFUSED, "removed_member");
             reply(link, StatusFrames.writeReply(frame, loop.raft().envelope(), nonce, values));
         }
+    }
+
+    /** Only the kind, unless the replica runs. */
+    private static Map<String, String> valuesOf(@Nullable Replica replica) {
+        Map<String, String> values = new LinkedHashMap<>();
+        values.put(StatusFrames.KIND, StatusFrames.REPLICA);
+        if (replica != null && !replica.hasEnded() && replica.loop() instanceof LoopView loop) {
+            CodeGauges code = new CodeGauges();
+            code.add(loop);
+            code.putInto(values);
+        }
+        return values;
     }
 
     /** A {@code HostReportRequest}. Current clients send one too, in case the host runs an earlier release, and need no answer. */

@@ -97,10 +97,16 @@ public final class OwnSchema implements StateMachineSchema {
 
     @Override
     public String withoutCommands(String storedText) {
-        Schema stored = stored(storedText).schema();
-        return stored.limits().maxDepth() == Limits.NO_COMMANDS
-                ? storedText
-                : SchemaText.print(Transitions.withoutCommands(stored)).intern();
+        return takesCommands(storedText)
+                ? SchemaText.print(
+                                Transitions.withoutCommands(stored(storedText).schema()))
+                        .intern()
+                : storedText;
+    }
+
+    @Override
+    public boolean takesCommands(String storedText) {
+        return stored(storedText).schema().limits().maxDepth() != Limits.NO_COMMANDS;
     }
 
     public Stored stored(String storedText) {
