@@ -141,6 +141,15 @@ public interface StateMachine {
     }
 
     /**
+     * For the state as it is now.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable TypeInspector typeInspector() {
+        return null;
+    }
+
+    /**
      * The version of this code. Replicas compare their results, messages, timers and {@link #stateHash} only with those of the same version.
      * Change it whenever a release changes any of these for the same commands; otherwise a rolling upgrade looks like a divergence. Called
      * once, when the node starts.

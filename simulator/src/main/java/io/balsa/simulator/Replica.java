@@ -8,6 +8,8 @@ import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
+import io.balsa.api.TypeInspector;
+import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.wire.Guards;
 import io.balsa.simulator.machine.Chance;
 import java.io.ByteArrayInputStream;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -247,8 +250,16 @@ final class Replica implements StateMachine {
         requireState("a query");
         coverage.exercised(Coverage.Feature.QUERY);
         long before = hashOf(first);
-        first.query(caller, query, offset, length, result.over(writer));
-        second.query(caller, query, offset, length, repeated.over(null));
+        try {
+            first.query(caller, query, offset, length, result.over(writer));
+            second.query(caller, query, offset, length, repeated.over(null));
+        } catch (RuntimeException e) {
+            if (simulation.testsUpgrade && !(e instanceof ResultBuffer.ResultTooLongException)) {
+                String text = new CallPrinter(List.of(first)).query(query, offset, length);
+                failure = new AssertionError("the query " + text + " threw on " + node + ": " + e, e);
+            }
+            throw e;
+        }
         long index = node.appliedIndex();
         try {
             require(result.holdsTheSameAs(repeated), "two answers to a query at", index);
@@ -443,7 +454,7 @@ final class Replica implements StateMachine {
         // Rule 73: a member that is too old for a snapshot becomes outdated or refuses to start, which is no defect.
         Runnable ofFirst = simulation.snapshotReleases.isBehind(node)
                 ? first.restore(stateIn(bytes))
-                : failingTheTest("restore a snapshot", () -> first.restore(stateIn(bytes)));
+                : failingTheTest("restore a snapshot", () -> restoreExplained(bytes));
         Runnable ofSecond = failingTheTest("restore a snapshot", () -> second.restore(stateIn(bytes)));
         return () -> {
             requireNoPause("an install");
@@ -469,6 +480,20 @@ final class Replica implements StateMachine {
             coverage.exercised(node.host().isUp() ? Coverage.Feature.INSTALL : Coverage.Feature.RESTORE);
             simulation.observers().onRestore(node, index);
         };
+    }
+
+    /** A node would name the change of types that is the cause, but the test fails before it reads the snapshot's schema. */
+    private Runnable restoreExplained(byte[] snapshot) throws IOException {
+        try {
+            return first.restore(stateIn(snapshot));
+        } catch (IOException | RuntimeException e) {
+            if (first.typeInspector() instanceof TypeInspector types
+                    && simulation.snapshotReleases.schemaBefore(node) instanceof String writer
+                    && types.findConflictWith(writer) instanceof String conflict) {
+                throw new IOException(e.getMessage() + "; " + conflict, e);
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.balsa.simulator;
 import io.balsa.api.Effects;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The newest release that has taken a snapshot while it was in force. Earlier releases need not be able to restore those. */
 final class SnapshotReleases {
@@ -27,5 +28,12 @@ final class SnapshotReleases {
 
     boolean isBehind(Node node) {
         return node.declaredVersion() < newestVersion || schemas.indexOf(node.declaredSchema()) < newestSchema;
+    }
+
+    /** The schema of the release before that of a node; null for none. */
+    @Nullable
+    String schemaBefore(Node node) {
+        int position = schemas.indexOf(node.declaredSchema());
+        return position < 1 || schemas.get(position - 1).isEmpty() ? null : schemas.get(position - 1);
     }
 }

@@ -106,7 +106,8 @@ public final class TestDriver<C, Q, R> {
      * Writes a snapshot, verifies it as a node does, and continues with a new instance that restores it. Sessions and timers remain.
      * While a new type of state is {@linkplain #holdUpgrade held}, a node takes no snapshot, so the new instance replays the log.
      *
-     * @throws AssertionError if the snapshot cannot be written or restored, or the state hash differs afterwards
+     * @throws AssertionError if the snapshot cannot be written or restored, if the state hash differs afterwards, or if a typed state
+     *     holds a mutable collection or array twice
      */
     public void restart() {
         replica.restart();

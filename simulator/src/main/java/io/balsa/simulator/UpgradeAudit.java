@@ -3,6 +3,7 @@ package io.balsa.simulator;
 import io.balsa.api.Command;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.api.StateMachine;
+import io.balsa.api.StateMachineSchema;
 import io.balsa.api.StateSnapshot;
 import io.balsa.internal.replay.Bounds;
 import io.balsa.internal.replay.Comparison;
@@ -11,16 +12,16 @@ import io.balsa.internal.replay.Observer;
 import io.balsa.internal.replay.Replayer;
 import io.balsa.internal.replay.StoredInput;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.statemachine.StoredSchemas;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,12 +77,36 @@ public final class UpgradeAudit {
     /** Whether the version and the schema of every member are in force there. */
     public boolean isInForce() {
         return simulation.nodes().stream().allMatch(node -> {
-            Service service =
-                    Objects.requireNonNull(node.host().process()).loop().service();
+            Service service = serviceOf(node);
             String schema = node.declaredSchema();
             return service.version().inForce() == service.version().own()
                     && (schema.isEmpty() || service.schemas().wasInForce(schema));
         });
+    }
+
+    /** On the leader. */
+    public int versionInForce() {
+        return serviceOf(simulation.leader()).version().inForce();
+    }
+
+    /** On the leader; null for none. */
+    public @Nullable String schemaInForce() {
+        return serviceOf(simulation.leader()).schemas().inForce();
+    }
+
+    private static Service serviceOf(Node node) {
+        return Objects.requireNonNull(node.host().process()).loop().service();
+    }
+
+    /** Requires that a release can restore the snapshots of the running one, by the check that a starting node makes. */
+    public void requireRestorable(StateMachine next) {
+        StoredSchemas running = serviceOf(simulation.leader()).schemas();
+        StateMachineSchema types = Service.of(next, simulation.options().node().sessions())
+                .schemas()
+                .own();
+        if (types != null && running.own() instanceof StateMachineSchema writer) {
+            types.checkSnapshot(writer.text(), running.wasInForce(types.text()));
+        }
     }
 
     /** Requires that both releases do the same with the log up to that index. */
@@ -89,7 +114,7 @@ public final class UpgradeAudit {
         Comparison comparison = new Comparison(
                 observer -> open(old.get(), toIndex, observer),
                 observer -> open(next.get(), toIndex, observer),
-                new Bytes(),
+                new CallPrinter(List.of(next.get(), old.get())),
                 _ -> {});
         if (old.get().codeVersion() != next.get().codeVersion()) {
             comparison.ignoreStates();
@@ -145,8 +170,10 @@ public final class UpgradeAudit {
                                 .stateHashes()
                                 .of(format)
                                 .agree(command.index(), Replica.hashOf(machine, format))) {
-                    throw new NondeterminismError(
-                            "a replay of the whole log differs from the replicas at index " + command.index() + ADVICE);
+                    CallPrinter printer = new CallPrinter(List.of(machine));
+                    throw new NondeterminismError("a replay of the whole log differs from the replicas at index "
+                            + command.index() + ", where " + printer.command(command) + " returns "
+                            + printer.result(result) + ADVICE);
                 }
             }
         };
@@ -165,31 +192,5 @@ public final class UpgradeAudit {
                 new StoredInput(log, 0),
                 new Bounds(0, toIndex, Long.MAX_VALUE),
                 observer);
-    }
-
-    /** Prints ASCII as it is, and other bytes in hexadecimal. */
-    private static final class Bytes implements Comparison.Printer {
-        @Override
-        public String command(Command command) {
-            return result(new UnsafeBuffer(command.buffer(), command.offset(), command.length()));
-        }
-
-        @Override
-        public String message(DirectBuffer message) {
-            return result(message);
-        }
-
-        @Override
-        public String result(DirectBuffer result) {
-            StringBuilder text = new StringBuilder();
-            for (int i = 0; i < result.capacity(); i++) {
-                byte next = result.getByte(i);
-                text.append(
-                        next >= ' ' && next <= '~'
-                                ? Character.toString(next)
-                                : "\\x" + HexFormat.of().toHexDigits(next));
-            }
-            return text.toString();
-        }
     }
 }

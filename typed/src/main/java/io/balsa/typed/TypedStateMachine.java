@@ -7,6 +7,7 @@ import io.balsa.api.ResultWriter;
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
+import io.balsa.api.TypeInspector;
 import java.io.IOException;
 import java.io.InputStream;
 import org.agrona.DirectBuffer;
@@ -177,6 +178,13 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     public final StateInspector stateInspector() {
         int revision = stateType.revisions.last();
         return revision == 1 ? keeper : new RevisedInspector(keeper, revision, this);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public final TypeInspector typeInspector() {
+        DualCodec<S> stateCodec = protocol.stateCodec(stateType.current, stateType.revisions.last());
+        return new DeclaredTypeInspector(protocol, commandGate.ownSchema(), stateCodec, state);
     }
 
     @Override

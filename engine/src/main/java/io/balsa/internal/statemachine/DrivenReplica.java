@@ -5,6 +5,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
+import io.balsa.api.TypeInspector;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
@@ -178,6 +179,8 @@ public final class DrivenReplica implements Outbox {
         OfflineApplier restored = taken == null ? replay(next) : start(next, taken);
         OfflineApplier replayed = replay(next);
         requireDistinct(restored, replayed.service.stateMachine());
+        requireNoAliases(restored);
+        requireNoAliases(replayed);
         if (restored.stateHash() != replayed.stateHash()
                 || restored.service.timers().hash() != replayed.service.timers().hash()) {
             throw new AssertionError(
@@ -207,6 +210,7 @@ public final class DrivenReplica implements Outbox {
     /** Null while a node would take none, because the upgrade of its state's type is held. */
     private @Nullable Snapshot takeSnapshot() {
         requireRunning();
+        requireNoAliases(applier);
         if (applier.service.schemas().defersSnapshots()) {
             return null;
         }
@@ -217,6 +221,15 @@ public final class DrivenReplica implements Outbox {
             throw new AssertionError("the snapshot failed: " + e.getMessage(), e);
         }
         return taken;
+    }
+
+    /** No hash shows this until a later command changes the object. */
+    private static void requireNoAliases(OfflineApplier replica) {
+        if (replica.service.stateMachine().typeInspector() instanceof TypeInspector types
+                && types.findAliasedPart() instanceof String alias) {
+            throw new AssertionError(alias + ". A restore makes two of it, so a restarted replica would diverge at its"
+                    + " next change. Keep it in one place and refer to it by a key, copy it, or make it immutable");
+        }
     }
 
     private OfflineApplier start(Supplier<? extends StateMachine> stateMachines, @Nullable Snapshot from) {

@@ -20,11 +20,13 @@ import java.util.stream.Stream;
  * }</pre>
  */
 public final class RollingUpgrade {
+    private static final System.Logger LOG = System.getLogger(RollingUpgrade.class.getName());
+
     private final List<Release> releases;
     private final SimulationOptions options;
     private final boolean isOnHosts;
 
-    record Release(Supplier<StateMachine> machine, IntFunction<byte[]> commands, boolean isRolledBack) {}
+    record Release(Supplier<StateMachine> machine, Workload<?, ?> workload, boolean isRolledBack) {}
 
     private RollingUpgrade(List<Release> releases, SimulationOptions options, boolean isOnHosts) {
         this.releases = releases;
@@ -41,21 +43,32 @@ public final class RollingUpgrade {
         return new RollingUpgrade(List.of(), SimulationOptions.of(3), false).to(release, commands);
     }
 
+    /** As {@link #from(Supplier, IntFunction)}, with clients that can use earlier results and send queries. */
+    public static RollingUpgrade from(Supplier<? extends StateMachine> release, Workload<?, ?> workload) {
+        return new RollingUpgrade(List.of(), SimulationOptions.of(3), false).to(release, workload);
+    }
+
     /** Adds the next release. */
     public RollingUpgrade to(Supplier<? extends StateMachine> release) {
-        return to(release, releases.getLast().commands());
+        return to(release, releases.getLast().workload());
     }
 
     /** Adds a release with new commands. Clients mix them with the earlier ones from the first upgraded member on, which is too early. */
     public RollingUpgrade to(Supplier<? extends StateMachine> release, IntFunction<byte[]> newCommands) {
-        return with(releases.size(), new Release(release::get, Objects.requireNonNull(newCommands, "commands"), false));
+        Objects.requireNonNull(newCommands, "commands");
+        return to(release, Workload.of((n, _) -> newCommands.apply(n)));
+    }
+
+    /** As {@link #to(Supplier, IntFunction)}, with clients that can use earlier results and send queries. */
+    public RollingUpgrade to(Supplier<? extends StateMachine> release, Workload<?, ?> workload) {
+        return with(releases.size(), new Release(release::get, Objects.requireNonNull(workload, "workload"), false));
     }
 
     /** The release that was added last is first held back, installed on every member, and rolled back. */
     public RollingUpgrade withRollback() {
         requireUpgrade();
         Release last = releases.getLast();
-        return with(releases.size() - 1, new Release(last.machine(), last.commands(), true));
+        return with(releases.size() - 1, new Release(last.machine(), last.workload(), true));
     }
 
     private RollingUpgrade with(int kept, Release release) {
@@ -82,13 +95,20 @@ public final class RollingUpgrade {
     }
 
     /**
-     * Runs the upgrades. The same seed gives the same run.
+     * Runs the upgrades, and logs what came into force. The same seed gives the same run.
      *
-     * @return every command that the clients sent, with its outcome, in the order of the calls
+     * @return every command and query that the clients sent, with its outcome, in the order of the calls
      * @throws AssertionError if releases or replicas differ in a result, a message, a timer or the state, if a member stops or cannot start,
-     *     or if a release does not come into force
+     *     if a query throws, or if a release does not come into force
      */
     public List<Operation> run(long seed) {
+        UpgradeReport report = report(seed);
+        LOG.log(System.Logger.Level.INFO, "the rolling upgrade with seed " + seed + " passed\n" + report);
+        return report.operations();
+    }
+
+    /** As {@link #run}, and returns what came into force with each release. */
+    public UpgradeReport report(long seed) {
         requireUpgrade();
         SimulationOptions first = options.stateMachine(releases.getFirst().machine());
         try (Simulation simulation = isOnHosts ? SingleGroup.start(seed, first) : new Simulation(seed, first)) {

@@ -1,7 +1,7 @@
 package io.balsa.simulator.upgrade;
 
-import io.balsa.api.Outcome;
-import io.balsa.internal.wire.Guards;
+import io.balsa.api.StateMachine;
+import io.balsa.simulator.CallPrinter;
 import io.balsa.simulator.ClusterCall;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
@@ -10,17 +10,19 @@ import io.balsa.simulator.Simulation;
 import io.balsa.simulator.UpgradeAudit;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.upgrade.RollingUpgrade.Release;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
-import org.agrona.concurrent.UnsafeBuffer;
+import java.util.stream.Collectors;
 
 /** One run of a {@link RollingUpgrade}: the operator, the clients and the faults. */
 final class Rollout {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int COMMANDS_PER_STEP = 20;
+    private static final int CALLS_IN_A_FAILURE = 5;
     private static final double LOSS = 0.1;
 
     /** In election timeouts: longer than it takes to find a member silent. */
@@ -39,10 +41,8 @@ final class Rollout {
     private final UpgradeAudit audit;
     private final long electionNs;
     private final List<SimClient> clients = new ArrayList<>();
-    private final List<Operation> commands = new ArrayList<>();
-
-    /** How many releases have clients. */
-    private int clientReleases = 1;
+    private final List<UpgradeReport.Step> steps = new ArrayList<>();
+    private final Traffic traffic;
 
     /** The release before the one being installed can apply the log up to here. */
     private long sharedIndex;
@@ -53,31 +53,48 @@ final class Rollout {
         this.simulation = simulation;
         this.releases = releases;
         this.chance = new Chance(Chance.mix(~simulation.seed()));
+        List<StateMachine> newestFirst = new ArrayList<>();
+        releases.forEach(release -> newestFirst.addFirst(release.machine().get()));
+        this.traffic = new Traffic(chance, TIMEOUT, new CallPrinter(newestFirst));
         this.audit = new UpgradeAudit(simulation);
         this.electionNs = simulation.options().node().raft().electionTimeoutNs();
     }
 
-    List<Operation> run() {
+    UpgradeReport run() {
         try {
             settle();
             clients.add(simulation.remoteClient());
             simulation.nodes().forEach(node -> clients.add(simulation.client(node.id())));
+            traffic.add(releases.getFirst().workload());
             runAlone(releases.getFirst());
             for (int number = 2; number <= releases.size(); number++) {
                 upgrade(releases.get(number - 2), releases.get(number - 1), number);
             }
-            return List.copyOf(commands);
+            return new UpgradeReport(steps, traffic.calls, traffic::print);
         } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError("while " + phase + " with seed " + simulation.seed() + ": " + e.getMessage(), e);
+            throw new AssertionError(
+                    "while " + phase + " with seed " + simulation.seed() + ": " + e.getMessage() + lastCalls(), e);
         }
+    }
+
+    private String lastCalls() {
+        List<Operation> calls = traffic.calls;
+        return calls.isEmpty()
+                ? ""
+                : calls.subList(Math.max(0, calls.size() - CALLS_IN_A_FAILURE), calls.size()).stream()
+                        .map(traffic::print)
+                        .collect(Collectors.joining("\n  ", "\nThe last calls:\n  ", ""));
     }
 
     private void upgrade(Release old, Release next, int number) {
         phase = "upgrading to release " + number;
+        int version = audit.versionInForce();
+        String schema = audit.schemaInForce();
         // First without the cluster, which could say only that a replica differs.
+        audit.requireRestorable(next.machine().get());
         audit.compare(old.machine(), next.machine(), audit.committedIndex());
         audit.replay(next.machine());
-        clientReleases = number;
+        traffic.add(next.workload());
         if (next.isRolledBack()) {
             ask("hold the upgrade", node -> node.holdUpgrade(TIMEOUT));
             install(next, true);
@@ -90,6 +107,8 @@ final class Rollout {
         audit.compare(old.machine(), next.machine(), sharedIndex);
         phase = "running release " + number;
         runAlone(next);
+        steps.add(new UpgradeReport.Step(
+                number, version, audit.versionInForce(), !Objects.equals(schema, audit.schemaInForce())));
     }
 
     private void install(Release release, boolean isHeld) {
@@ -139,7 +158,7 @@ final class Rollout {
         }
         load(1);
         Node leader = simulation.leader();
-        clients.forEach(this::submit);
+        clients.forEach(traffic::send);
         simulation.advance(Duration.ofNanos(
                 chance.between(0, 2 * simulation.options().timing().delay().maxNs())));
         leader.crash();
@@ -166,7 +185,7 @@ final class Rollout {
 
     private void runAlone(Release release) {
         simulation.until("its version and schema in force on every member", audit::isInForce);
-        int before = commands.size();
+        int before = traffic.calls.size();
         load(1);
         inject(pick(simulation.nodes()));
         load(1);
@@ -174,31 +193,27 @@ final class Rollout {
                 "an outcome of every command",
                 () -> clients.stream().allMatch(client -> client.open().isEmpty()));
         settle();
-        if (commands.stream().skip(before).noneMatch(Rollout::isAccepted)) {
-            Operation last = commands.getLast();
-            throw new AssertionError("no command was accepted, so nothing is tested. The last one ended with "
-                    + (last.isApplied() ? new String(last.result(), StandardCharsets.UTF_8) : last.outcome()));
-        }
+        List<Operation> calls = traffic.calls.subList(before, traffic.calls.size());
+        requireAccepted(calls, Operation.Kind.COMMAND);
+        requireAccepted(calls, Operation.Kind.QUERY);
         audit.replay(release.machine());
     }
 
-    private static boolean isAccepted(Operation command) {
-        return command.outcome() instanceof Outcome.Applied applied
-                && (applied.isResultTooLong()
-                        || !Guards.isRejection(new UnsafeBuffer(applied.result()), 0, applied.result().length));
+    private void requireAccepted(List<Operation> calls, Operation.Kind kind) {
+        List<Operation> sent =
+                calls.stream().filter(call -> call.kind() == kind).toList();
+        if (!sent.isEmpty() && sent.stream().noneMatch(traffic::isAccepted)) {
+            throw new AssertionError("no " + kind.name().toLowerCase(Locale.ROOT)
+                    + " was accepted, so nothing is tested: " + traffic.print(sent.getLast()));
+        }
     }
 
     /** Submits commands for about so many election timeouts. */
     private void load(int timeouts) {
         for (int i = 0; i < COMMANDS_PER_STEP; i++) {
-            submit(pick(clients));
+            traffic.send(pick(clients));
             simulation.advance(Duration.ofNanos(chance.between(0, 2 * timeouts * electionNs / COMMANDS_PER_STEP)));
         }
-    }
-
-    private void submit(SimClient client) {
-        Release release = releases.get(chance.below(clientReleases));
-        commands.add(client.propose(release.commands().apply(chance.below(Integer.MAX_VALUE)), TIMEOUT));
     }
 
     private void settle() {

@@ -111,7 +111,17 @@ class RollingUpgradeTest {
 
     @Test
     void anUnchangedReleasePasses() {
-        assertThat(fromSum.to(Sum::new).run(1)).filteredOn(Operation::isApplied).hasSizeGreaterThan(200);
+        var echoes = Workload.of((_, earlier) -> new byte[] {earlier.all().getLast()[0], 0})
+                .withQueries((_, _) -> new byte[0]);
+
+        UpgradeReport report = fromSum.to(Sum::new, echoes).report(1);
+
+        assertThat(report.operations())
+                .filteredOn(Operation::isApplied)
+                .hasSizeGreaterThan(200)
+                .anyMatch(call -> call.kind() == Operation.Kind.QUERY)
+                .anyMatch(call -> call.payload().length == 2 && call.payload()[0] > 10);
+        assertThat(report).hasToString("release 2: no new version came into force, it is still 0");
     }
 
     @Test
