@@ -1,6 +1,6 @@
 package io.balsa.simulator;
 
-import io.balsa.internal.divergence.Resolution;
+import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.wire.Decision;

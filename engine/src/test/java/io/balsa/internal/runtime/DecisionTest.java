@@ -7,7 +7,7 @@ import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.internal.divergence.Resolution;
+import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.runtime.TurnedCluster.Node;
