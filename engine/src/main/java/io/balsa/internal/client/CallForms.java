@@ -24,31 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The forms of a call, to a node and to a client, as {@link io.balsa.api.ReplicatedStateMachine} describes them. Each throws {@link
  * IndexOutOfBoundsException} when the payload is not within its buffer. Any thread.
  */
-public final class CallForms implements FeedCalls.Caller {
-    /** A call for a command that takes effect once, however often it is sent. */
-    public static final int SUBMIT = 1;
-
-    /** A call for a linearizable query. */
-    public static final int QUERY = 2;
-
-    /** A call about the cluster itself. */
-    public static final int CLUSTER = 4;
-
-    /** A call for a command that is sent once, and that nothing is remembered of. */
-    public static final int PLAIN = 8;
-
-    /** A call about the session of this process. */
-    public static final int SESSION = 16;
-
-    /** A call for a query that an older state may answer: 8 bytes of an index and 8 of an age are before it. */
-    public static final int READ = 32;
-
-    /** A call that asks what became of a command, by its id. Asking twice changes nothing. */
-    public static final int LOOKUP = 1 << 10;
-
-    /** A call for a command with a reserved id: 8 bytes of its session and 8 of its number are before it. */
-    public static final int RESERVED = 1 << 11;
-
+public final class CallForms implements CallKinds, FeedCalls.Caller {
     private static final long FIRST_PAUSE_NS = 20_000;
     private static final long LONGEST_PAUSE_NS = 1_000_000;
 

@@ -1,17 +1,18 @@
 package io.balsa.internal.client;
 
+import static io.balsa.internal.client.CallBuffer.USUAL_BATCH_LENGTH;
 import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
 
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.eventloop.Wakeup;
-import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.ReplicationThreads;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.BooleanSupplier;
+import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +23,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Nothing here waits for room: beyond a limit a call is refused. Any thread.
  */
 final class CallQueue {
-    /** A batch of this length fits one usual frame, as a request and as an entry. */
-    static final int USUAL_BATCH_LENGTH = Envelope.USUAL_FRAME_LENGTH - 128;
-
-    /** A batch has one deadline, the latest of its commands. So a command joins only when its own is that near. */
-    private static final long DEADLINE_TOLERANCE_NS = 1_000_000;
-
     /** Sums of times must not overflow. */
     private static final long FOREVER_NS = Long.MAX_VALUE / 4;
 
@@ -65,6 +60,7 @@ final class CallQueue {
     private final AtomicReference<@Nullable Request> otherPool = new AtomicReference<>();
 
     private final AtomicLong pooledBytes = new AtomicLong();
+    private final MutableLong heldBytes = new MutableLong();
 
     private Wakeup wakeup = () -> {};
     private volatile int maxBatchLength;
@@ -78,7 +74,12 @@ final class CallQueue {
         maxQueuedBytes = limits.submitRingBytes();
         maxBytes = (long) maxQueuedBytes + limits.backlogs().maxHeldBytes();
         commandsPerTurn = limits.commandsPerTurn();
-        maxBatchLength = PendingCalls.batchLimit(limits);
+        maxBatchLength = batchLimit(limits);
+    }
+
+    /** Longest batch with these limits. It is no longer than the longest command, so it fits wherever that does. */
+    static int batchLimit(LimitsConfig limits) {
+        return Math.min(USUAL_BATCH_LENGTH, limits.maxCommandLength());
     }
 
     /** How a loop that sleeps is woken. Set before the first call. */
@@ -145,7 +146,7 @@ final class CallQueue {
     /** Why so many calls of so many bytes are refused, or null. Under the lock. */
     @Nullable
     Reason refusal(int kind, int calls, int bytes) {
-        if (kind == CallForms.SESSION) {
+        if (kind == CallKinds.SESSION) {
             // There are few, and calls that were taken before wait for them.
             return isEnded ? Reason.CLOSED : null;
         }
@@ -154,7 +155,7 @@ final class CallQueue {
         }
         long placed = placedBytes.getPlain() + bytes;
         boolean isFull = (congested & kind) != 0
-                || ((kind == CallForms.SUBMIT || kind == CallForms.PLAIN) && isOverloaded.getAsBoolean())
+                || ((kind == CallKinds.SUBMIT || kind == CallKinds.PLAIN) && isOverloaded.getAsBoolean())
                 || placedCalls + calls - endedCalls.get() > maxPendingCalls
                 || placed - takenBytes > maxQueuedBytes
                 || placed - endedBytes.get() > maxBytes;
@@ -172,21 +173,13 @@ final class CallQueue {
         Request batch = stream == null ? open : stream.open;
         CallStream.Segment segment = stream == null ? null : stream.segment();
         if (batch != null
-                && batch.kind == kind
-                && batch.segment == segment
-                && Math.abs(deadlineNs - batch.firstDeadlineNs) <= DEADLINE_TOLERANCE_NS
+                && batch.accepts(kind, segment, deadlineNs)
                 && batch.count() < commandsPerTurn
                 && batch.fits(length, maxBatchLength)) {
-            batch.deadlineNs += Math.max(0, deadlineNs - batch.deadlineNs);
+            batch.onJoined(deadlineNs);
             return batch;
         }
-        Request request = fromPool(poolFor(kind, length > USUAL_BATCH_LENGTH));
-        request.kind = kind;
-        request.segment = segment;
-        request.calledAtNs = nowNs;
-        request.firstDeadlineNs = deadlineNs;
-        request.deadlineNs = deadlineNs;
-        return request;
+        return fromPool(poolFor(kind, length > USUAL_BATCH_LENGTH)).onBegun(kind, segment, nowNs, deadlineNs);
     }
 
     /** Whether a request from {@link #requestFor} also takes a call of this length. Under the lock. */
@@ -198,7 +191,7 @@ final class CallQueue {
     void added(Request request, int length, Object caller, long correlationId) {
         request.add(length, caller, correlationId);
         placedBytes.setRelease(placedBytes.getPlain() + PREFIX_LENGTH + length);
-        placedCalls += request.kind == CallForms.SESSION ? 0 : 1;
+        placedCalls += request.kind() == CallKinds.SESSION ? 0 : 1;
         if (request.count() > 1) {
             return;
         }
@@ -212,10 +205,10 @@ final class CallQueue {
         // Only in a stream is a read ordered with commands in flight, so only there does it end the batch.
         CallStream stream = request.stream();
         if (stream != null) {
-            stream.open = request.kind == CallForms.SUBMIT ? request : null;
-        } else if (request.kind == CallForms.SUBMIT || request.kind == CallForms.PLAIN) {
+            stream.open = request.kind() == CallKinds.SUBMIT ? request : null;
+        } else if (request.kind() == CallKinds.SUBMIT || request.kind() == CallKinds.PLAIN) {
             open = request;
-        } else if (request.kind == CallForms.CLUSTER || request.kind == CallForms.RESERVED) {
+        } else if (request.kind() == CallKinds.CLUSTER || request.kind() == CallKinds.RESERVED) {
             open = null;
         }
     }
@@ -268,7 +261,7 @@ final class CallQueue {
             if (stream != null && request == stream.open) {
                 stream.open = null;
             }
-            if (!all && request.hasOpenClaims() && nowNs - request.deadlineNs < 0) {
+            if (!all && request.hasOpenClaims() && nowNs - request.deadlineNs() < 0) {
                 break;
             }
             calls += request.count();
@@ -302,7 +295,7 @@ final class CallQueue {
         if (isLong) {
             return longPool;
         }
-        return kind == CallForms.SUBMIT || kind == CallForms.PLAIN ? pool : otherPool;
+        return kind == CallKinds.SUBMIT || kind == CallKinds.PLAIN ? pool : otherPool;
     }
 
     private Request fromPool(AtomicReference<@Nullable Request> stack) {
@@ -311,7 +304,7 @@ final class CallQueue {
             request = stack.get();
         } while (request != null && !stack.compareAndSet(request, request.next));
         if (request == null) {
-            return new Request(wake);
+            return new Request(wake, heldBytes);
         }
         request.next = null;
         pooledBytes.addAndGet(-request.retainedBytes());
@@ -320,10 +313,10 @@ final class CallQueue {
 
     /** Returns a request to the pool. The pool keeps buffers of as many bytes as may be queued. Loop thread, or under the lock. */
     void recycle(Request request) {
-        request.clear(pooledBytes.get() + request.retainedBytes() <= maxQueuedBytes);
+        request.onEnded(pooledBytes.get() + request.retainedBytes() <= maxQueuedBytes);
         pooledBytes.addAndGet(request.retainedBytes());
         AtomicReference<@Nullable Request> stack =
-                poolFor(request.kind, request.bytes().capacity() > 2 * USUAL_BATCH_LENGTH);
+                poolFor(request.kind(), request.bytes().capacity() > 2 * USUAL_BATCH_LENGTH);
         do {
             request.next = stack.get();
         } while (!stack.compareAndSet(request.next, request));
@@ -383,6 +376,11 @@ final class CallQueue {
 
     boolean isWaiting() {
         return isWaiting;
+    }
+
+    /** Of the requests that wait for a leader, or for the answer of another node. Loop thread. */
+    long heldBytes() {
+        return heldBytes.get();
     }
 
     int waitingBytes() {

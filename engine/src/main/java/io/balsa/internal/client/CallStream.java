@@ -29,11 +29,8 @@ public final class CallStream {
     @Nullable
     Request open;
 
-    /** Whether {@link StreamScheduler} has it in its queue of streams to advance. */
+    /** Whether {@link PendingCalls} has it in its queue of streams to advance. */
     boolean isScheduled;
-
-    /** Its last outcome, while {@link OrderedDelivery} holds that. */
-    OrderedDelivery.@Nullable Event lastHeld;
 
     private final AtomicReference<Segment> segment = new AtomicReference<>(new Segment(false));
     private volatile boolean breaksOnRejection;
@@ -82,9 +79,10 @@ public final class CallStream {
 
     /** Appends a request that the loop has taken from the queue. */
     void add(Request request) {
-        request.isCancelled = Objects.requireNonNull(request.segment).isBroken;
-        request.isGated = true;
-        request.breaksOnRejection = breaksOnRejection && !request.isRead();
+        request.onGated(breaksOnRejection);
+        if (Objects.requireNonNull(request.segment()).isBroken) {
+            request.onCancelled();
+        }
         link(last, request);
         link(request, null);
         if (firstGated == null) {
@@ -94,9 +92,6 @@ public final class CallStream {
 
     /** Inserts a part of a released batch that is being split. */
     void insert(Request part, Request batch) {
-        part.isCancelled = batch.isCancelled;
-        part.breaksOnRejection = batch.breaksOnRejection;
-        part.isGuarded = batch.isGuarded;
         link(batch.previousInStream, part);
         link(part, batch);
     }
@@ -117,7 +112,7 @@ public final class CallStream {
     /**
      * Releases the next request if it may be in flight together with the earlier ones.
      *
-     * @param hasGuards as {@link StreamScheduler#hasGuards}
+     * @param hasGuards whether the replicas stop a batch at a rejection
      * @return null if there is none, or it has to wait
      */
     @Nullable
@@ -130,39 +125,37 @@ public final class CallStream {
         if (previous != null && previous.isRead() != request.isRead()) {
             return null;
         }
-        if (previous != null && previous.breaksOnRejection && !(hasGuards && previous.isGuarded)) {
+        if (previous != null && previous.breaksOnRejection() && !(hasGuards && previous.isGuarded())) {
             return null;
         }
-        request.isGuarded = request.breaksOnRejection && hasGuards;
         firstGated = request.nextInStream;
-        request.isGated = false;
-        request.raiseLeastIndex(appliedIndex);
+        request.onReleased(hasGuards, appliedIndex);
         return request;
     }
 
     /** Holds back the other parts of a batch that was released and then split. */
     void gateAfter(Request firstPart) {
         firstGated = firstPart.nextInStream;
-        for (Request part = firstGated; part != null && !part.isGated; part = part.nextInStream) {
-            part.isGated = true;
+        for (Request part = firstGated; part != null && !part.isGated(); part = part.nextInStream) {
+            part.onGatedAsPart();
         }
     }
 
     void onCommandApplied(Request request) {
-        if (!request.isChained() || request.number >= appliedNumber) {
-            appliedNumber = request.number;
-            appliedIndex = request.nextIndex - 1;
+        if (!request.isChained() || request.number() >= appliedNumber) {
+            appliedNumber = request.number();
+            appliedIndex = request.nextIndex() - 1;
         }
     }
 
     /** Before the failure is delivered. */
     void onCommandFailed(Request failed) {
-        Segment broken = Objects.requireNonNull(failed.segment);
+        Segment broken = Objects.requireNonNull(failed.segment());
         broken.isBroken = true;
         for (Request later = failed.nextInStream;
-                later != null && later.segment == broken && !later.isCancelled;
+                later != null && later.segment() == broken && !later.isCancelled();
                 later = later.nextInStream) {
-            later.isCancelled = true;
+            later.onCancelled();
         }
         hasNewCancellations |= failed.nextInStream != null;
     }

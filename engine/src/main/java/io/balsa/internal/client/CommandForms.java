@@ -46,11 +46,7 @@ public final class CommandForms {
 
     private static DirectBuffer withId(CommandId id, byte[] command) {
         return CallForms.withArguments(
-                Reservations.keyOf(id.session(), id.check()),
-                id.number(),
-                new UnsafeBuffer(command),
-                0,
-                command.length);
+                Request.sessionArgument(id), id.number(), new UnsafeBuffer(command), 0, command.length);
     }
 
     /** Queues commands with a length before each, all or none. */

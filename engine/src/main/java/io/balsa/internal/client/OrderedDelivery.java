@@ -3,8 +3,11 @@ package io.balsa.internal.client;
 import io.balsa.api.MessageListener;
 import io.balsa.api.Reason;
 import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OrderedDelivery implements MessageTaker {
     private static final int KINDS =
-            CallForms.SUBMIT | CallForms.PLAIN | CallForms.RESERVED | CallForms.QUERY | CallForms.READ;
+            CallKinds.SUBMIT | CallKinds.PLAIN | CallKinds.RESERVED | CallKinds.QUERY | CallKinds.READ;
 
     /** Counted for each event beside its payload. */
     private static final int OVERHEAD = 32;
@@ -80,11 +83,15 @@ public final class OrderedDelivery implements MessageTaker {
 
     private final PriorityQueue<Event> held = new PriorityQueue<>();
     private final ArrayDeque<Event> spares = new ArrayDeque<>();
-    private final PendingCalls calls;
-    private final OwnSession session;
-    private final OwnMessages messages;
+    private final CallQueue queue;
+    private final OutcomeDelivery delivery;
+    private final Supplier<@Nullable Request> firstPending;
+    private final BooleanSupplier expectsMessages;
     private final @Nullable MessageListener listener;
     private final int queueBytes;
+
+    /** The last outcome of each stream, while it is held. */
+    private final IdentityHashMap<CallStream, Event> lastOfStream = new IdentityHashMap<>(1);
 
     /** The last message or gap, while it is held. */
     private @Nullable Event lastMessage;
@@ -106,36 +113,25 @@ public final class OrderedDelivery implements MessageTaker {
     private long chainNumber;
     private long chainIndex;
 
-    private OrderedDelivery(
-            PendingCalls calls,
-            OwnSession session,
-            OwnMessages messages,
+    /** @param queueBytes of the messages that are held */
+    OrderedDelivery(
+            CallQueue queue,
+            OutcomeDelivery delivery,
+            Supplier<@Nullable Request> firstPending,
+            BooleanSupplier expectsMessages,
             @Nullable MessageListener listener,
             int queueBytes) {
-        this.calls = calls;
-        this.session = session;
-        this.messages = messages;
+        this.queue = queue;
+        this.delivery = delivery;
+        this.firstPending = firstPending;
+        this.expectsMessages = expectsMessages;
         this.listener = listener;
         this.queueBytes = queueBytes;
     }
 
-    /** Before the first turn. {@code queueBytes}: of the messages that are held. */
-    public static void install(
-            PendingCalls calls,
-            OwnSession session,
-            OwnMessages messages,
-            @Nullable MessageListener listener,
-            int queueBytes) {
-        OrderedDelivery ordered = new OrderedDelivery(calls, session, messages, listener, queueBytes);
-        calls.delivery.ordered = ordered;
-        if (listener != null) {
-            messages.deliverTo(ordered);
-        }
-    }
-
     /** A blocked caller continues on its own thread, where no order is visible. */
     static boolean covers(Request request, Object caller) {
-        return (request.kind & KINDS) != 0 && !(caller instanceof Waiter waiter && waiter.future() == null);
+        return (request.kind() & KINDS) != 0 && !(caller instanceof Waiter waiter && waiter.future() == null);
     }
 
     public long knownIndex() {
@@ -153,7 +149,7 @@ public final class OrderedDelivery implements MessageTaker {
         call.term = term;
         knownIndex = Math.max(knownIndex, index);
         if (request.isChained() && index > chainIndex) {
-            chainNumber = request.number + request.answered() - 1;
+            chainNumber = request.number() + request.answered() - 1;
             chainIndex = index;
         }
         holdInTurn(request, call);
@@ -168,11 +164,11 @@ public final class OrderedDelivery implements MessageTaker {
 
     /** The call counts as pending until its outcome is delivered. */
     Event eventOf(Request request, Object caller, long correlationId) {
-        calls.queue().releaseCalls(-1);
+        queue.releaseCalls(-1);
         Event call = newEvent();
         call.caller = caller;
         call.id = correlationId;
-        call.deadlineNs = request.deadlineNs;
+        call.deadlineNs = request.deadlineNs();
         call.stream = request.stream();
         return call;
     }
@@ -186,11 +182,7 @@ public final class OrderedDelivery implements MessageTaker {
     }
 
     private void holdCall(Event call) {
-        CallStream stream = call.stream;
-        hold(call, stream == null ? null : stream.lastHeld);
-        if (stream != null) {
-            stream.lastHeld = call;
-        }
+        hold(call, call.stream == null ? null : lastOfStream.put(call.stream, call));
     }
 
     private void hold(Event event, @Nullable Event predecessor) {
@@ -244,10 +236,10 @@ public final class OrderedDelivery implements MessageTaker {
     /** An index that no call in flight precedes. The search ends below {@code needed}. */
     private long boundOfCallsInFlight(long needed) {
         long bound = Long.MAX_VALUE;
-        for (Request request = calls.first(); request != null; request = request.next) {
-            if ((request.kind & KINDS) != 0 && !request.isGated && (request.isRead() || request.mayApply())) {
-                boolean followsChain = request.isChained() && request.number + request.answered() > chainNumber;
-                bound = Math.min(bound, Math.max(request.knownIndex, followsChain ? chainIndex : 0));
+        for (Request request = firstPending.get(); request != null; request = request.next) {
+            if ((request.kind() & KINDS) != 0 && !request.isGated() && (request.isRead() || request.mayApply())) {
+                boolean followsChain = request.isChained() && request.number() + request.answered() > chainNumber;
+                bound = Math.min(bound, Math.max(request.knownIndex(), followsChain ? chainIndex : 0));
             }
             if (bound < needed) {
                 return -1;
@@ -257,7 +249,10 @@ public final class OrderedDelivery implements MessageTaker {
     }
 
     private boolean waitsForMessages(Event event, long nowNs) {
-        if (event.caller == null || event.index <= completeIndex || !expectsMessages()) {
+        if (event.caller == null
+                || event.index <= completeIndex
+                || listener == null
+                || !expectsMessages.getAsBoolean()) {
             return false;
         }
         if (!event.hasWaited && event.deadlineNs - nowNs < MIN_WAIT_NS) {
@@ -272,16 +267,6 @@ public final class OrderedDelivery implements MessageTaker {
         return false;
     }
 
-    private boolean expectsMessages() {
-        if (listener == null) {
-            return false;
-        }
-        if (session.isClosing()) {
-            return session.isOpen() && messages.session() == session.id();
-        }
-        return session.isOpen() || session.isOpening() || messages.session() != 0;
-    }
-
     /** Nothing more comes from this cluster: delivers all that is held. The indexes of a cluster that replaces it may be lower. */
     void drain() {
         while (!held.isEmpty()) {
@@ -291,8 +276,8 @@ public final class OrderedDelivery implements MessageTaker {
         completeIndex = 0;
         deliveredIndex = 0;
         chainIndex = 0;
-        for (Request request = calls.first(); request != null; request = request.next) {
-            request.knownIndex = 0;
+        for (Request request = firstPending.get(); request != null; request = request.next) {
+            request.onIndexKnown(0);
         }
     }
 
@@ -303,25 +288,25 @@ public final class OrderedDelivery implements MessageTaker {
         } else {
             lastMessage = lastMessage == event ? null : lastMessage;
             messageBytes -= OVERHEAD + event.length;
-            calls.delivery.deliverMessage(
+            delivery.deliverMessage(
                     Objects.requireNonNull(listener), event.id, event.index, event.payload, event.length);
         }
         recycle(event);
     }
 
     private void deliverOutcome(Event call, Object caller) {
-        if (call.stream != null && call.stream.lastHeld == call) {
-            call.stream.lastHeld = null;
+        if (call.stream != null) {
+            lastOfStream.remove(call.stream, call);
         }
         deliveredIndex = Math.max(deliveredIndex, call.index);
-        calls.queue().releaseCalls(1);
+        queue.releaseCalls(1);
         if (caller instanceof Waiter waiter) {
             waiter.completesOnLoop = true;
         }
         if (call.failure == null) {
-            calls.delivery.deliver(caller, call.id, call.index, call.term, call.payload, 0, call.length);
+            delivery.deliver(caller, call.id, call.index, call.term, call.payload, 0, call.length);
         } else {
-            calls.delivery.deliver(caller, call.id, call.failure, call.isUnknown, call.doubt);
+            delivery.deliver(caller, call.id, call.failure, call.isUnknown, call.doubt);
         }
     }
 

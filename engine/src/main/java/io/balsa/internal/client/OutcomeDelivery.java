@@ -22,14 +22,18 @@ final class OutcomeDelivery {
     private final Interrupts interrupts;
 
     /** Null unless outcomes are merged with messages. */
-    @Nullable
-    OrderedDelivery ordered;
+    private @Nullable OrderedDelivery ordered;
 
     OutcomeDelivery(CallQueue queue, Completions completions, CallEvents events, Interrupts interrupts) {
         this.queue = queue;
         this.completions = completions;
         this.events = events;
         this.interrupts = interrupts;
+    }
+
+    /** Before the first turn. */
+    void mergeWith(OrderedDelivery messages) {
+        ordered = messages;
     }
 
     /** The first call of the request without an outcome was applied. */

@@ -1,19 +1,21 @@
 package io.balsa.internal.client;
 
+import static io.balsa.internal.client.SessionCalls.encode;
+
 import io.balsa.api.CommandId;
+import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
-import io.balsa.codec.SessionEntryEncoder;
-import io.balsa.codec.SessionTermsEncoder;
+import io.balsa.codec.SessionReplyDecoder;
 import io.balsa.internal.client.UnknownOutcomes.Doubt;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.CommandNumber;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * waits for it. Commands are refused while the cluster has no room for it, and go without one only where the cluster has none at all.
  * Loop thread.
  */
-public final class OwnSession {
+public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSession {
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
-    static final long PATIENCE_NS = 1_000 * MS;
+    private static final long PATIENCE_NS = 1_000 * MS;
     static final long PAUSE_NS = 10 * MS;
     /** After a cluster said that it has no session for this process. */
     static final long LONG_PAUSE_NS = 1_000 * MS;
@@ -82,7 +84,7 @@ public final class OwnSession {
 
     /** The session has that timeout, and is kept alive. Before the first turn. */
     public void keepAlive(SessionTerms wanted) {
-        kept = new KeptSession(this, wanted);
+        kept = new KeptSession(wanted);
     }
 
     /** The session is closed after the last call of this process. Before the first turn. */
@@ -97,39 +99,39 @@ public final class OwnSession {
                 || reason == Reason.REMOVED_MEMBER;
     }
 
-    static boolean isLackOfRoom(@Nullable Reason reason) {
+    private static boolean isLackOfRoom(@Nullable Reason reason) {
         return reason == Reason.DISK_FULL || reason == Reason.NO_FREE_SESSION;
     }
 
-    /** Whether commands may leave, or be refused. */
+    @Override
     public boolean isReady() {
         if (id == 0) {
             isWanted |= refusal == null;
             return isWithout || refusal() != null;
         }
-        boolean isAsking = upgrade != null && upgrade.level() == OrderLevel.NONE && upgrade.ask(leaderVersion);
+        boolean isAsking = upgrade != null && upgrade.level == OrderLevel.NONE && upgrade.ask();
         // The older member may have been upgraded since the last answer.
         return !(isAsking && hasUnorderedMember);
     }
 
-    /** Whether the session is open, and the cluster enforces the order of its commands (Rule 60). */
-    boolean isOrdered() {
-        return id != 0 && (upgrade == null || upgrade.level() != OrderLevel.NONE);
+    @Override
+    public boolean isOrdered() {
+        return id != 0 && (upgrade == null || upgrade.level != OrderLevel.NONE);
     }
 
-    /** Whether a member runs a release without the order, so that commands are pipelined as in that release. */
-    boolean mayReorder() {
+    @Override
+    public boolean mayReorder() {
         return hasUnorderedMember && !isOrdered();
     }
 
-    void onOrderRefused(Reason reason) {
+    private void onOrderRefused(Reason reason) {
         hasUnorderedMember = reason == Reason.OUT_OF_ORDER || (hasUnorderedMember && reason != Reason.FAILED);
     }
 
-    void onUpgraded() {
-        upgrade = upgrade == null || upgrade.level() == OrderLevel.STRICT ? null : upgrade;
+    private void onUpgraded() {
+        upgrade = upgrade == null || upgrade.level == OrderLevel.STRICT ? null : upgrade;
         hasUnorderedMember &= !isOrdered();
-        calls.streams().hasGuards = upgrade == null;
+        calls.useGuards(upgrade == null);
     }
 
     /** Why commands end without being sent; null when they do not. */
@@ -138,29 +140,29 @@ public final class OwnSession {
         if (id != 0) {
             return null;
         }
-        return kept == null ? refusal : kept.refusal();
+        return kept == null ? refusal : kept.refusal;
     }
 
     /** As {@link #refusal}, for a batch that is about to leave. Asks for guards if it could use them. */
     @Nullable
     Reason refusalOf(Request request) {
-        if (!request.breaksOnRejection || refusal() != null || (id != 0 && upgrade == null)) {
+        if (!request.breaksOnRejection() || refusal() != null || (id != 0 && upgrade == null)) {
             return refusal();
         }
         if (id != 0 && upgrade != null) {
-            upgrade.ask(leaderVersion);
+            upgrade.ask();
         }
         // Its stream released it in an earlier session, which had guards.
-        return request.isGuarded ? Reason.FORGOTTEN : null;
+        return request.isGuarded() ? Reason.FORGOTTEN : null;
     }
 
     long nowNs() {
         return nowNs;
     }
 
-    /** As {@link KeptSession#heardBefore}. */
+    /** Messages to the present session that an earlier process received; negative when the session to resume is gone. */
     public long heardBefore() {
-        return kept == null ? 0 : kept.heardBefore();
+        return kept == null ? 0 : kept.heardBefore;
     }
 
     /** From the last turn on. */
@@ -169,7 +171,7 @@ public final class OwnSession {
     }
 
     public long keepAliveIntervalNs() {
-        return kept == null ? Long.MAX_VALUE : kept.intervalNs();
+        return kept == null ? Long.MAX_VALUE : kept.intervalNs;
     }
 
     public boolean isKeptAlive() {
@@ -190,27 +192,18 @@ public final class OwnSession {
                 && !calls.forms().session().staysOpen();
     }
 
+    @Override
     public SessionCalls.Name name() {
         return new SessionCalls.Name(publicId, check);
     }
 
-    /** Of the sessions that this process opens. */
-    int ownCheck() {
-        return calls.check();
+    @Override
+    public void number(Request request) {
+        request.onNumbered(id, calls.numbers().take(request.count()), check);
     }
 
-    long lowestNumber() {
-        return calls.numbers().lowest();
-    }
-
-    /** Numbers the commands of a request in the present session. */
-    void number(Request request) {
-        request.number = calls.numbers().take(request.count());
-        request.session = id;
-        request.check = check;
-    }
-
-    CommandId reserve(long timeoutNs) {
+    @Override
+    public CommandId reserve(long timeoutNs) {
         reservations = reservations == null ? new Reservations(calls, this) : reservations;
         return reservations.add(id, check, CallQueue.deadlineNs(nowNs, timeoutNs));
     }
@@ -255,9 +248,22 @@ public final class OwnSession {
         return id != 0;
     }
 
-    /** Whether the cluster may have opened a session that this process does not know yet. */
-    boolean isOpening() {
-        return kept == null ? isOpening : id == 0 && kept.refusal() == null;
+    /** From now on the loop delivers outcomes and messages, in log order. {@code queueBytes}: of the messages that are held. Before the first turn. */
+    public void deliverInOrder(OwnMessages messages, @Nullable MessageListener listener, int queueBytes) {
+        OrderedDelivery ordered = new OrderedDelivery(
+                calls.queue(), calls.delivery(), calls::first, () -> expects(messages), listener, queueBytes);
+        calls.delivery().mergeWith(ordered);
+        if (listener != null) {
+            messages.deliverTo(ordered);
+        }
+    }
+
+    /** Messages may also come to a session that the cluster has opened, and that this process does not know yet. */
+    private boolean expects(OwnMessages messages) {
+        if (isClosing()) {
+            return isOpen() && messages.session() == id;
+        }
+        return isOpen() || (kept == null ? isOpening : kept.refusal == null) || messages.session() != 0;
     }
 
     /** As the log knows it. */
@@ -270,8 +276,8 @@ public final class OwnSession {
         return CommandNumber.pack(number, Math.min(number, calls.numbers().lowest()));
     }
 
-    /** Whether a command of that number belongs to the present session. */
-    boolean has(long number) {
+    @Override
+    public boolean has(long number) {
         return id != 0 && number >= firstNumber;
     }
 
@@ -287,7 +293,7 @@ public final class OwnSession {
         if (id == session) {
             id = 0;
             calls.numbers().closeAll();
-            calls.streams().hasGuards = false;
+            calls.useGuards(false);
             isWanted = kept == null && !isClosing();
             if (kept != null) {
                 kept.askAtOnce();
@@ -297,21 +303,21 @@ public final class OwnSession {
 
     /** Another cluster took the place of the known one, and may have given the ids of this process's sessions to others. */
     void onClusterLost() {
-        calls.delivery.drain();
+        calls.delivery().drain();
         firstOfCluster = calls.numbers().next();
         if (isOpen()) {
             onEnded(id);
         }
     }
 
-    void onOpened(long index, SessionCalls.Name name, OrderLevel level) {
+    private void onOpened(long index, SessionCalls.Name name, OrderLevel level) {
         isWithout = false;
         isWanted = false;
         id = index;
         publicId = name.id();
         check = name.check();
         firstNumber = calls.numbers().next();
-        upgrade = new OrderUpgrade(this, level);
+        upgrade = new OrderUpgrade(level);
         onUpgraded();
     }
 
@@ -342,7 +348,7 @@ public final class OwnSession {
         if (closing != null && calls.isClosed() && calls.isQuiet()) {
             closing.poll(version);
         } else if (kept != null) {
-            kept.poll(nowNs, version);
+            kept.poll(version);
         } else if (isWanted && id == 0 && !isOpening && version >= Features.SESSIONS && nowNs - openAtNs >= 0) {
             open();
         }
@@ -383,7 +389,7 @@ public final class OwnSession {
     }
 
     /** A request for a session was refused. If that is a denial, callers that wait for the session learn the reason. */
-    void onRefused(Reason reason) {
+    private void onRefused(Reason reason) {
         wasDenied = isDenial(reason);
         if (wasDenied && id == 0) {
             String role = reason == Reason.OPERATE_ROLE_NEEDED ? "operate" : "write";
@@ -409,7 +415,7 @@ public final class OwnSession {
 
     private void open() {
         isOpening = true;
-        if (!askWithBackOff(encode(SessionChange.OPEN, 0, lowestNumber(), ownCheck(), 0), new Opening())) {
+        if (!askWithBackOff(encode(SessionChange.OPEN, 0, calls.numbers().lowest(), calls.check(), 0), new Opening())) {
             isOpening = false;
         }
     }
@@ -442,29 +448,21 @@ public final class OwnSession {
         calls.unknownOutcomes().again(doubt);
     }
 
-    /** A request about a session. A leader of an earlier release ignores the terms. */
-    static DirectBuffer encode(SessionChange change, long session, long command, int check, long idleMs) {
-        UnsafeBuffer request =
-                new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH + SessionTermsEncoder.BLOCK_LENGTH]);
-        new SessionEntryEncoder()
-                .wrap(request, 0)
-                .session(session)
-                .command(command)
-                .change(change);
-        new SessionTermsEncoder()
-                .wrap(request, SessionEntryEncoder.BLOCK_LENGTH)
-                .check(check)
-                .idleMs(idleMs);
-        return request;
-    }
-
-    boolean ask(DirectBuffer request, long timeoutNs, long correlationId, OutcomeHandler handler) {
-        return calls.forms().call(CallForms.SESSION, request, 0, request.capacity(), timeoutNs, correlationId, handler);
+    private boolean ask(DirectBuffer request, long timeoutNs, long correlationId, OutcomeHandler handler) {
+        return calls.forms().call(CallKinds.SESSION, request, 0, request.capacity(), timeoutNs, correlationId, handler);
     }
 
     /** With a timeout that doubles when one passes: a fixed one would never be met by a slow cluster, and each repetition adds an entry. */
     boolean askWithBackOff(DirectBuffer request, OutcomeHandler handler) {
         return ask(request, PATIENCE_NS << doublings, 0, new BackOff(handler));
+    }
+
+    /** Handles a request that is harmless to repeat, so that an unknown outcome is as good as a refusal. */
+    interface Repeatable extends OutcomeHandler {
+        @Override
+        default void onUnknown(long correlationId, Reason reason) {
+            onNotAppended(correlationId, reason);
+        }
     }
 
     /** Adapts the timeout to the outcome of a request, and passes that on. */
@@ -500,7 +498,7 @@ public final class OwnSession {
     }
 
     /** Closes the session once no call is left. It gives up after a moment: the session then expires. */
-    private final class Closing implements OutcomeHandler {
+    private final class Closing implements Repeatable {
         private boolean hasBegun;
         private boolean isOver;
         private long endNs;
@@ -515,7 +513,7 @@ public final class OwnSession {
             boolean waitsForLeader = version == 0 && kept != null;
             isOver |= nowNs - endNs >= 0 || (version < Features.SESSION_EVENTS && !waitsForLeader);
             if (isCloseDue() && version != 0 && nowNs - askAtNs >= 0) {
-                ask(encode(SessionChange.CLOSE, id, lowestNumber(), check, 0), endNs - nowNs, 0, this);
+                ask(encode(SessionChange.CLOSE, id, calls.numbers().lowest(), check, 0), endNs - nowNs, 0, this);
             }
         }
 
@@ -529,22 +527,17 @@ public final class OwnSession {
             isOver |= reason == Reason.FAILED || isDenial(reason);
             askAtNs = nowNs + PAUSE_NS;
         }
-
-        @Override
-        public void onUnknown(long correlationId, Reason reason) {
-            onNotAppended(correlationId, reason);
-        }
     }
 
-    /** Hears of the new session. */
-    private final class Opening implements OutcomeHandler {
+    /** Hears of the new session. One that was opened without a reply ends by itself. */
+    private final class Opening implements Repeatable {
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             isOpening = false;
             // An entry OPEN stores no check, and has no reply.
             onOpened(
                     index,
-                    new SessionCalls.Name(index, length == 0 ? 0 : ownCheck()),
+                    new SessionCalls.Name(index, length == 0 ? 0 : calls.check()),
                     OrderLevel.of(result, offset, length));
         }
 
@@ -558,12 +551,6 @@ public final class OwnSession {
             onOrderRefused(reason);
             onRefused(reason);
             openAtNs = nowNs + (isWithout ? LONG_PAUSE_NS : PAUSE_NS);
-        }
-
-        @Override
-        public void onUnknown(long correlationId, Reason reason) {
-            // If it was opened, it ends by itself.
-            onNotAppended(correlationId, reason);
         }
     }
 
@@ -595,6 +582,210 @@ public final class OwnSession {
         public void onUnknown(long correlationId, Reason reason) {
             settlements().onFailed();
             askLater(doubt);
+        }
+    }
+
+    /**
+     * For a session that opened before the leader had heard every member support the highest {@link OrderLevel}: asks for the next level when a
+     * command needs it, at most once a second.
+     */
+    private final class OrderUpgrade implements Repeatable {
+        private final long sessionId = id;
+        private OrderLevel level;
+        private boolean isAsking;
+        private long askAtNs = nowNs;
+
+        OrderUpgrade(OrderLevel level) {
+            this.level = level;
+        }
+
+        /** @return whether a request is in flight */
+        boolean ask() {
+            boolean isFirstStep = level == OrderLevel.NONE;
+            if (!isAsking
+                    && leaderVersion >= (isFirstStep ? Features.ORDER : Features.STRICT_ORDER)
+                    && nowNs - askAtNs >= 0) {
+                isAsking = true;
+                SessionChange change = isFirstStep ? SessionChange.ORDER : SessionChange.STRICT;
+                askWithBackOff(encode(change, sessionId, 0, check, 0), this);
+            }
+            return isAsking;
+        }
+
+        @Override
+        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+            isAsking = false;
+            level = level == OrderLevel.NONE ? OrderLevel.ORDERED : OrderLevel.STRICT;
+            onUpgraded();
+        }
+
+        @Override
+        public void onNotAppended(long correlationId, Reason reason) {
+            isAsking = false;
+            askAtNs = nowNs + LONG_PAUSE_NS;
+            onOrderRefused(reason);
+        }
+    }
+
+    /**
+     * For a client with a session timeout: opens or resumes the session at once, keeps it alive, and finds out whether another process has
+     * resumed it (Rule 44). Such a client never sends a command without a session. One request is in flight at a time.
+     */
+    private final class KeptSession implements Repeatable {
+        private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.client");
+
+        /** Keep-alives in one timeout. */
+        private static final int KEEP_ALIVES = 4;
+
+        private final SessionReplyDecoder reply = new SessionReplyDecoder();
+        private final SessionTerms wanted;
+
+        /** The id that the next request to resume replaces; 0 when there is nothing to resume. */
+        private long replaced;
+
+        /** The last session of this process, until the cluster has said whether it ended or was resumed. */
+        private long last;
+
+        private @Nullable SessionChange asked;
+
+        /** Why commands cannot leave, for as long as there is no session; null while they wait for one. */
+        private @Nullable Reason refusal;
+
+        private long intervalNs = PATIENCE_NS;
+        private long askedAtNs;
+        private long pauseNs;
+        private long polledAtNs;
+        private boolean hasWarned;
+        private long heardBefore;
+
+        KeptSession(SessionTerms wanted) {
+            this.wanted = wanted;
+            this.replaced = wanted.resumed() == null ? 0 : wanted.resumed().id();
+        }
+
+        void poll(int version) {
+            polledAtNs = nowNs;
+            if (version == 0) {
+                forgetLackOfRoom();
+            }
+            if (asked != null
+                    || refusal == Reason.FENCED
+                    || version == 0
+                    || (pauseNs > 0 && nowNs - askedAtNs < pauseNs)) {
+                return;
+            }
+            SessionCalls.Name resumed = wanted.resumed();
+            if (version < Features.SESSION_EVENTS) {
+                warn();
+            } else if (last != 0) {
+                send(SessionChange.KEEP_ALIVE, last, 0, check);
+            } else if (replaced != 0 && resumed != null) {
+                send(SessionChange.RESUME, resumed.id(), replaced, resumed.check());
+            } else {
+                send(SessionChange.BEGIN, 0, calls.numbers().lowest(), calls.check());
+            }
+        }
+
+        long untilKeepAliveNs() {
+            return refusal == Reason.FENCED ? Long.MAX_VALUE : askedAtNs + pauseNs - polledAtNs;
+        }
+
+        /** Skips the pause before the next request, for instance to learn whether a lost session has ended or was resumed. */
+        void askAtOnce() {
+            pauseNs = 0;
+        }
+
+        private void send(SessionChange change, long session, long command, int sessionCheck) {
+            asked = change;
+            askedAtNs = nowNs;
+            DirectBuffer request = encode(change, session, command, sessionCheck, wanted.timeoutMs());
+            boolean isAsked = change == SessionChange.KEEP_ALIVE
+                    ? ask(request, intervalNs, 0, this)
+                    : askWithBackOff(request, this);
+            if (!isAsked) {
+                asked = null;
+            }
+        }
+
+        @Override
+        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+            if (length < SessionReplyDecoder.orderedEncodingOffset()) {
+                onNotAppended(correlationId, Reason.FAILED);
+                return;
+            }
+            reply.wrap(result, offset, SessionReplyDecoder.BLOCK_LENGTH, SessionReplyDecoder.SCHEMA_VERSION);
+            OrderLevel level = OrderLevel.of(result, offset, length);
+            SessionChange change = asked;
+            SessionCalls.Name resumed = wanted.resumed();
+            asked = null;
+            pauseNs = 0;
+            forgetLackOfRoom();
+            if (change == SessionChange.KEEP_ALIVE) {
+                onKeepAlive(reply.holder());
+            } else if (change == SessionChange.BEGIN) {
+                heardBefore = Math.min(heardBefore, 0);
+                onKept(index, new SessionCalls.Name(index, calls.check()), level);
+            } else if (reply.holder() == index && resumed != null) {
+                heardBefore = Math.min(wanted.lastMessage(), reply.messages());
+                onKept(index, resumed, level);
+            } else {
+                replaced = reply.holder();
+                heardBefore = replaced == 0 ? -1 : 0;
+            }
+        }
+
+        private void onKept(long index, SessionCalls.Name name, OrderLevel level) {
+            replaced = 0;
+            last = index;
+            refusal = null;
+            intervalNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, reply.idleMs())) / KEEP_ALIVES;
+            pauseNs = intervalNs;
+            onOpened(index, name, level);
+        }
+
+        private void onKeepAlive(long holder) {
+            if (holder == last && isOpen()) {
+                pauseNs = intervalNs;
+                return;
+            }
+            if (holder != 0 && holder != last) {
+                refusal = Reason.FENCED;
+            }
+            onEnded(last);
+            last = 0;
+        }
+
+        @Override
+        public void onNotAppended(long correlationId, Reason reason) {
+            boolean isFinal = reason == Reason.FAILED || reason == Reason.NO_FREE_SESSION || isDenial(reason);
+            forgetLackOfRoom();
+            if (isDenial(reason) || (isLackOfRoom(reason) && !isOpen())) {
+                refusal = reason;
+            } else if (reason == Reason.FAILED) {
+                warn();
+            }
+            asked = null;
+            askedAtNs = nowNs;
+            pauseNs = isFinal ? intervalNs : PAUSE_NS;
+            onRefused(reason);
+        }
+
+        /** That refusal holds only until the next answer, or until the leader is lost. */
+        private void forgetLackOfRoom() {
+            if (isLackOfRoom(refusal)) {
+                refusal = null;
+            }
+        }
+
+        /** A logger may wait for a disk, and the loop must not. */
+        private void warn() {
+            if (!hasWarned) {
+                hasWarned = true;
+                Thread.startVirtualThread(() -> LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the cluster opens no session with a timeout for this client, so its commands wait: upgrade and"
+                                + " start every member, and set balsa.sessions.max-open above 0"));
+            }
         }
     }
 }

@@ -10,6 +10,7 @@ import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -37,14 +38,17 @@ public final class PendingCalls {
     private final CallQueue queue;
     private final CallForms forms;
     private final Completions completions;
-    final OutcomeDelivery delivery;
+    private final OutcomeDelivery delivery;
     private final int check;
     private final Interrupts interrupts = new Interrupts();
     private final OpenNumbers numbers = new OpenNumbers();
     private final UnknownOutcomes unknownOutcomes = new UnknownOutcomes();
     private final Sequencer sequencer = new Sequencer(numbers, unknownOutcomes);
-    private final StreamScheduler streams = new StreamScheduler(this);
 
+    /** Streams in which a request has ended, so that others may be released or cancelled; null until there is one. */
+    private @Nullable ArrayDeque<CallStream> dueStreams;
+
+    private boolean hasGuards;
     private int endedRequests;
 
     // A token is a slot in its lower half and the generation of that slot in its upper half.
@@ -66,7 +70,6 @@ public final class PendingCalls {
 
     private int requests;
     private int openCalls;
-    private long heldBytes;
     private long sweepAtNs;
     private Reason withoutLeader = Reason.NO_LEADER;
 
@@ -87,9 +90,9 @@ public final class PendingCalls {
         forms.feeds().seed(chance);
     }
 
-    /** Longest batch with these limits. It is no longer than the longest command, so it fits wherever that does. */
+    /** As {@link CallQueue#batchLimit}. */
     public static int batchLimit(LimitsConfig limits) {
-        return Math.min(CallQueue.USUAL_BATCH_LENGTH, limits.maxCommandLength());
+        return CallQueue.batchLimit(limits);
     }
 
     /** What callers call. Any thread. */
@@ -106,28 +109,74 @@ public final class PendingCalls {
     /** Takes what callers have queued. Requests that expired meanwhile end here. @return how many calls there were */
     public int take(long nowNs, Consumer<Request> taker) {
         sequencer.onTurn(nowNs);
-        int calls = streams.advanceDue(taker);
+        int calls = advanceStreams(taker);
         taken = queue.take(nowNs);
         for (Request request = nextTaken(); request != null; request = nextTaken()) {
             calls += request.count();
-            request.knownIndex = delivery.knownIndex();
+            request.onIndexKnown(delivery.knownIndex());
             CallStream stream = request.stream();
             // A call may be younger than the time of this turn, and one without any time has expired all the same.
-            if (nowNs - request.deadlineNs >= 0 || request.deadlineNs == request.calledAtNs) {
+            if (nowNs - request.deadlineNs() >= 0 || request.deadlineNs() == request.calledAtNs()) {
                 notAppended(request, Reason.DEADLINE);
             } else if (stream == null) {
                 taker.accept(request);
-            } else if (request.isCancelled) {
+            } else if (request.isCancelled()) {
                 notAppended(request, Reason.STREAM_BROKEN);
             } else {
-                streams.release(stream, taker);
+                release(stream, taker);
             }
         }
         return calls;
     }
 
+    /** The stream advances in {@link #advanceStreams}, because requests end while their list is being iterated. */
+    private void schedule(CallStream stream) {
+        if (stream.hasWork() && !stream.isScheduled) {
+            stream.isScheduled = true;
+            dueStreams = dueStreams == null ? new ArrayDeque<>() : dueStreams;
+            dueStreams.add(stream);
+        }
+    }
+
+    /** Ends the cancelled requests that cannot be applied any more, and releases others. @return calls that were released */
+    private int advanceStreams(Consumer<Request> taker) {
+        int released = 0;
+        while (dueStreams != null && !dueStreams.isEmpty()) {
+            CallStream stream = dueStreams.remove();
+            stream.isScheduled = false;
+            for (Request request = stream.takeCancellations(); request != null; ) {
+                Request next = request.nextInStream;
+                if (request.isCancelled() && !request.mayApply()) {
+                    notAppended(request, Reason.STREAM_BROKEN);
+                }
+                request = next;
+            }
+            released += release(stream, taker);
+        }
+        return released;
+    }
+
+    /** @return calls that were released */
+    private int release(CallStream stream, Consumer<Request> taker) {
+        int released = 0;
+        for (Request request = stream.release(hasGuards); request != null; request = stream.release(hasGuards)) {
+            if (request.breaksOnRejection() && !hasGuards && request.count() > 1) {
+                request = split(request);
+                stream.gateAfter(request);
+            }
+            released += request.count();
+            moveToEnd(request);
+            if (request.isCancelled()) {
+                notAppended(request, Reason.STREAM_BROKEN);
+            } else {
+                taker.accept(request);
+            }
+        }
+        return released;
+    }
+
     /** Requests are sent in the order of their list, and later ones have left while a stream held this one back. */
-    void moveToEnd(Request request) {
+    private void moveToEnd(Request request) {
         if (request != last) {
             link(request.previous, request.next);
             link(last, request);
@@ -135,8 +184,13 @@ public final class PendingCalls {
         }
     }
 
-    StreamScheduler streams() {
-        return streams;
+    /** Whether the replicas stop a batch at a rejection (Rule 72). If not, a typed stream has one command in flight. */
+    void useGuards(boolean areEnforced) {
+        hasGuards = areEnforced;
+    }
+
+    OutcomeDelivery delivery() {
+        return delivery;
     }
 
     CallQueue queue() {
@@ -156,7 +210,7 @@ public final class PendingCalls {
         while (taken != null) {
             Request request = taken;
             taken = request.next;
-            if (request.hasOpenClaims() || request.hasAborted()) {
+            if (!request.isIntact()) {
                 request = withoutAborted(request);
             }
             if (request.count() > 0) {
@@ -171,7 +225,7 @@ public final class PendingCalls {
     /** A request with an open claim has expired. Its caller may still write into it, so it is left to the garbage collector. */
     private Request withoutAborted(Request request) {
         boolean isComplete = !request.hasOpenClaims();
-        Request rest = queue.spare().like(request);
+        Request rest = queue.spare().onBegunAsPart(request, 0);
         request.moveCalls(position -> rest);
         queue.releaseCalls(request.count() - rest.count());
         queue.releaseBytes(request.size() - rest.size());
@@ -188,8 +242,7 @@ public final class PendingCalls {
         }
         int slot = freeSlots.popInt();
         slots[slot] = request;
-        request.token = slot;
-        renew(request);
+        request.onTaken(nextToken(slot));
         Request previous = before == null ? last : before.previous;
         link(previous, request);
         link(request, before);
@@ -199,8 +252,8 @@ public final class PendingCalls {
         } else if (stream != null && before != null) {
             stream.insert(request, before);
         }
-        if (requests++ == 0 || request.deadlineNs - sweepAtNs < 0) {
-            sweepAtNs = request.deadlineNs;
+        if (requests++ == 0 || request.deadlineNs() - sweepAtNs < 0) {
+            sweepAtNs = request.deadlineNs();
         }
         openCalls += request.count();
     }
@@ -262,40 +315,41 @@ public final class PendingCalls {
         return pool;
     }
 
-    /** Gives a request a new token: replies that name the present one find nothing from now on. */
-    void renew(Request request) {
-        int slot = (int) request.token;
-        request.token = (long) generations[slot]++ << Integer.SIZE | slot;
+    /** Makes a request unsent, under a new token: replies that name the present one find nothing from now on. */
+    void retry(Request request, boolean mayHaveApplied) {
+        request.onRetry(nextToken((int) request.token()), mayHaveApplied);
+    }
+
+    private long nextToken(int slot) {
+        return (long) generations[slot]++ << Integer.SIZE | slot;
     }
 
     /** The request of a token, or null when it has ended or never was. A token may come from the wire, and then be anything. */
     public @Nullable Request find(long token) {
         int slot = (int) token;
         Request request = slot >= 0 && slot < slots.length ? slots[slot] : null;
-        return request != null && request.token == token ? request : null;
+        return request != null && request.token() == token ? request : null;
     }
 
     /** Replaces a batch by one request for each command without an outcome, with the same number and in the same place. @return the first */
     Request split(Request batch) {
         Request[] parts = new Request[batch.unanswered()];
         batch.moveCalls(position -> {
-            Request part = queue.spare().like(batch);
-            part.number = batch.number == 0 ? 0 : batch.number + position;
-            part.session = batch.session;
-            part.check = batch.check;
-            part.isInDoubt = batch.isInDoubt;
+            Request part = queue.spare().onBegunAsPart(batch, position);
             parts[position - batch.answered()] = part;
             return part;
         });
         int movedBytes = 0;
         for (Request part : parts) {
             insert(part, batch);
-            hold(part, true);
+            if (batch.isUnsent()) {
+                part.onSubmitted();
+            }
             movedBytes += part.size();
         }
         openCalls -= parts.length;
         queue.releaseBytes(batch.size() - movedBytes);
-        sequencer.onSplit(batch, parts);
+        sequencer.onSplit(batch, parts[0]);
         remove(batch);
         return parts[0];
     }
@@ -303,10 +357,8 @@ public final class PendingCalls {
     /** The first calls without an outcome were applied: as many as the block has results, which must not be more than there are. */
     public void applied(Request request, ResultBlock block) {
         int count = block.count();
-        release(request, count, true);
-        request.nextIndex = block.index() + count;
-        // The rest of a batch is applied too, whatever a later reply says.
-        request.isInDoubt = true;
+        request.onApplied(block.index() + count);
+        releaseCalls(request, count, true);
         if (request.isChained()) {
             sequencer.onApplied(count);
         }
@@ -314,7 +366,7 @@ public final class PendingCalls {
         if (stream != null && !request.isRead()) {
             stream.onCommandApplied(request);
         }
-        boolean isRejected = request.breaksOnRejection && Guards.endsWithRejection(block);
+        boolean isRejected = request.breaksOnRejection() && Guards.endsWithRejection(block);
         if (stream != null && isRejected) {
             stream.onCommandFailed(request);
         }
@@ -338,7 +390,7 @@ public final class PendingCalls {
 
     /** Rule 72: the replicas skip the rest of a guarded batch, and of its chain. */
     private void endAtRejection(Request request) {
-        if (request.isGuarded && request.isChained()) {
+        if (request.isGuarded() && request.isChained()) {
             sequencer.voidFrom(request);
         }
         if (request.unanswered() == 0) {
@@ -350,7 +402,7 @@ public final class PendingCalls {
 
     /** The last sending certainly had no effect. Where an earlier one may have had an effect, the outcome is unknown. */
     public void notAppended(Request request, Reason reason) {
-        fail(request, request.isInDoubt ? Reason.LEADER_LOST : reason, request.isInDoubt);
+        fail(request, request.isInDoubt() ? Reason.LEADER_LOST : reason, request.isInDoubt());
     }
 
     /** It is not known whether the calls without an outcome were applied. */
@@ -359,7 +411,7 @@ public final class PendingCalls {
     }
 
     private void fail(Request request, Reason cause, boolean isUnknown) {
-        Reason reason = request.isCancelled && !isUnknown ? Reason.STREAM_BROKEN : cause;
+        Reason reason = request.isCancelled() && !isUnknown ? Reason.STREAM_BROKEN : cause;
         if (request.isChained() && !isUnknown) {
             sequencer.voidFrom(request);
         }
@@ -368,44 +420,44 @@ public final class PendingCalls {
             stream.onCommandFailed(request);
         }
         // The numbers of unknown outcomes stay open until the cluster has said what became of them.
-        release(request, request.unanswered(), !isUnknown);
+        releaseCalls(request, request.unanswered(), !isUnknown);
         while (request.unanswered() > 0) {
-            UnknownOutcomes.Doubt doubt =
-                    isUnknown && request.number != 0 ? unknownOutcomes.beginUndecided(request) : null;
+            UnknownOutcomes.Doubt doubt = isUnknown && request.number() != 0
+                    ? unknownOutcomes.beginUndecided(request.nextId(), request.isChained())
+                    : null;
             delivery.failed(request, reason, isUnknown, doubt);
         }
         remove(request);
     }
 
     /** Before the handlers run, so that they find room for their next calls. */
-    private void release(Request request, int calls, boolean closesNumbers) {
+    private void releaseCalls(Request request, int calls, boolean closesNumbers) {
         openCalls -= calls;
-        if (request.kind != CallForms.SESSION) {
+        if (request.kind() != CallKinds.SESSION) {
             queue.releaseCalls(calls);
         }
         if (calls == request.unanswered()) {
             queue.releaseBytes(request.size());
         }
-        if (closesNumbers && request.isReserved) {
+        if (closesNumbers && request.isReserved()) {
             // The number stays open until the cluster keeps the outcome.
             unknownOutcomes.begin(request.nextId());
-        } else if (closesNumbers && request.number != 0) {
-            numbers.close(request.number + request.answered(), calls);
+        } else if (closesNumbers && request.number() != 0) {
+            numbers.close(request.number() + request.answered(), calls);
         }
     }
 
     private void remove(Request request) {
-        hold(request, false);
         sequencer.remove(request);
         link(request.previous, request.next);
-        slots[(int) request.token] = null;
-        freeSlots.pushInt((int) request.token);
+        slots[(int) request.token()] = null;
+        freeSlots.pushInt((int) request.token());
         requests--;
         endedRequests++;
         CallStream stream = request.stream();
         if (stream != null) {
             stream.remove(request);
-            streams.schedule(stream);
+            schedule(stream);
         }
         queue.recycle(request);
     }
@@ -419,7 +471,7 @@ public final class PendingCalls {
         long nextNs = Long.MAX_VALUE;
         for (Request request = first; request != null; ) {
             Request next = request.next;
-            long leftNs = request.deadlineNs - nowNs;
+            long leftNs = request.deadlineNs() - nowNs;
             if (leftNs <= 0) {
                 Reason reason = hasLeader ? Reason.DEADLINE : withoutLeader;
                 giveUp(request, reason, reason == Reason.GROUP_STOPPED ? reason : Reason.DEADLINE);
@@ -500,17 +552,9 @@ public final class PendingCalls {
         return requests;
     }
 
-    /** Whether a request waits for a leader, or for the answer of another node. */
-    void hold(Request request, boolean isHeld) {
-        if (request.isHeld != isHeld) {
-            request.isHeld = isHeld;
-            heldBytes += isHeld ? request.size() : -request.size();
-        }
-    }
-
     /** Of the requests that wait for a leader, or for the answer of another node. */
     public long heldBytes() {
-        return heldBytes;
+        return queue.heldBytes();
     }
 
     void limitBatches(int length) {

@@ -4,111 +4,144 @@ import static io.balsa.spi.CommandBatch.HEADER_LENGTH;
 import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.balsa.api.CommandClaim;
 import io.balsa.api.CommandId;
 import io.balsa.codec.CommandOrder;
 import io.balsa.codec.RequestKind;
 import io.balsa.internal.wire.Guards;
-import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.agrona.BitUtil;
+import java.util.Set;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Calls that are sent, retried and timed out together: a batch of commands, or one call of another kind. Callers fill it under the lock of
  * {@link CallQueue}. The loop owns it from then on, and returns it to the pool once every call has its outcome.
+ *
+ * <p>Other classes decide what happens to a request, and report it by the methods {@code on...}. Only this class changes its {@link State}, and
+ * {@link Event} is the table of the transitions. Any other transition throws {@link IllegalStateException}, which stops the node or client,
+ * because going on could apply a command twice or out of order.
+ *
+ * <p>Two marks outlast a change of state, because they decide the outcome: {@link #isInDoubt} and {@link #isCancelled}. Commands of the session
+ * also have a {@link Stage}, their place in the order.
  */
-public final class Request implements CommandClaim.Owner {
-    /** In place of an epoch. */
-    static final long NOT_SENT = 0;
-
-    /** In place of an epoch: sent, and to be sent once more as it was. */
-    static final long REPEATED = -1;
-
-    /** In place of an epoch: a read that the node answers itself. */
-    static final long LOCAL_READ = Long.MAX_VALUE - 1;
-
-    /** In place of an epoch: given to this node as leader. No change of leader loses it. */
-    static final long HERE = Long.MAX_VALUE;
-
-    /** Before the payload of a {@link CallForms#READ} or a {@link CallForms#RESERVED}: two numbers. */
+public final class Request extends CallBuffer {
+    /** Before the payload of a {@link CallKinds#READ} or a {@link CallKinds#RESERVED}: two numbers. */
     static final int ARGUMENTS_LENGTH = 2 * Long.BYTES;
 
-    private static final int INITIAL_BYTES = 64;
-    private static final int LONG_STEP = 64 * 1024;
+    /** A batch has one deadline, the latest of its commands. So a command joins only when its own is that near. */
+    private static final long DEADLINE_TOLERANCE_NS = 1_000_000;
 
-    // Written by callers.
-    public int kind;
-    long calledAtNs;
-    long firstDeadlineNs;
-    long deadlineNs;
+    /** Where a request is. */
+    enum State {
+        /** In the pool. */
+        FREE,
+        /** In the queue, where callers may add commands. */
+        QUEUED,
+        /** The loop has it, and passes it on at once. */
+        TAKEN,
+        /** Waits for earlier calls of its stream. */
+        GATED,
+        /** A part of a batch that its stream released and split. It waits for the parts before it. */
+        GATED_PART,
+        /** A read that this node answers itself. */
+        LOCAL_READ,
+        /** Waits for a leader, for the session, or for its turn. */
+        UNSENT,
+        /** The leader refused the commands together. They are split, and sent one by one. */
+        OVERSIZED,
+        /** Another node owes the reply. */
+        SENT,
+        /** Sent, and to be sent once more under the same token. The first sending may still be answered. */
+        REPEATING,
+        /** Sent, but certain not to be applied, because its chain has ended. */
+        SENT_VOID,
+        /** Given to this node as leader. No change of leader loses it. */
+        HERE,
+        /** Given to this node as leader, but certain not to be applied. */
+        HERE_VOID;
 
-    /** Null unless its calls belong to a stream. */
-    CallStream.@Nullable Segment segment;
+        /** Whether its bytes count against {@code max-held-bytes}. */
+        boolean isHeld() {
+            return switch (this) {
+                case GATED_PART, UNSENT, OVERSIZED, SENT, REPEATING, SENT_VOID -> true;
+                case FREE, QUEUED, TAKEN, GATED, LOCAL_READ, HERE, HERE_VOID -> false;
+            };
+        }
+    }
 
-    private final Runnable wake;
-    private final UnsafeBuffer bytes = new UnsafeBuffer(new byte[INITIAL_BYTES]);
-    private final AtomicInteger openClaims = new AtomicInteger();
-    private int length = HEADER_LENGTH;
-    private int count;
-    private long[] correlationIds = new long[1];
+    /** What can happen to a request: the states in which it can, and the state that follows. */
+    enum Event {
+        /** A caller begins it, or the loop does for the parts of another. */
+        BEGIN(EnumSet.of(State.FREE), State.QUEUED),
+        TAKE(EnumSet.of(State.QUEUED), State.TAKEN),
+        GATE(EnumSet.of(State.TAKEN), State.GATED),
+        GATE_PART(EnumSet.of(State.TAKEN), State.GATED_PART),
+        RELEASE(EnumSet.of(State.GATED, State.GATED_PART), State.TAKEN),
+        READ_LOCALLY(EnumSet.of(State.TAKEN), State.LOCAL_READ),
+        SUBMIT(EnumSet.of(State.TAKEN), State.UNSENT),
+        SEND(EnumSet.of(State.UNSENT, State.REPEATING), State.SENT),
+        SEND_HERE(EnumSet.of(State.UNSENT, State.REPEATING), State.HERE),
+        /** This node as leader takes nothing now. */
+        DECLINE(EnumSet.of(State.HERE), State.UNSENT),
+        DECLINE_REPETITION(EnumSet.of(State.HERE), State.REPEATING),
+        REPEAT(EnumSet.of(State.SENT, State.REPEATING), State.REPEATING),
+        CANCEL_REPETITION(EnumSet.of(State.REPEATING), State.SENT),
+        VOID(EnumSet.of(State.SENT), State.SENT_VOID),
+        VOID_HERE(EnumSet.of(State.HERE), State.HERE_VOID),
+        /** It was refused or lost, and is sent again under a new token. */
+        RETRY(inFlight(State.LOCAL_READ), State.UNSENT),
+        REFUSE_LENGTH(EnumSet.of(State.UNSENT), State.OVERSIZED),
+        /** Results arrive, perhaps only the first of a batch. The state stays. */
+        APPLY(inFlight(State.LOCAL_READ, State.TAKEN), null),
+        /** Every call has its outcome, or has moved to another request. */
+        END(EnumSet.complementOf(EnumSet.of(State.FREE)), State.FREE);
 
-    /** For each call an {@code OutcomeHandler} or a {@link Waiter}; null for the same as before, which spares most calls a write barrier. */
-    private @Nullable Object[] callers = new Object[1];
+        final Set<State> from;
+        final @Nullable State to;
 
-    private @Nullable Object lastCaller;
-    private boolean hasAborted;
+        Event(Set<State> from, @Nullable State to) {
+            this.from = from;
+            this.to = to;
+        }
+
+        private static Set<State> inFlight(State... others) {
+            Set<State> states = EnumSet.of(State.SENT, State.REPEATING, State.SENT_VOID, State.HERE, State.HERE_VOID);
+            states.addAll(List.of(others));
+            return states;
+        }
+    }
+
+    /** The place of a batch in the order of the session, which {@link Sequencer} decides. */
+    enum Stage {
+        /** Not subject to the order. {@link #onSequenced} leads to {@link #WAITING}. */
+        NONE,
+        /** {@link #onAdmitted} leads to {@link #ADMITTED}. An earlier sending may still be answered. */
+        WAITING,
+        /** {@link #onRewound} leads back to {@link #WAITING}, and {@link #onConcurrent} to {@link #CONCURRENT}. */
+        ADMITTED,
+        /** A blocking call with a reserved id, in flight. Calls that are made before it returns are concurrent with it, and need not wait. */
+        CONCURRENT
+    }
+
+    /** What follows when the state machine rejects one of its commands. */
+    enum Rejection {
+        IGNORED,
+        /** A typed stream breaks. Nothing else stops its later commands, so they must not be in flight. */
+        BREAKS_STREAM,
+        /** The replicas also end the chain (Rule 72). */
+        GUARDED
+    }
+
+    // Links, which belong to the lists that they form.
 
     /** In the queue, among the pending requests, or in the pool. */
-    @Nullable
-    public Request next;
+    public @Nullable Request next;
 
-    // Written by the loop.
     @Nullable
     Request previous;
-
-    long token;
-    long sentIn;
-
-    /** Of the first command in the session of this process; 0 for none. */
-    long number;
-
-    /** The session that {@link #number} belongs to, and its check. */
-    long session;
-
-    int check;
-
-    /** Whether its number was reserved: then the cluster is to keep its outcome. */
-    boolean isReserved;
-
-    /** Whether an earlier sending may have had an effect. */
-    boolean isInDoubt;
-
-    /** Whether the leader refused the commands together, and may take them one by one. */
-    boolean isTooLarge;
-
-    /** Whether its bytes count against {@code max-held-bytes}. */
-    boolean isHeld;
-
-    /** Index of the command after those that are answered. */
-    long nextIndex;
-
-    /** {@link OrderedDelivery#knownIndex} when the loop took it. */
-    long knownIndex;
-
-    Sequencer.Stage stage = Sequencer.Stage.NONE;
-
-    /** As it was last sent. */
-    CommandOrder order = CommandOrder.NONE;
-
-    /** Whether the sending in flight is certain not to be applied, because its chain has ended. */
-    boolean isVoid;
 
     @Nullable
     Request previousInStream;
@@ -116,210 +149,316 @@ public final class Request implements CommandClaim.Owner {
     @Nullable
     Request nextInStream;
 
-    /** Whether it holds commands of a typed stream. */
-    boolean breaksOnRejection;
-
-    /** Whether the replicas end its chain at a rejection. Decided when its stream releases it. */
-    boolean isGuarded;
-
-    /** Whether its stream has not released it yet. */
-    boolean isGated;
-
-    /** Whether an earlier command of its stream has failed. */
-    boolean isCancelled;
-
     /** Delivers the outcomes that follow its own in its stream; null for none. */
     @Nullable
     List<Runnable> deferred;
 
-    private boolean isSealed;
-    private int answered;
+    private final MutableLong heldBytes;
 
-    Request(Runnable wake) {
-        this.wake = wake;
+    private int kind;
+    private CallStream.@Nullable Segment segment;
+    private long calledAtNs;
+    private long firstDeadlineNs;
+    private long deadlineNs;
+
+    private State state = State.FREE;
+    private Stage stage = Stage.NONE;
+    private Rejection rejection = Rejection.IGNORED;
+    private boolean isInDoubt;
+    private boolean isCancelled;
+    private boolean isReserved;
+    private long token;
+
+    /** In which it was sent to another node. */
+    private long epoch;
+
+    private long knownIndex;
+    private long nextIndex;
+
+    // The id of its first command.
+    private long session;
+    private long number;
+    private int check;
+    private CommandOrder order = CommandOrder.NONE;
+
+    /** @param heldBytes the sum over all requests of the process whose state {@linkplain State#isHeld is held} */
+    Request(Runnable wake, MutableLong heldBytes) {
+        super(wake);
+        this.heldBytes = heldBytes;
     }
 
-    /** Whether a call of that length can join without the batch growing beyond {@code maxLength}, or moving under an open claim. */
-    boolean fits(int callLength, int maxLength) {
-        int needed = length + PREFIX_LENGTH + callLength;
-        return callLength < maxLength && needed <= maxLength && (needed <= bytes.capacity() || !hasOpenClaims());
-    }
-
-    /** Makes room for a call, which counts once {@link #add} follows. @return where its payload goes in {@link #bytes()} */
-    int reserve(int callLength) {
-        int needed = length + PREFIX_LENGTH + callLength;
-        if (needed > bytes.capacity()) {
-            int roomy = BitUtil.findNextPositivePowerOfTwo(needed);
-            if (callLength > CallQueue.USUAL_BATCH_LENGTH) {
-                // A long command stands alone, and is often of a length that a power of two would double.
-                roomy = BitUtil.align(needed, LONG_STEP);
-            }
-            bytes.wrap(Arrays.copyOf(bytes.byteArray(), roomy));
+    private void on(Event event) {
+        require(event.from.contains(state), event);
+        State to = event.to == null ? state : event.to;
+        if (to.isHeld() != state.isHeld()) {
+            heldBytes.addAndGet(to.isHeld() ? size() : -size());
         }
-        if (count == callers.length) {
-            correlationIds = Arrays.copyOf(correlationIds, 2 * count);
-            callers = Arrays.copyOf(callers, 2 * count);
-        }
-        return length + PREFIX_LENGTH;
+        state = to;
     }
 
-    void add(int callLength, Object caller, long correlationId) {
-        bytes.putInt(length, callLength, LITTLE_ENDIAN);
-        length += PREFIX_LENGTH + callLength;
-        if (caller != lastCaller) {
-            lastCaller = caller;
-            callers[count] = caller;
-        }
-        correlationIds[count++] = correlationId;
+    private void moveStage(Stage from, Stage to) {
+        require(stage == from, to);
+        stage = to;
     }
 
-    void claim(int offset, int callLength, CommandClaim claim) {
-        claim.open(bytes, offset, callLength, this);
-        openClaims.incrementAndGet();
-    }
-
-    @Override
-    public void onClaimEnded(int offset, boolean isCommitted) {
-        if (!isCommitted) {
-            // Sets the sign of the length. The loop may read an expired request now, and one byte cannot tear.
-            bytes.putByte(offset - 1, (byte) (bytes.getByte(offset - 1) | Byte.MIN_VALUE));
-            hasAborted = true;
-        }
-        openClaims.decrementAndGet();
-        wake.run();
-    }
-
-    boolean hasOpenClaims() {
-        return openClaims.get() > 0;
-    }
-
-    boolean hasAborted() {
-        return hasAborted;
-    }
-
-    /** Moves every call that is neither aborted nor answered to the request that {@code targets} gives for it. */
-    void moveCalls(Targets targets) {
-        Object caller = answered > 0 ? lastCaller : null;
-        int at = HEADER_LENGTH;
-        for (int i = 0; i < count; i++) {
-            int prefix = lengthAt(at);
-            at += PREFIX_LENGTH;
-            caller = callers[i] == null ? caller : callers[i];
-            if (prefix >= 0 && i >= answered) {
-                Request target = targets.forCall(i);
-                target.bytes.putBytes(target.reserve(prefix), bytes, at, prefix);
-                target.add(prefix, Objects.requireNonNull(caller), correlationIds[i]);
-            }
-            at += prefix & Integer.MAX_VALUE;
+    private void require(boolean isPossible, Object change) {
+        if (!isPossible) {
+            throw new IllegalStateException("a request of kind " + kind + " in state " + state + " and stage " + stage
+                    + " cannot take the transition " + change + "; this is a bug in Balsa, please report it");
         }
     }
 
-    /** Where the calls of a request go. */
-    @FunctionalInterface
-    interface Targets {
-        Request forCall(int position);
-    }
-
-    /** Takes over the kind, the stream and the times of another request. */
-    Request like(Request other) {
-        kind = other.kind;
-        segment = other.segment;
-        calledAtNs = other.calledAtNs;
-        deadlineNs = other.deadlineNs;
-        knownIndex = other.knownIndex;
+    /** @param segment null unless its calls belong to a stream */
+    Request onBegun(int kind, CallStream.@Nullable Segment segment, long nowNs, long deadlineNs) {
+        on(Event.BEGIN);
+        this.kind = kind;
+        this.segment = segment;
+        this.calledAtNs = nowNs;
+        this.firstDeadlineNs = deadlineNs;
+        this.deadlineNs = deadlineNs;
         return this;
     }
 
-    /** The correlation id of the first call without an outcome. */
-    long nextCorrelationId() {
-        return correlationIds[answered];
+    /** It takes over the calls of another request from that position on, and all that is known of them. */
+    Request onBegunAsPart(Request whole, int position) {
+        onBegun(whole.kind, whole.segment, whole.calledAtNs, whole.deadlineNs);
+        stage = whole.stage;
+        rejection = whole.rejection;
+        isInDoubt = whole.isInDoubt;
+        isCancelled = whole.isCancelled;
+        knownIndex = whole.knownIndex;
+        session = whole.session;
+        number = whole.number == 0 ? 0 : whole.number + position;
+        check = whole.check;
+        order = whole.isChained() && position > 0 ? CommandOrder.NEXT : whole.order;
+        return this;
     }
 
-    /** The caller of the first call without an outcome, which counts as answered from now on. */
-    Object takeCaller() {
-        Object caller = callers[answered];
-        if (caller != null) {
-            callers[answered] = null;
-            lastCaller = caller;
-        }
-        answered++;
-        return Objects.requireNonNull(lastCaller);
+    /** Whether a call is so much like the present ones that it may join them. */
+    boolean accepts(int callKind, CallStream.@Nullable Segment callSegment, long callDeadlineNs) {
+        return kind == callKind
+                && segment == callSegment
+                && Math.abs(callDeadlineNs - firstDeadlineNs) <= DEADLINE_TOLERANCE_NS;
     }
 
-    /** Computes the checksum of a batch, once. */
-    void seal(Checksum checksum) {
-        if (count > 1 && !isSealed) {
-            isSealed = true;
-            CommandBatch.seal(bytes, 0, length, count, checksum);
+    void onJoined(long callDeadlineNs) {
+        deadlineNs += Math.max(0, callDeadlineNs - deadlineNs);
+    }
+
+    void onTaken(long firstToken) {
+        on(Event.TAKE);
+        token = firstToken;
+    }
+
+    /** It cannot be applied before that index. */
+    void onIndexKnown(long index) {
+        knownIndex = index;
+    }
+
+    void onGated(boolean breaksOnRejection) {
+        on(Event.GATE);
+        rejection = breaksOnRejection && !isRead() ? Rejection.BREAKS_STREAM : Rejection.IGNORED;
+    }
+
+    void onGatedAsPart() {
+        on(Event.GATE_PART);
+    }
+
+    /** @param appliedIndex of the stream's latest command, which a read must reflect */
+    void onReleased(boolean hasGuards, long appliedIndex) {
+        on(Event.RELEASE);
+        if (hasGuards && breaksOnRejection()) {
+            rejection = Rejection.GUARDED;
+        }
+        if (kind == CallKinds.READ && appliedIndex > leastIndex()) {
+            bytes().putLong(HEADER_LENGTH + PREFIX_LENGTH, appliedIndex, LITTLE_ENDIAN);
         }
     }
 
-    /** Forgets the calls. {@code keepsMemory}: whether the buffers stay as large as they are. */
-    void clear(boolean keepsMemory) {
-        if (keepsMemory) {
-            Arrays.fill(callers, answered, count, null);
-        } else {
-            bytes.wrap(new byte[INITIAL_BYTES]);
-            correlationIds = new long[1];
-            callers = new Object[1];
+    /** An earlier command of its stream has failed. */
+    void onCancelled() {
+        isCancelled = true;
+    }
+
+    /** The node answers this read itself. */
+    public void onReadLocally() {
+        on(Event.READ_LOCALLY);
+    }
+
+    /** A {@link CallKinds#RESERVED} whose id is still reserved becomes a command with that number. */
+    void onReservationUsed(CommandId id) {
+        kind = CallKinds.SUBMIT;
+        isReserved = true;
+        onNumbered(id.session(), id.number(), id.check());
+    }
+
+    void onSubmitted() {
+        on(Event.SUBMIT);
+    }
+
+    void onSequenced() {
+        moveStage(Stage.NONE, Stage.WAITING);
+    }
+
+    void onAdmitted() {
+        moveStage(Stage.WAITING, Stage.ADMITTED);
+    }
+
+    void onRewound() {
+        moveStage(Stage.ADMITTED, Stage.WAITING);
+    }
+
+    void onConcurrent() {
+        moveStage(Stage.ADMITTED, Stage.CONCURRENT);
+    }
+
+    /** Under a second number, a command could be applied twice. */
+    void onNumbered(long sessionId, long firstNumber, int sessionCheck) {
+        require(number == 0 && (state == State.TAKEN || isUnsent()), "NUMBER");
+        session = sessionId;
+        number = firstNumber;
+        check = sessionCheck;
+    }
+
+    /** It begins a chain, or continues one. */
+    void onChained(boolean isFirst) {
+        order = isFirst ? CommandOrder.FIRST : CommandOrder.NEXT;
+    }
+
+    /** It has no predecessor to wait for any more, so the replicas are to decide on it for good. */
+    void onOldest() {
+        if (order == CommandOrder.NEXT) {
+            order = CommandOrder.OLDEST;
         }
-        length = HEADER_LENGTH;
-        count = 0;
-        answered = 0;
-        lastCaller = null;
-        hasAborted = false;
-        isSealed = false;
-        previous = null;
-        sentIn = NOT_SENT;
+    }
+
+    void onSent(long inEpoch) {
+        on(Event.SEND);
+        epoch = inEpoch;
+    }
+
+    /** @return the event that undoes it, for {@link #onDeclined} */
+    Event onSentHere() {
+        Event undo = state == State.REPEATING ? Event.DECLINE_REPETITION : Event.DECLINE;
+        on(Event.SEND_HERE);
+        return undo;
+    }
+
+    void onDeclined(Event undo) {
+        on(undo);
+    }
+
+    /** It is sent once more as it was, so that the same leader recognizes it. */
+    void onRepeat() {
+        on(Event.REPEAT);
+        isInDoubt = true;
+    }
+
+    /** It counts as sent in that epoch. */
+    void onRepetitionCancelled(long inEpoch) {
+        on(Event.CANCEL_REPETITION);
+        epoch = inEpoch;
+    }
+
+    /** Its commands are never applied under their present numbers, so they lose them, and no sending so far is in doubt. */
+    void onVoided() {
+        if (!isUnsent()) {
+            on(state == State.HERE ? Event.VOID_HERE : Event.VOID);
+        }
         number = 0;
-        isReserved = false;
-        isInDoubt = false;
-        isTooLarge = false;
         order = CommandOrder.NONE;
-        isVoid = false;
-        segment = null;
+        isInDoubt = false;
+    }
+
+    /** @param mayHaveApplied whether the last sending may have had an effect */
+    void onRetry(long newToken, boolean mayHaveApplied) {
+        on(Event.RETRY);
+        token = newToken;
+        isInDoubt |= mayHaveApplied;
+    }
+
+    /** After {@link #onRetry}. */
+    void onTooLarge() {
+        on(Event.REFUSE_LENGTH);
+    }
+
+    /** The next calls were applied, up to before that index. The rest of a batch is applied too, whatever a later reply says. */
+    void onApplied(long endIndex) {
+        on(Event.APPLY);
+        nextIndex = endIndex;
+        isInDoubt = true;
+    }
+
+    /** @param keepsMemory whether the buffers stay as large as they are */
+    void onEnded(boolean keepsMemory) {
+        on(Event.END);
+        clear(keepsMemory);
+        previous = null;
         previousInStream = null;
         nextInStream = null;
-        isGated = false;
-        breaksOnRejection = false;
-        isGuarded = false;
-        isCancelled = false;
         deferred = null;
+        segment = null;
+        stage = Stage.NONE;
+        rejection = Rejection.IGNORED;
+        isInDoubt = false;
+        isCancelled = false;
+        isReserved = false;
+        number = 0;
+        order = CommandOrder.NONE;
     }
 
-    /** Bytes that it keeps beyond those of a new one, roughly. */
-    int retainedBytes() {
-        return bytes.capacity() - INITIAL_BYTES + (callers.length - 1) * 2 * Long.BYTES;
+    State state() {
+        return state;
     }
 
-    private int lengthAt(int offset) {
-        return bytes.getInt(offset, LITTLE_ENDIAN);
+    Stage stage() {
+        return stage;
     }
 
-    UnsafeBuffer bytes() {
-        return bytes;
+    boolean isGated() {
+        return state == State.GATED || state == State.GATED_PART;
     }
 
-    /** Of all calls with their prefixes: what the limits on queued and held bytes count. */
-    int size() {
-        return length - HEADER_LENGTH;
-    }
-
-    int answered() {
-        return answered;
-    }
-
-    int unanswered() {
-        return count - answered;
-    }
-
+    /** Whether it waits to be sent. */
     boolean isUnsent() {
-        return sentIn == NOT_SENT || sentIn == REPEATED;
+        return state == State.UNSENT || state == State.OVERSIZED || state == State.REPEATING;
+    }
+
+    boolean isVoid() {
+        return state == State.SENT_VOID || state == State.HERE_VOID;
+    }
+
+    /** Whether another node owes a reply to a sending before that epoch. */
+    boolean isSentBefore(long laterEpoch) {
+        return state == State.REPEATING || ((state == State.SENT || state == State.SENT_VOID) && epoch < laterEpoch);
     }
 
     /** Whether it may have been applied, or may be later, for all that this process knows. */
     boolean mayApply() {
-        return isInDoubt || (sentIn != NOT_SENT && !isRead() && !isVoid);
+        return isInDoubt || (!isRead() && (state == State.SENT || state == State.REPEATING || state == State.HERE));
+    }
+
+    /** Whether an earlier sending may have had an effect. Then a refusal does not prove that it was not applied. */
+    boolean isInDoubt() {
+        return isInDoubt;
+    }
+
+    /** Whether an earlier command of its stream has failed. It ends as soon as it cannot be applied any more. */
+    boolean isCancelled() {
+        return isCancelled;
+    }
+
+    /** Whether its number was reserved: then the cluster is to keep its outcome. */
+    boolean isReserved() {
+        return isReserved;
+    }
+
+    boolean breaksOnRejection() {
+        return rejection != Rejection.IGNORED;
+    }
+
+    boolean isGuarded() {
+        return rejection == Rejection.GUARDED;
     }
 
     /** Whether it has numbers in a chain of the {@link Sequencer}. */
@@ -327,9 +466,38 @@ public final class Request implements CommandClaim.Owner {
         return order != CommandOrder.NONE;
     }
 
+    /** Whether it is in a chain, and the replicas let it wait for the batch before it. */
+    boolean followsPredecessor() {
+        return order == CommandOrder.NEXT;
+    }
+
     /** As the wire names it. */
     public CommandOrder order() {
-        return isGuarded ? Guards.guarded(order) : order;
+        return isGuarded() ? Guards.guarded(order) : order;
+    }
+
+    /** Of the first command in the session of this process; 0 for none. */
+    long number() {
+        return number;
+    }
+
+    /** Of the first call without an outcome, which has a number. */
+    CommandId nextId() {
+        return new CommandId(session, number + answered(), check);
+    }
+
+    /** Index of the command after those that are answered. */
+    long nextIndex() {
+        return nextIndex;
+    }
+
+    /** {@link OrderedDelivery#knownIndex} when the loop took it. */
+    long knownIndex() {
+        return knownIndex;
+    }
+
+    CallStream.@Nullable Segment segment() {
+        return segment;
     }
 
     @Nullable
@@ -337,44 +505,32 @@ public final class Request implements CommandClaim.Owner {
         return segment == null ? null : segment.stream();
     }
 
-    /** Of a single call: whether its caller is blocked until the outcome. */
-    boolean isBlocking() {
-        return lastCaller instanceof Waiter waiter && waiter.isBlocked();
-    }
-
-    /** Makes a read with a freshness reflect that index too. */
-    void raiseLeastIndex(long index) {
-        if (kind == CallForms.READ && index > leastIndex()) {
-            bytes.putLong(HEADER_LENGTH + PREFIX_LENGTH, index, LITTLE_ENDIAN);
-        }
-    }
-
     /** Whether it is a query, with or without a freshness. */
     public boolean isRead() {
-        return kind == CallForms.QUERY || kind == CallForms.READ;
+        return kind == CallKinds.QUERY || kind == CallKinds.READ;
     }
 
-    /** Of the first call without an outcome, which has a number. */
-    CommandId nextId() {
-        return new CommandId(session, number + answered, check);
+    /** A session and its check as the first argument of a {@link CallKinds#RESERVED}. It only has to tell an id from those of other processes. */
+    static long sessionArgument(CommandId id) {
+        return id.session() ^ ((long) id.check() << Integer.SIZE);
     }
 
     /** One of the two numbers before the payload. */
     long argument(int position) {
-        return bytes.getLong(HEADER_LENGTH + PREFIX_LENGTH + position * Long.BYTES, LITTLE_ENDIAN);
+        return bytes().getLong(HEADER_LENGTH + PREFIX_LENGTH + position * Long.BYTES, LITTLE_ENDIAN);
     }
 
     /** Of a read: the index that the state must reflect; 0 for any. */
     public long leastIndex() {
-        return kind == CallForms.READ ? argument(0) : 0;
+        return kind == CallKinds.READ ? argument(0) : 0;
     }
 
     /** Of a read: how old the state may be; 0 for no bound. */
     public long ageNs() {
-        return kind == CallForms.READ ? argument(1) : 0;
+        return kind == CallKinds.READ ? argument(1) : 0;
     }
 
-    /** What the calls ask for, as {@link CallForms} names it. */
+    /** What the calls ask for, as {@link CallKinds} names it. */
     public int kind() {
         return kind;
     }
@@ -382,16 +538,16 @@ public final class Request implements CommandClaim.Owner {
     /** What the calls ask for, as the wire names it. A single command keeps the form that every release knows. */
     public RequestKind wireKind() {
         return switch (kind) {
-            case CallForms.QUERY, CallForms.READ -> RequestKind.QUERY;
-            case CallForms.SESSION, CallForms.LOOKUP -> RequestKind.SESSION;
-            case CallForms.CLUSTER -> RequestKind.CLUSTER;
-            case CallForms.SUBMIT, CallForms.PLAIN -> commandKind();
+            case CallKinds.QUERY, CallKinds.READ -> RequestKind.QUERY;
+            case CallKinds.SESSION, CallKinds.LOOKUP -> RequestKind.SESSION;
+            case CallKinds.CLUSTER -> RequestKind.CLUSTER;
+            case CallKinds.SUBMIT, CallKinds.PLAIN -> commandKind();
             default -> throw new IllegalStateException("a call of kind " + kind + " is never sent");
         };
     }
 
     private RequestKind commandKind() {
-        if (count == 1) {
+        if (count() == 1) {
             return number == 0 ? RequestKind.SUBMIT : RequestKind.ONCE;
         }
         return number == 0 ? RequestKind.SUBMIT_BATCH : RequestKind.ONCE_BATCH;
@@ -400,11 +556,6 @@ public final class Request implements CommandClaim.Owner {
     /** Names it in replies. It changes when the request is sent again. */
     public long token() {
         return token;
-    }
-
-    /** How many calls it holds. */
-    public int count() {
-        return count;
     }
 
     /** When the first caller asked, by the monotonic clock. */
@@ -419,17 +570,17 @@ public final class Request implements CommandClaim.Owner {
 
     /** Holds the payload: the bytes of a single call, or a {@link CommandBatch}. */
     public DirectBuffer buffer() {
-        return bytes;
+        return bytes();
     }
 
     public int offset() {
-        if (count != 1) {
+        if (count() != 1) {
             return 0;
         }
-        return HEADER_LENGTH + PREFIX_LENGTH + (isReserved || kind == CallForms.READ ? ARGUMENTS_LENGTH : 0);
+        return HEADER_LENGTH + PREFIX_LENGTH + (isReserved || kind == CallKinds.READ ? ARGUMENTS_LENGTH : 0);
     }
 
     public int length() {
-        return length - offset();
+        return HEADER_LENGTH + size() - offset();
     }
 }

@@ -25,9 +25,6 @@ final class RequestFrame {
     private @Nullable RequestEncoder group;
     private int usualLength;
 
-    /** The kinds of reads that leave with their freshness, for any member to answer; the others as queries to the leader. */
-    int freshKinds;
-
     RequestFrame(Envelope envelope, BufferPool pool) {
         this.pool = pool;
         this.envelope = envelope;
@@ -51,10 +48,11 @@ final class RequestFrame {
                 || request.length() <= usualLength - REQUEST_OVERHEAD - encoder.limit();
     }
 
-    void add(Request request, long session, long sequence, long nowNs) {
+    /** @param freshKinds the kinds of reads that leave with their freshness, for any member to answer; the others as queries to the leader */
+    void add(Request request, long session, long sequence, int freshKinds, long nowNs) {
         int needed = encoder.limit() + REQUEST_OVERHEAD + request.length();
         pool.grow(frame, needed, encoder.limit());
-        boolean isFresh = (request.kind & freshKinds) != 0;
+        boolean isFresh = (request.kind() & freshKinds) != 0;
         group().next()
                 .correlationId(request.token())
                 .session(isFresh ? request.leastIndex() : session)

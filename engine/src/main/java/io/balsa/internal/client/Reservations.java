@@ -1,7 +1,6 @@
 package io.balsa.internal.client;
 
 import io.balsa.api.CommandId;
-import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
 import io.balsa.internal.wire.Features;
@@ -57,11 +56,6 @@ final class Reservations {
         return Long.signum(difference == 0 ? one.id().number() - other.id().number() : difference);
     }
 
-    /** A session and its check in one number. It only has to tell an id from those of other processes. */
-    static long keyOf(long session, int check) {
-        return session ^ ((long) check << Integer.SIZE);
-    }
-
     CommandId add(long sessionId, int check, long untilNs) {
         CommandId id = new CommandId(sessionId, calls.numbers().take(1), check);
         Reservation reservation = new Reservation(id, session.nowNs(), untilNs);
@@ -71,22 +65,18 @@ final class Reservations {
         return id;
     }
 
-    /** Makes a {@link CallForms#RESERVED} a command with its number. @return false when that is not reserved, or no longer */
+    /** Makes a {@link CallKinds#RESERVED} a command with its number. @return false when that is not reserved, or no longer */
     boolean use(Request request, long nowNs) {
         Reservation reservation = byNumber.get(request.argument(1));
         if (reservation == null
                 || nowNs - reservation.untilNs() >= 0
-                || keyOf(reservation.id().session(), reservation.id().check()) != request.argument(0)) {
+                || Request.sessionArgument(reservation.id()) != request.argument(0)) {
             return false;
         }
         CommandId id = reservation.id();
         byNumber.remove(id.number());
         byDeadline.remove(reservation);
-        request.kind = CallForms.SUBMIT;
-        request.isReserved = true;
-        request.number = id.number();
-        request.session = id.session();
-        request.check = id.check();
+        request.onReservationUsed(id);
         return true;
     }
 
@@ -104,7 +94,7 @@ final class Reservations {
             } else if (mayAsk && needsHold(toHold.element(), nowNs) && holds.hasRoom(calls.queue())) {
                 holds.onSent();
                 session.askWithBackOff(
-                        OwnSession.encode(SessionChange.HOLD, id.session(), id.number(), id.check(), 0),
+                        SessionCalls.encode(SessionChange.HOLD, id.session(), id.number(), id.check(), 0),
                         new Hold(toHold.remove()));
             } else {
                 return;
@@ -146,7 +136,7 @@ final class Reservations {
     }
 
     /** Handles the reply to a request for a hold. */
-    private final class Hold implements OutcomeHandler {
+    private final class Hold implements OwnSession.Repeatable {
         private final Reservation reservation;
 
         Hold(Reservation reservation) {
@@ -169,11 +159,6 @@ final class Reservations {
             boolean isLasting = reason == Reason.FAILED || OwnSession.isDenial(reason);
             areHoldsRefused |= reason == Reason.FAILED;
             pausedUntilNs = session.nowNs() + (isLasting ? OwnSession.LONG_PAUSE_NS : OwnSession.PAUSE_NS);
-        }
-
-        @Override
-        public void onUnknown(long correlationId, Reason reason) {
-            onNotAppended(correlationId, reason);
         }
     }
 }

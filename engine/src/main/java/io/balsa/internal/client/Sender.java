@@ -1,15 +1,12 @@
 package io.balsa.internal.client;
 
-import static io.balsa.internal.client.Request.HERE;
-import static io.balsa.internal.client.Request.LOCAL_READ;
-import static io.balsa.internal.client.Request.NOT_SENT;
-import static io.balsa.internal.client.Request.REPEATED;
-
 import io.balsa.api.Reason;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.config.LimitsConfig;
+import io.balsa.internal.client.Request.Stage;
+import io.balsa.internal.client.Request.State;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
 import io.balsa.internal.wire.ResultBlock;
@@ -20,8 +17,9 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the requests of this process to the leader, in the order of their calls, and handles the replies. A client, a follower and a leader
- * with callers of its own all use it; only the last step differs, {@link #sendTo} or {@link #sendHere}.
+ * Brings the requests of this process to the leader, in the order of their calls, handles the replies, and decides whether a refused or
+ * lost request is sent again or ends. A client, a follower and a leader with callers of its own all use it; only the last step differs,
+ * {@link #sendTo} or {@link #sendHere}.
  *
  * <p>A retry sends the same batch under a new token, so that a late reply to an earlier sending is ignored. Without that, such a reply could
  * end a call whose command is appended later. Requests are sent in epochs, which the owner of the connection counts up: an epoch bounds what may
@@ -37,7 +35,6 @@ public final class Sender {
     private final PendingCalls calls;
     private final OwnSession session;
     private final Sequencer sequencer;
-    private final Retries retries;
     private final RequestFrame frame;
     private final Checksum checksum = new Checksum();
     private final ResultBlock results = new ResultBlock();
@@ -60,6 +57,7 @@ public final class Sender {
     /** The kinds of calls that the node at the other end takes. */
     private int takenKinds = -1;
 
+    private int freshKinds;
     private int batchLimit;
     private long sequence;
     private long ignoredReplies;
@@ -95,7 +93,6 @@ public final class Sender {
         this.calls = calls;
         this.session = session;
         this.sequencer = calls.sequencer();
-        this.retries = new Retries(calls, session, () -> isStale = true);
         this.frame = new RequestFrame(envelope, calls.pool());
         this.process = process;
         this.ownBatchLimit = PendingCalls.batchLimit(limits);
@@ -109,29 +106,25 @@ public final class Sender {
 
     /** Takes over a request, to be sent. */
     public void add(Request request) {
-        if (request.kind == CallForms.RESERVED && !session.useReserved(request)) {
+        if (request.kind() == CallKinds.RESERVED && !session.useReserved(request)) {
             calls.unknown(request, Reason.FAILED);
             return;
         }
-        calls.hold(request, true);
-        if (request.kind == CallForms.SUBMIT) {
+        request.onSubmitted();
+        request.seal(checksum);
+        if (request.kind() == CallKinds.SUBMIT) {
             sequencer.add(request);
         }
         // While no leader is known, requests expire and their tokens stay.
         isStale |= unsent.size() > 2 * calls.requestCount() + Long.SIZE;
         if (!isStale) {
-            unsent.addLong(request.token);
+            unsent.addLong(request.token());
         }
     }
 
     /** The leader answers a read that the node was to answer itself, linearizably. */
     public void forward(Request query) {
-        retries.sendAgain(query);
-    }
-
-    /** The node answers this read itself. */
-    public static void keepLocal(Request read) {
-        read.sentIn = LOCAL_READ;
+        sendAgain(query);
     }
 
     /** The leader takes batches of this length; 0 for none (Rule 37). Longer ones that were made before are split. */
@@ -147,7 +140,7 @@ public final class Sender {
     public void limitKinds(int kinds, int freshKinds) {
         isStale |= kinds != takenKinds;
         takenKinds = kinds;
-        frame.freshKinds = freshKinds;
+        this.freshKinds = freshKinds;
     }
 
     /** Sends what waits to another node, as far as the sink takes it. {@code epoch}: positive, and never lower than before. @return calls that left */
@@ -157,7 +150,7 @@ public final class Sender {
             int from = head;
             frame.begin(nodeId, sink.maxFrameLength());
             for (Request request = peek(nowNs); request != null && frame.fits(request); request = peekOn(nowNs)) {
-                frame.add(request, sessionOf(request), sequenceOf(request), nowNs);
+                frame.add(request, sessionOf(request), sequenceOf(request), freshKinds, nowNs);
                 head++;
             }
             if (!frame.send(sink)) {
@@ -174,7 +167,7 @@ public final class Sender {
         for (int i = from; i < head; i++) {
             Request request = calls.find(unsent.getLong(i));
             if (request != null) {
-                request.sentIn = epoch;
+                request.onSent(epoch);
                 sent += request.count();
             }
         }
@@ -185,14 +178,11 @@ public final class Sender {
     public int sendHere(LocalLeader leader, long nowNs) {
         int sent = 0;
         for (Request request = peek(nowNs); request != null; request = peekOn(nowNs)) {
-            long before = request.sentIn;
             int count = request.count();
             // First, because the leader may answer at once.
-            request.sentIn = HERE;
-            calls.hold(request, false);
+            Request.Event undo = request.onSentHere();
             if (!leader.take(request, sessionOf(request), sequenceOf(request))) {
-                request.sentIn = before;
-                calls.hold(request, true);
+                request.onDeclined(undo);
                 break;
             }
             head++;
@@ -202,13 +192,13 @@ public final class Sender {
     }
 
     private long sessionOf(Request request) {
-        return request.number == 0 ? process : session.id();
+        return request.number() == 0 ? process : session.id();
     }
 
     /** A leader takes a request without a session whose sequence does not rise for a duplicate, so each sending has new ones. */
     private long sequenceOf(Request request) {
-        if (request.number != 0) {
-            return session.sequence(request.number);
+        if (request.number() != 0) {
+            return session.sequence(request.number());
         }
         if (request.isRead()) {
             return 0;
@@ -240,9 +230,9 @@ public final class Sender {
             if (request == null) {
                 continue;
             }
-            if ((request.kind & takenKinds) == 0) {
+            if ((request.kind() & takenKinds) == 0) {
                 unsent.setLong(head, PROBE_MARK);
-            } else if (request.deadlineNs - nowNs <= 0) {
+            } else if (request.deadlineNs() - nowNs <= 0) {
                 calls.giveUp(request, Reason.DEADLINE, Reason.DEADLINE);
             } else if (mustSplit(request)) {
                 // Head stays: what lies before it counts as sent.
@@ -250,7 +240,6 @@ public final class Sender {
                 return null;
             } else if (mayLeave(request)) {
                 sequencer.onSending(request);
-                request.seal(checksum);
                 return request;
             } else {
                 unsent.setLong(head, PROBE_MARK);
@@ -261,14 +250,14 @@ public final class Sender {
 
     /** Lists a batch that had to wait for earlier ones, or that sending has gone back to. @return false when none may leave */
     private boolean listNextCommand() {
-        Request request = (takenKinds & CallForms.SUBMIT) == 0 ? null : sequencer.next(session);
+        Request request = (takenKinds & CallKinds.SUBMIT) == 0 ? null : sequencer.next(session);
         if (request == null) {
             return false;
         }
         if (!request.isUnsent()) {
-            retries.repeatIfHarmless(request);
+            repeatIfHarmless(request);
         }
-        unsent.addLong(request.token);
+        unsent.addLong(request.token());
         return true;
     }
 
@@ -281,37 +270,38 @@ public final class Sender {
         waitsForEarlier = false;
         listedAtEnded = calls.endedRequests();
         for (Request request = calls.first(); request != null; request = request.next) {
-            if (request.isUnsent() && !request.isGated) {
+            if (request.isUnsent()) {
                 request = mustSplit(request) ? calls.split(request) : request;
-                unsent.addLong(request.token);
+                unsent.addLong(request.token());
             }
         }
     }
 
     /** Of a batch that is answered in part only the rest is asked for: all results together may be more than the leader can send. */
     private boolean mustSplit(Request request) {
-        return request.count() > 1 && (request.length() > batchLimit || request.isTooLarge || request.answered() > 0);
+        return request.count() > 1
+                && (request.length() > batchLimit || request.state() == State.OVERSIZED || request.answered() > 0);
     }
 
     /** A request about the cluster waits for a node that knows such requests. Commands wait while the session is opened, and get their numbers here. */
     private boolean mayLeave(Request request) {
-        if (request.kind != CallForms.SUBMIT) {
-            boolean waits = (request.kind & (CallForms.CLUSTER | CallForms.LOOKUP)) != 0 && !session.isAnswered();
+        if (request.kind() != CallKinds.SUBMIT) {
+            boolean waits = (request.kind() & (CallKinds.CLUSTER | CallKinds.LOOKUP)) != 0 && !session.isAnswered();
             waitsForNewerLeader |= waits;
             return !waits;
         }
-        if (request.number != 0 && !session.has(request.number)) {
-            if (request.isInDoubt) {
+        if (request.number() != 0 && !session.has(request.number())) {
+            if (request.isInDoubt()) {
                 calls.unknown(request, Reason.FORGOTTEN);
                 return false;
             }
-            if (request.isReserved) {
+            if (request.isReserved()) {
                 calls.notAppended(request, Objects.requireNonNullElse(session.refusal(), Reason.FORGOTTEN));
                 return false;
             }
             sequencer.dropNumbers(request);
         }
-        if (request.isCancelled && !(request.isChained() && request.mayApply())) {
+        if (request.isCancelled() && !(request.isChained() && request.mayApply())) {
             calls.giveUp(request, Reason.STREAM_BROKEN, Reason.STREAM_BROKEN);
             return false;
         }
@@ -327,7 +317,7 @@ public final class Sender {
     }
 
     private boolean admit(Request request) {
-        if (request.stage == Sequencer.Stage.WAITING) {
+        if (request.stage() == Stage.WAITING) {
             if (sequencer.next(session) != request) {
                 return false;
             }
@@ -337,7 +327,7 @@ public final class Sender {
             waitsForEarlier = true;
             return false;
         }
-        if (request.number == 0 && session.isOpen()) {
+        if (request.number() == 0 && session.isOpen()) {
             session.number(request);
         }
         return true;
@@ -348,7 +338,7 @@ public final class Sender {
         if (!session.mayReorder()) {
             return !sequencer.mayLeaveUnchained(request);
         }
-        return request.segment != null
+        return request.segment() != null
                 && (request.previousInStream != null || calls.unknownOutcomes().mayApplyAny());
     }
 
@@ -364,8 +354,7 @@ public final class Sender {
                         && onProbeAnswered(token, listener.firstEpoch());
             } else {
                 isUsed = request != null
-                        && request.sentIn != NOT_SENT
-                        && request.sentIn < LOCAL_READ
+                        && request.isSentBefore(Long.MAX_VALUE)
                         && onReply(request, reply, replies, listener);
             }
             ignoredReplies += isUsed ? 0 : 1;
@@ -378,7 +367,7 @@ public final class Sender {
         int offset = replies.limit() + ReplyDecoder.payloadHeaderLength();
         int length = reply.payloadLength();
         if (status == ReplyStatus.APPLIED.value()
-                && request.kind == CallForms.READ
+                && request.kind() == CallKinds.READ
                 && reply.index() < request.leastIndex()) {
             // From a leader of an earlier release, which was not told the index.
             calls.notAppended(request, Reason.FAILED);
@@ -393,9 +382,9 @@ public final class Sender {
                     ? Reason.of(reply.reason())
                     : Reason.LEADER_LOST;
             if (status == ReplyStatus.NOT_APPENDED.value()) {
-                retries.onNotAppended(request, reason, reply.index(), listener);
+                onNotAppended(request, reason, reply.index(), listener);
             } else {
-                retries.onUnknown(request, reason, listener);
+                onUnknown(request, reason, listener);
             }
             return true;
         }
@@ -414,21 +403,122 @@ public final class Sender {
     /** As {@link #onApplied(long, ResultBlock)}. */
     public void onNotAppended(long token, Reason reason) {
         Request request = calls.find(token);
-        if (request != null && request.sentIn == LOCAL_READ) {
+        if (request != null && request.state() == State.LOCAL_READ) {
             calls.notAppended(request, reason);
         } else if (request != null) {
-            retries.onNotAppended(request, reason, 0, NO_LISTENER);
+            onNotAppended(request, reason, 0, NO_LISTENER);
         }
     }
 
     /** As {@link #onApplied(long, ResultBlock)}. */
     public void onUnknown(long token, Reason reason) {
         Request request = calls.find(token);
-        if (request != null && request.sentIn == LOCAL_READ) {
+        if (request != null && request.state() == State.LOCAL_READ) {
             calls.unknown(request, reason);
         } else if (request != null) {
-            retries.onUnknown(request, reason, NO_LISTENER);
+            onUnknown(request, reason, NO_LISTENER);
         }
+    }
+
+    /** Handles the refusals that concern the order, and passes the others on. {@code expected}: as for {@link Sequencer#onGap}. */
+    private void onNotAppended(Request request, Reason reason, long expected, Listener listener) {
+        boolean isAdmitted = request.stage() == Stage.ADMITTED;
+        if (reason == Reason.BUSY && request.number() != 0) {
+            session.onBusy();
+        }
+        if (request.isVoid() && reason != Reason.DISK_FULL && !OwnSession.isDenial(reason)) {
+            sendAgain(request);
+        } else if (!request.isChained()) {
+            onRefused(request, reason, listener);
+        } else if (reason == Reason.OUT_OF_ORDER) {
+            if (!request.followsPredecessor() && request.answered() == 0) {
+                sequencer.voidFrom(request);
+            } else if (isAdmitted) {
+                sequencer.onGap(request, expected);
+            }
+            sendAgain(request);
+        } else if (reason == Reason.BUSY) {
+            if (isAdmitted) {
+                sequencer.onBusy(request);
+            }
+            sendAgain(request);
+        } else if (reason == Reason.TOO_LARGE && request.count() == 1) {
+            // Even in doubt: retries would hold up all later commands.
+            calls.notAppended(request, reason);
+        } else {
+            sequencer.rewind(request);
+            onRefused(request, reason, listener);
+        }
+    }
+
+    /** An entry that another leader replaced is no reason to give up commands of a session. Neither is a full queue, once they may be applied. */
+    private void onRefused(Request request, Reason reason, Listener listener) {
+        boolean isOnce = request.number() != 0;
+        boolean isElsewhere = reason == Reason.NO_LEADER || reason == Reason.NOT_LEADER || reason == Reason.CLOSED;
+        boolean isDelayed = reason == Reason.BUSY
+                && !request.isRead()
+                && (request.segment() != null || (isOnce && session.isOrdered()));
+        if (!isOnce && request.answered() > 0) {
+            calls.unknown(request, Reason.LEADER_LOST);
+        } else if ((OwnSession.isDenial(reason) || reason == Reason.DISK_FULL) && request.isInDoubt()) {
+            calls.unknown(request, reason);
+        } else if (request.isReserved() && reason == Reason.DEADLINE) {
+            // A lookup has settled its id. Retries would hold up all later commands.
+            calls.notAppended(request, reason);
+        } else if (reason == Reason.TOO_LARGE && request.count() > 1) {
+            sendAgain(request);
+            request.onTooLarge();
+        } else if (isOnce && reason == Reason.FORGOTTEN) {
+            session.onForgotten(request.number());
+            sendAgain(request);
+        } else if (isElsewhere || isDelayed || (isOnce && (reason == Reason.SUPERSEDED || request.isInDoubt()))) {
+            sendAgain(request);
+            listener.onRefused(reason);
+        } else {
+            calls.notAppended(request, reason);
+        }
+    }
+
+    private void onUnknown(Request request, Reason reason, Listener listener) {
+        if (request.isRead() || request.kind() == CallKinds.LOOKUP || request.number() != 0 || request.isVoid()) {
+            repeatIfHarmless(request);
+            listener.onRefused(Reason.NOT_LEADER);
+        } else {
+            calls.unknown(request, reason);
+        }
+    }
+
+    private void sendAgain(Request request) {
+        sendAgain(request, false);
+    }
+
+    private void sendAgain(Request request, boolean mayHaveApplied) {
+        calls.retry(request, mayHaveApplied);
+        // A batch that waits is listed when its turn comes.
+        isStale |= request.stage() != Stage.WAITING;
+    }
+
+    /** Reading again changes nothing, and commands of a session nothing more. @return false for a request that might take effect twice */
+    private boolean repeatIfHarmless(Request request) {
+        if (request.isVoid()) {
+            sendAgain(request);
+            return true;
+        }
+        boolean isRead = request.isRead()
+                || request.kind() == CallKinds.LOOKUP
+                || (request.kind() == CallKinds.CLUSTER
+                        && ClusterCalls.asksForMembers(request.buffer(), request.offset(), request.length()));
+        if (!isRead && request.number() == 0) {
+            return false;
+        }
+        sendAgain(request, !isRead);
+        return true;
+    }
+
+    /** Sends a request once more under the same token, by which the same leader recognizes it. */
+    private void retransmit(Request request) {
+        request.onRepeat();
+        isStale = true;
     }
 
     /** Whether a request of this process is pending. */
@@ -439,18 +529,18 @@ public final class Sender {
     /** Whether a request is pending, and takes effect once however often it is sent. */
     public boolean isIdempotent(long token) {
         Request request = calls.find(token);
-        return request != null && request.number != 0;
+        return request != null && request.number() != 0;
     }
 
     /** @return false when the results are not the next that the request waits for: a block before them was lost, and is asked for again */
     private boolean onApplied(Request request, ResultBlock block) {
         boolean isNext = block.isContinuation()
-                ? request.answered() > 0 && block.index() == request.nextIndex
+                ? request.answered() > 0 && block.index() == request.nextIndex()
                 : request.answered() == 0;
         if (!isNext || block.count() == 0 || block.count() > request.unanswered()) {
             return false;
         }
-        if (request.number != 0) {
+        if (request.number() != 0) {
             session.onCommandApplied();
         }
         calls.applied(request, block);
@@ -459,27 +549,23 @@ public final class Sender {
 
     /** Whether any node owes a reply. */
     public boolean hasSent() {
-        return hasSentBefore(HERE, true);
+        return hasSentBefore(Long.MAX_VALUE, true);
     }
 
     private boolean hasSentBefore(long epoch, boolean evenRepeated) {
         for (Request request = calls.first(); request != null; request = request.next) {
-            if (isSentBefore(epoch, request) && (evenRepeated || request.sentIn != REPEATED)) {
+            if (request.isSentBefore(epoch) && (evenRepeated || request.state() != State.REPEATING)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isSentBefore(long epoch, Request request) {
-        return request.sentIn != NOT_SENT && request.sentIn < Math.min(epoch, LOCAL_READ);
-    }
-
     /** For losses, which are rare. The action may end the request that it is given. */
     private void forEachSentBefore(long epoch, Consumer<Request> action) {
         for (Request request = calls.first(); request != null; ) {
             Request next = request.next;
-            if (isSentBefore(epoch, request)) {
+            if (request.isSentBefore(epoch)) {
                 action.accept(request);
             }
             request = next;
@@ -495,7 +581,7 @@ public final class Sender {
     /** What was sent in an earlier epoch is not answered any more. It is sent again where that is harmless, and else ends as unknown. */
     public void loseSentBefore(long epoch) {
         forEachSentBefore(epoch, request -> {
-            if (!retries.repeatIfHarmless(request)) {
+            if (!repeatIfHarmless(request)) {
                 calls.unknown(request, Reason.LEADER_LOST);
             }
         });
@@ -503,14 +589,14 @@ public final class Sender {
 
     /** What was sent in an earlier epoch may have been lost on its way, or be answered yet: what may be sent twice is sent again. */
     public void repeatSentBefore(long epoch) {
-        forEachSentBefore(epoch, retries::repeatIfHarmless);
+        forEachSentBefore(epoch, this::repeatIfHarmless);
     }
 
     /** Another leader would not recognize the changes and transfers that wait to be sent once more: they count as sent in that epoch. */
     public void cancelRetransmissions(long epoch) {
         for (Request request = calls.first(); request != null; request = request.next) {
-            if (request.sentIn == REPEATED && request.kind == CallForms.CLUSTER) {
-                request.sentIn = epoch;
+            if (request.state() == State.REPEATING && request.kind() == CallKinds.CLUSTER) {
+                request.onRepetitionCancelled(epoch);
                 isStale = true;
             }
         }
@@ -525,9 +611,9 @@ public final class Sender {
     public boolean retransmitSentBefore(long epoch) {
         boolean isAny = false;
         for (Request request = calls.first(); request != null; request = request.next) {
-            if (isSentBefore(epoch, request) && request.number != 0) {
+            if (request.isSentBefore(epoch) && request.number() != 0) {
                 isAny = true;
-                retries.retransmit(request);
+                retransmit(request);
             }
         }
         return isAny;
@@ -562,11 +648,11 @@ public final class Sender {
             return false;
         }
         forEachSentBefore(probedEpoch - age, request -> {
-            if (request.sentIn < firstEpoch || retries.repeatIfHarmless(request)) {
+            if (request.isSentBefore(firstEpoch) || repeatIfHarmless(request)) {
                 return;
             }
-            if (request.kind == CallForms.CLUSTER) {
-                retries.retransmit(request);
+            if (request.kind() == CallKinds.CLUSTER) {
+                retransmit(request);
             } else {
                 calls.unknown(request, Reason.LEADER_LOST);
             }

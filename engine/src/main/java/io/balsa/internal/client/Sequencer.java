@@ -1,6 +1,6 @@
 package io.balsa.internal.client;
 
-import io.balsa.codec.CommandOrder;
+import io.balsa.internal.client.Request.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,15 +18,22 @@ final class Sequencer {
     private static final long MAX_PAUSE_NS = 32_000_000;
     private static final long UNLIMITED = Long.MAX_VALUE / 2;
 
-    /** Where a request stands. */
-    enum Stage {
-        /** Not subject to the order. */
-        NONE,
-        /** To be admitted, perhaps again. An earlier sending may still be answered. */
-        WAITING,
-        ADMITTED,
-        /** A blocking call with a reserved id, in flight. Calls that are made before it returns are concurrent with it, and need not wait. */
-        CONCURRENT
+    /** What the order needs to know of the session. */
+    interface Session {
+        /** Whether commands may leave, or be refused. */
+        boolean isReady();
+
+        /** Whether the session is open, and the cluster enforces the order of its commands. */
+        boolean isOrdered();
+
+        /** Whether a member runs a release without the order, so that commands are pipelined as in that release. */
+        boolean mayReorder();
+
+        /** Whether a command of that number belongs to the present session. */
+        boolean has(long number);
+
+        /** Numbers the commands of a request in the present session. */
+        void number(Request request);
     }
 
     private final OpenNumbers numbers;
@@ -64,19 +71,19 @@ final class Sequencer {
 
     /** Takes a batch that is the last of the pending requests. */
     void add(Request request) {
-        request.stage = Stage.WAITING;
+        request.onSequenced();
         oldest = oldest == null ? request : oldest;
         cursor = cursor == null ? request : cursor;
     }
 
     /** The batch that may be admitted now, or null. */
     @Nullable
-    Request next(OwnSession session) {
+    Request next(Session session) {
         Request request = cursor;
         return request != null && !isPaused && session.isReady() && mayAdmit(request, session) ? request : null;
     }
 
-    private boolean mayAdmit(Request request, OwnSession session) {
+    private boolean mayAdmit(Request request, Session session) {
         if (!request.isChained() && hasAbandonedCall()) {
             return false;
         }
@@ -84,7 +91,7 @@ final class Sequencer {
             // Waits for the chain of an ended session: a rewind would send a command without a session twice.
             return request.isChained() || !Objects.requireNonNull(oldest).isChained();
         }
-        if (request.isReserved || !session.isOrdered()) {
+        if (request.isReserved() || !session.isOrdered()) {
             return request.isChained() || mayLeaveUnchained(request);
         }
         if (!request.isChained() && unknownOutcomes.mayApplyUnchained()) {
@@ -94,12 +101,12 @@ final class Sequencer {
             return true;
         }
         boolean follows = request.isChained() || (chainEnd == numbers.next() && session.has(chainEnd - 1));
-        return follows && inFlightBefore(request.isChained() ? request.number : chainEnd) <= window;
+        return follows && inFlightBefore(request.isChained() ? request.number() : chainEnd) <= window;
     }
 
     /** The replicas do not check the order of a batch outside a chain, so it leaves only when no earlier command can still be applied. */
     boolean mayLeaveUnchained(Request request) {
-        return request.stage == Stage.CONCURRENT || (request == oldest && !unknownOutcomes.mayApplyAny());
+        return request.stage() == Stage.CONCURRENT || (request == oldest && !unknownOutcomes.mayApplyAny());
     }
 
     /** An interrupted caller has returned, so its next command must follow. */
@@ -113,38 +120,38 @@ final class Sequencer {
     }
 
     private long inFlightBefore(long number) {
-        return number - Objects.requireNonNull(oldest).number;
+        return number - Objects.requireNonNull(oldest).number();
     }
 
     /** Admits the batch that {@link #next} returned. */
-    void admit(Request request, OwnSession session) {
-        request.stage = Stage.ADMITTED;
+    void admit(Request request, Session session) {
+        request.onAdmitted();
         cursor = after(request);
-        if (request.isReserved || !session.isOrdered()) {
+        if (request.isReserved() || !session.isOrdered()) {
             chainEnd = 0;
-            if (request.isReserved && request.segment == null && request.isBlocking()) {
+            if (request.isReserved() && request.segment() == null && request.isBlocking()) {
                 remove(request);
-                request.stage = Stage.CONCURRENT;
+                request.onConcurrent();
                 concurrent = concurrent == null ? new ArrayList<>() : concurrent;
                 concurrent.add(request);
             }
         } else if (!request.isChained()) {
-            request.order = request == oldest ? CommandOrder.FIRST : CommandOrder.NEXT;
+            request.onChained(request == oldest);
             session.number(request);
             chainEnd = numbers.next();
         }
     }
 
-    /** Before each sending. The oldest batch has no predecessor to wait for, so the replicas are to decide on it for good. */
+    /** Before each sending. */
     void onSending(Request request) {
-        if (request == oldest && request.order == CommandOrder.NEXT) {
-            request.order = CommandOrder.OLDEST;
+        if (request == oldest) {
+            request.onOldest();
         }
     }
 
     /** The leader has no room for this admitted batch. */
     void onBusy(Request refused) {
-        window = inFlightBefore(refused.number);
+        window = inFlightBefore(refused.number());
         rewind(refused);
         pause(2 * pauseNs);
     }
@@ -152,7 +159,7 @@ final class Sequencer {
     /** The leader lacks a predecessor of this admitted batch. {@code expected}: the number that it needs next, or 0. */
     void onGap(Request refused, long expected) {
         Request from = Objects.requireNonNull(oldest);
-        while (from != refused && from.number + from.count() <= expected) {
+        while (from != refused && from.number() + from.count() <= expected) {
             from = Objects.requireNonNull(after(from));
         }
         window = Math.min(window, inFlightBefore(numbers.next())) / 2;
@@ -169,11 +176,11 @@ final class Sequencer {
 
     /** This batch of the chain and all later ones are to be sent again. */
     void rewind(Request from) {
-        if (from.stage == Stage.ADMITTED) {
+        if (from.stage() == Stage.ADMITTED) {
             cursor = from;
         }
-        for (Request request = from; request != null && request.stage == Stage.ADMITTED; request = after(request)) {
-            request.stage = Stage.WAITING;
+        for (Request request = from; request != null && request.stage() == Stage.ADMITTED; request = after(request)) {
+            request.onRewound();
         }
     }
 
@@ -182,8 +189,8 @@ final class Sequencer {
         if (request.isChained()) {
             voidFrom(request);
         } else {
-            numbers.close(request.number, request.count());
-            request.number = 0;
+            numbers.close(request.number(), request.count());
+            request.onVoided();
         }
     }
 
@@ -192,12 +199,9 @@ final class Sequencer {
         rewind(from);
         chainEnd = 0;
         for (Request request = from; request != null && request.isChained(); request = after(request)) {
-            numbers.close(request.number, request.count());
-            request.number = 0;
-            request.order = CommandOrder.NONE;
-            request.isInDoubt = false;
-            request.isVoid = !request.isUnsent();
-            if (request.isVoid && request != from) {
+            numbers.close(request.number(), request.count());
+            request.onVoided();
+            if (request.isVoid() && request != from) {
                 pause(MIN_PAUSE_NS);
             }
         }
@@ -211,21 +215,16 @@ final class Sequencer {
     }
 
     /** Before a batch is removed whose parts were inserted before it. */
-    void onSplit(Request batch, Request[] parts) {
-        for (Request part : parts) {
-            part.stage = batch.stage;
-            part.order = batch.isChained() && part.number != batch.number ? CommandOrder.NEXT : batch.order;
-        }
-        oldest = oldest == batch ? parts[0] : oldest;
-        cursor = cursor == batch ? parts[0] : cursor;
+    void onSplit(Request batch, Request firstPart) {
+        oldest = oldest == batch ? firstPart : oldest;
+        cursor = cursor == batch ? firstPart : cursor;
     }
 
     /** Before a request leaves the list of pending requests. */
     void remove(Request request) {
-        if (request.stage == Stage.CONCURRENT) {
+        if (request.stage() == Stage.CONCURRENT) {
             Objects.requireNonNull(concurrent).remove(request);
         }
-        request.stage = Stage.NONE;
         cursor = cursor == request ? after(request) : cursor;
         oldest = oldest == request ? after(request) : oldest;
         if (oldest == null) {
@@ -235,7 +234,7 @@ final class Sequencer {
 
     private static @Nullable Request after(Request request) {
         Request later = request.next;
-        while (later != null && later.stage == Stage.NONE) {
+        while (later != null && later.stage() == Stage.NONE) {
             later = later.next;
         }
         return later;

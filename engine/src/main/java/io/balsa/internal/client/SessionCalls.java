@@ -3,6 +3,8 @@ package io.balsa.internal.client;
 import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.codec.SessionChange;
+import io.balsa.codec.SessionEntryEncoder;
+import io.balsa.codec.SessionTermsEncoder;
 import io.balsa.internal.wire.SettledCommand;
 import java.util.HexFormat;
 import java.util.Queue;
@@ -44,8 +46,15 @@ public final class SessionCalls {
         }
     }
 
-    private record Question<T>(CompletableFuture<T> answer, Function<OwnSession, T> source) {
-        void answerFrom(OwnSession session) {
+    /** The session as the loop knows it, which answers the questions of callers. */
+    interface OpenSession {
+        Name name();
+
+        CommandId reserve(long timeoutNs);
+    }
+
+    private record Question<T>(CompletableFuture<T> answer, Function<OpenSession, T> source) {
+        void answerFrom(OpenSession session) {
             answer.complete(source.apply(session));
         }
     }
@@ -62,9 +71,25 @@ public final class SessionCalls {
                 .thenApply(answer -> outcomeOf(id, answer));
     }
 
+    /** A request about a session. A leader of an earlier release ignores the terms. */
+    static DirectBuffer encode(SessionChange change, long session, long command, int check, long idleMs) {
+        UnsafeBuffer request =
+                new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH + SessionTermsEncoder.BLOCK_LENGTH]);
+        new SessionEntryEncoder()
+                .wrap(request, 0)
+                .session(session)
+                .command(command)
+                .change(change);
+        new SessionTermsEncoder()
+                .wrap(request, SessionEntryEncoder.BLOCK_LENGTH)
+                .check(check)
+                .idleMs(idleMs);
+        return request;
+    }
+
     /** The payload of a {@link CallForms#LOOKUP}. */
     public static DirectBuffer question(CommandId id) {
-        return OwnSession.encode(SessionChange.SETTLE, id.session(), id.number(), id.check(), 0);
+        return encode(SessionChange.SETTLE, id.session(), id.number(), id.check(), 0);
     }
 
     /** A question that was not appended says nothing about the command. */
@@ -77,7 +102,7 @@ public final class SessionCalls {
 
     /** The present session; opens one if there is none. */
     public CompletableFuture<Name> name(long timeoutNs) {
-        return offLoop(whenOpen(OwnSession::name), timeoutNs);
+        return offLoop(whenOpen(OpenSession::name), timeoutNs);
     }
 
     public CompletableFuture<CommandId> reserveId(long timeoutNs) {
@@ -102,7 +127,7 @@ public final class SessionCalls {
         return staysOpen;
     }
 
-    private <T> CompletableFuture<T> whenOpen(Function<OwnSession, T> source) {
+    private <T> CompletableFuture<T> whenOpen(Function<OpenSession, T> source) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         long stamp = queue.lock();
         try {
@@ -132,7 +157,7 @@ public final class SessionCalls {
     }
 
     /** Loop thread. */
-    void answer(OwnSession open) {
+    void answer(OpenSession open) {
         for (Question<?> question = next(); question != null; question = next()) {
             question.answerFrom(open);
         }

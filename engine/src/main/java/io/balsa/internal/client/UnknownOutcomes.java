@@ -80,11 +80,11 @@ public final class UnknownOutcomes {
         return doubt;
     }
 
-    /** As {@link #begin}, for the next command of a request that may still be applied. Loop thread. */
-    Doubt beginUndecided(Request request) {
-        Doubt doubt = begin(request.nextId());
+    /** As {@link #begin}, for a command that may still be applied. Loop thread. */
+    Doubt beginUndecided(CommandId id, boolean isChained) {
+        Doubt doubt = begin(id);
         doubt.isUndecided = true;
-        doubt.isUnchained = !request.isChained();
+        doubt.isUnchained = !isChained;
         count(doubt, 1);
         return doubt;
     }

@@ -62,7 +62,7 @@ public final class CallIntake implements LoopPart {
             sender.add(request);
             return;
         }
-        Sender.keepLocal(request);
+        request.onReadLocally();
         if (request.kind() == CallForms.QUERY) {
             query(request);
         } else if (late.isEmpty() && queries.hasTimeNow()) {

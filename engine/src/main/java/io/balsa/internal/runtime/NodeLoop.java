@@ -8,7 +8,6 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
-import io.balsa.internal.client.OrderedDelivery;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.eventloop.ClosingSteps;
@@ -231,8 +230,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     /** In place of {@link #deliverTo}: this loop delivers outcomes and messages, in log order. */
     public void deliverInOrder(@Nullable MessageListener listener) {
-        OrderedDelivery.install(
-                pendingCalls, parts.session, parts.messages.own(), listener, parts.service.messageQueueBytes());
+        parts.session.deliverInOrder(parts.messages.own(), listener, parts.service.messageQueueBytes());
     }
 
     /** A leader hands over first. */

@@ -104,7 +104,7 @@ class CallQueueTest {
         List<Request> taken = roomy.take();
 
         assertThat(taken).extracting(Request::count).containsExactly(31, 31, 31, 7);
-        assertThat(taken).allMatch(request -> request.length() <= CallQueue.USUAL_BATCH_LENGTH);
+        assertThat(taken).allMatch(request -> request.length() <= CallBuffer.USUAL_BATCH_LENGTH);
     }
 
     @Test
@@ -236,7 +236,9 @@ class CallQueueTest {
             }
             for (Request request : fixture.take()) {
                 if (random.nextBoolean()) {
-                    fixture.calls.renew(request);
+                    request.onReadLocally();
+                    fixture.calls.retry(request, false);
+                    request.onSent(1);
                 }
                 long token = request.token();
                 int generation = (int) (token >>> Integer.SIZE);
@@ -264,14 +266,13 @@ class CallQueueTest {
     @Test
     void releasingBuffersDoesNotWaitForACallerThatHoldsTheLock() {
         CallQueue calls = new CallQueue(CallsFixture.limits().build(), () -> 0);
-        Request pooled = calls.spare();
-        pooled.kind = CallForms.SUBMIT;
+        Request pooled = calls.spare().onBegun(CallForms.SUBMIT, null, 0, 0);
         calls.recycle(pooled);
         long stamp = calls.lock();
         calls.releaseBuffers();
         calls.unlock(stamp);
         assertThat(calls.spare()).isSameAs(pooled);
-        calls.recycle(pooled);
+        calls.recycle(pooled.onBegun(CallForms.SUBMIT, null, 0, 0));
         calls.releaseBuffers();
         assertThat(calls.spare()).isNotSameAs(pooled);
     }

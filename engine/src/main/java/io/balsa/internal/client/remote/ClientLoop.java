@@ -3,7 +3,6 @@ package io.balsa.internal.client.remote;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
-import io.balsa.internal.client.OrderedDelivery;
 import io.balsa.internal.client.OwnMessages;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
@@ -97,12 +96,8 @@ public final class ClientLoop implements Loop {
         }
         if (settings.isOrdered()) {
             ClientSettings.Messages wanted = settings.messages();
-            OrderedDelivery.install(
-                    pendingCalls,
-                    own,
-                    messages,
-                    wanted == null ? null : wanted.listener(),
-                    wanted == null ? 0 : wanted.queueBytes());
+            own.deliverInOrder(
+                    messages, wanted == null ? null : wanted.listener(), wanted == null ? 0 : wanted.queueBytes());
         }
         isOrderedWithoutListener = settings.isOrdered() && settings.messages() == null;
         checkFrames();
@@ -121,8 +116,8 @@ public final class ClientLoop implements Loop {
     }
 
     private void take(Request request) {
-        usedAtNs = request.kind == CallForms.SESSION ? usedAtNs : turnedAtNs;
-        followerKinds |= request.kind & CallForms.READ;
+        usedAtNs = request.kind() == CallForms.SESSION ? usedAtNs : turnedAtNs;
+        followerKinds |= request.kind() & CallForms.READ;
         if (followerReads != null && !request.isRead()) {
             followerReads.onLeaderCall(turnedAtNs);
         }
