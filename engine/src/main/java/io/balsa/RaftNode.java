@@ -31,8 +31,10 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +90,15 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
      */
     public StatusDetails statusDetails() {
         return threads.details();
+    }
+
+    /**
+     * Adds values to what {@code balsa status} is told. The supplier runs on the event loop.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void addStatusValues(Supplier<? extends Map<String, ?>> values) {
+        threads.addStatusValues(values);
     }
 
     /**

@@ -15,6 +15,8 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -125,6 +127,18 @@ public final class RedisServer implements AutoCloseable {
     /** What it counts, for monitoring. */
     public MeterBinder meters() {
         return new ServerMeters(node);
+    }
+
+    /** What {@code balsa status} shows of the Redis ports. Any thread; does not block. */
+    public Map<String, Object> statusValues() {
+        Map<String, Object> values = new HashMap<>();
+        node.roster()
+                .get()
+                .nodes()
+                .forEach(one -> values.put("member" + one.id() + "_clients", one.host() + ":" + one.port()));
+        values.put("redis_plain_text_clients", node.clients().plainText());
+        values.put("redis_full", node.clients().count() >= node.clients().limit() ? "yes" : "no");
+        return values;
     }
 
     /** What requests that arrive and answers that were not read take, of all clients. */

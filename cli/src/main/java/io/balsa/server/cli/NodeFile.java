@@ -4,7 +4,6 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.ConfigException;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.JournalDump;
-import io.balsa.server.survey.RedisSettings;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
@@ -34,14 +33,6 @@ public final class NodeFile {
         } catch (ConfigException e) {
             throw new UserError(e.getMessage(), e);
         }
-    }
-
-    /** Whether the file says where its node has a Redis port. An embedder's file does not. */
-    static boolean namesRedisPort(BalsaConfig config) {
-        return RedisSettings.of(config).port() != 0
-                && config.settings().stream()
-                        .anyMatch(setting ->
-                                !setting.isDefault() && setting.key().matches("balsa\\.server\\.(address|port)"));
     }
 
     /** Hosts and nodes have the same keys, so only the data directory can tell; false if that is not on this machine. */

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -54,7 +55,7 @@ final class SurveyOptions implements AutoCloseable {
 
     private List<BalsaConfig> nodes = List.of();
 
-    /** Null if the nodes are asked on their Redis ports. */
+    /** Null until the files are read, and if they are known to be those of hosts. */
     private @Nullable RaftPorts raftPorts;
 
     /**
@@ -68,7 +69,7 @@ final class SurveyOptions implements AutoCloseable {
         nodes = address.load(files);
         requireOneCluster();
         boolean isOfHosts = areHosts || (!address.isGiven() && nodes.stream().anyMatch(NodeFile::isOfHost));
-        if (files.isEmpty() || (!isOfHosts && nodes.stream().noneMatch(NodeFile::namesRedisPort))) {
+        if (files.isEmpty() || !isOfHosts) {
             isOfHosts |= findsHost();
         }
         return isOfHosts ? new ClusterConnection(nodes, false, HOST_PATIENCE, spec.commandLine(), tls) : null;
@@ -122,11 +123,7 @@ final class SurveyOptions implements AutoCloseable {
 
     /** After {@link #connectToHosts}. Made once, and asked as often as you like. */
     Survey survey() {
-        return raftPorts == null ? overRedis() : Survey.of(nodes, this::shortageOfDisk, raftPorts);
-    }
-
-    private Survey overRedis() {
-        return Survey.of(nodes, this::shortageOfDisk).over(tls.forSockets(nodes.getFirst()));
+        return new Survey(nodes, this::shortageOfDisk, Objects.requireNonNull(raftPorts));
     }
 
     private String shortageOfDisk(int id) {
@@ -152,37 +149,17 @@ final class SurveyOptions implements AutoCloseable {
     @Nullable
     ClusterReport take(Survey survey) {
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "asking the members")) {
-            ClusterReport report = survey.take();
-            if (raftPorts != null && (report == null || raftPorts.hasMetEarlierRelease())) {
-                // The file may be that of a server that uses the default Redis port.
-                ClusterReport overRedis = overRedis().take();
-                return overRedis == null ? report : overRedis;
-            }
-            return report;
+            return survey.take();
         }
     }
 
     /** Prints what is known of the node of each file. */
     void explainSilence(Survey survey) {
         PrintWriter err = spec.commandLine().getErr();
-        if (raftPorts != null) {
-            err.println("balsa: no node of the cluster "
-                    + nodes.getFirst().cluster().name() + " reports on its Raft port");
-            survey.whyPortsAreSilent().forEach(line -> err.println("  " + line));
-            err.println(AddressOption.SILENCE_ADVICE);
-            err.flush();
-            return;
-        }
-        List<Integer> ids =
-                nodes.stream().map(node -> node.cluster().nodeId()).distinct().toList();
-        boolean namesAll = nodes.stream()
-                .flatMap(node -> node.cluster().initialMembers().all().stream())
-                .allMatch(member -> ids.contains(member.id()));
-        err.println("balsa: no node answers at its configured address"
-                + (namesAll ? "" : "; name the files of others too: --config node1.conf node2.conf"));
-        ids.forEach(id -> err.println("  node " + id + ": " + survey.whySilent(id)));
-        err.println("See the end of each node's log, and balsa doctor on its machine. To ask on the Raft port instead"
-                + " of the Redis port, add --address HOST:PORT.");
+        err.println(
+                "balsa: no node of the cluster " + nodes.getFirst().cluster().name() + " reports on its Raft port");
+        survey.whySilent().forEach(line -> err.println("  " + line));
+        err.println(AddressOption.SILENCE_ADVICE);
         err.flush();
     }
 

@@ -66,6 +66,10 @@ public final class Doctor {
     /** A host and an embedded node have only their Raft port. It is asked only if it is taken, because silence takes long. */
     private OwnNode findProcess() {
         OwnNode node = OwnNode.of(config, tls);
+        boolean isAlone = config.cluster().initialMembers().all().size() == 1;
+        if (transports != null && RedisSettings.of(config).isSet() && (node.hasProcess() || !isAlone)) {
+            node = node.inCluster(config, transports);
+        }
         return transports == null
                         || node.hasProcess()
                         || !isHere()

@@ -4,7 +4,6 @@ import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.server.client.ClientTls;
-import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.Inquiry;
 import io.balsa.server.survey.MemberReport;
 import io.balsa.server.survey.NodeInfo;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +45,8 @@ record OwnNode(
         /** Its file has no Redis port, and nothing has answered at its Raft port. */
         NOT_FOUND,
         RUNS,
+        /** A member that answers only on its Redis port. */
+        RUNS_WITHOUT_REPORT,
         /** It answers only on its Raft port, as a host or an embedded node does. */
         RUNS_WITHOUT_REDIS,
         /** It has all the clients that it takes, so nobody else can ask it. */
@@ -55,28 +57,29 @@ record OwnNode(
         STANDS_STILL
     }
 
+    /** Asks the node's own Redis port, because that is among what is checked. */
     static OwnNode of(BalsaConfig config, ClientTls tls) {
         RedisSettings server = RedisSettings.of(config);
-        if (!server.isSet()) {
-            return new OwnNode(State.NOT_FOUND, null, Map.of(), 0, "");
+        if (!server.isSet() || server.port() == 0) {
+            return new OwnNode(server.isSet() ? State.UNKNOWN : State.NOT_FOUND, null, Map.of(), 0, "");
         }
-        Inquiry inquiry = server.port() == 0 ? null : Inquiry.at(Survey.clientsOf(server), PATIENCE, tls);
-        State asked = inquiry == null ? State.UNKNOWN : stateOf(config, inquiry);
-        Survey survey = Survey.of(List.of(config), id -> "").over(tls);
-        ClusterReport cluster = survey.take();
-        int id = config.cluster().nodeId();
-        MemberReport report = cluster == null
-                ? null
-                : cluster.members().stream()
-                        .filter(member -> member.id() == id && member.term() >= 0)
-                        .findFirst()
-                        .orElse(null);
-        return new OwnNode(
-                report != null ? State.RUNS : asked,
-                report,
-                survey.clocks(),
-                survey.clusterTimeAheadMs(),
-                inquiry == null ? "" : inquiry.refusal());
+        Inquiry inquiry = Inquiry.at(server.local(), PATIENCE, tls);
+        return new OwnNode(stateOf(config, inquiry), null, Map.of(), 0, inquiry.refusal());
+    }
+
+    /** This, with what the members report on their Raft ports. */
+    OwnNode inCluster(BalsaConfig config, Supplier<ClientTransport> transports) {
+        ClusterConfig own = config.cluster();
+        try (RaftPorts ports = new RaftPorts(transports, own.name(), own.groupId())) {
+            Survey survey = new Survey(List.of(config), id -> "", ports);
+            MemberReport member = Stream.ofNullable(survey.take())
+                    .flatMap(cluster -> cluster.members().stream())
+                    .filter(one -> one.id() == own.nodeId() && one.term() >= 0)
+                    .findFirst()
+                    .orElse(null);
+            MemberReport shown = state == State.RUNS_WITHOUT_REPORT ? member : null;
+            return new OwnNode(state, shown, survey.clocks(), survey.clusterTimeAheadMs(), refusal);
+        }
     }
 
     /** This, unless the node or host of the file answers at its member address. */
@@ -94,7 +97,14 @@ record OwnNode(
     /** Of a node that is no member yet the others know nothing. */
     private static State stateOf(BalsaConfig config, Inquiry inquiry) {
         return switch (inquiry.outcome()) {
-            case ANSWERED -> isOwn(config, inquiry.info()) ? State.RUNS : State.ENDED;
+            case ANSWERED -> {
+                NodeInfo info = inquiry.info();
+                if (info == null || !isOwn(config, info)) {
+                    yield State.ENDED;
+                }
+                boolean isMember = ("," + info.text("members")).contains("," + info.number("node_id") + "@");
+                yield isMember ? State.RUNS_WITHOUT_REPORT : State.RUNS;
+            }
             case FULL -> State.FULL;
             case REFUSED -> State.REFUSED;
             case STANDS_STILL -> State.STANDS_STILL;
@@ -127,6 +137,8 @@ record OwnNode(
                 case RUNS_WITHOUT_REDIS ->
                     Finding.ok(WHAT, "runs, and answers on its Raft port; balsa status shows its state");
                 case RUNS -> Finding.ok(WHAT, "runs, and is not a member yet");
+                case RUNS_WITHOUT_REPORT ->
+                    Finding.warn(WHAT, "runs, but does not report on its Raft port", "balsa status says why");
                 case FULL ->
                     Finding.warn(
                             WHAT,

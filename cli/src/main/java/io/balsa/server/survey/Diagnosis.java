@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +19,6 @@ final class Diagnosis {
     static final String IS_DOWN = "it is down; read the end of its log, and run balsa doctor on its machine";
     /** The least time between two looks. */
     static final long PAUSE_MS = 500;
-    /** Of a member that works. */
-    static final String TAKES_NO_MORE = "it has as many clients as balsa.server.max-connections allows";
 
     /** Of a member that works, followed by the cause. */
     static final String REFUSED = "cannot be asked: ";
@@ -105,11 +102,9 @@ final class Diagnosis {
             int followed = followed();
             String summary = followed == 0
                     ? withoutLeader()
-                    : "node " + followed + " leads in term " + term + ", as the others say, and "
-                            + (turnsAway(followed, TAKES_NO_MORE::equals)
-                                    ? "accepts no more clients; "
-                                    : "does not answer clients; ")
-                            + unwell + " of " + members.size() + " members need attention";
+                    : "node " + followed + " leads in term " + term
+                            + ", as the others say, and does not answer clients; " + unwell + " of " + members.size()
+                            + " members need attention";
             return new ClusterReport(false, followed, term, commit, summary, reports, tls(), storage(), releases());
         }
         int id = (int) leader.number("node_id");
@@ -126,7 +121,7 @@ final class Diagnosis {
         return members.stream()
                 .filter(member -> !answers.containsKey(member.id()))
                 .filter(member -> followers(member.id()) >= voters().size() / 2)
-                .filter(member -> turnsAway(member.id(), Diagnosis::isRunning) || isHeardByFollower(member.id()))
+                .filter(member -> isRunning(ends.apply(member)) || isHeardByFollower(member.id()))
                 .mapToInt(Place::id)
                 .findFirst()
                 .orElse(0);
@@ -134,11 +129,7 @@ final class Diagnosis {
 
     /** Whether this reason for a missing answer shows that the member runs. */
     static boolean isRunning(String end) {
-        return end.equals(TAKES_NO_MORE) || end.startsWith(REFUSED);
-    }
-
-    private boolean turnsAway(int id, Predicate<String> reason) {
-        return members.stream().anyMatch(member -> member.id() == id && reason.test(ends.apply(member)));
+        return end.startsWith(REFUSED);
     }
 
     private List<TlsReport> tls() {
@@ -196,12 +187,6 @@ final class Diagnosis {
     private String withoutLeader() {
         int voters = voters().size();
         int needed = voters / 2 + 1;
-        long unknown =
-                members.stream().filter(member -> member.clients() == null).count();
-        if (unknown > 0) {
-            return "no leader is known here, nor where " + unknown + " of " + members.size()
-                    + " members answer clients: name their files too";
-        }
         if (answers.values().stream().anyMatch(own -> !strangersTo(own).isEmpty())) {
             return "there is no leader: members have data of different clusters, bootstraps or backups";
         }
@@ -228,6 +213,7 @@ final class Diagnosis {
                                 StorageReport.of(own).note(),
                                 note(member, own),
                                 holdingUpgrade(own),
+                                fullRedisPort(own),
                                 fullDisk(own),
                                 StorageReport.slowDisk(own),
                                 holdingCursor(own),
@@ -239,7 +225,11 @@ final class Diagnosis {
         return new MemberReport(
                 member.id(),
                 member.address(),
-                member.isRaftPort() ? "" : member.shownClients(),
+                Stream.concat(Stream.ofNullable(own), answers.values().stream())
+                        .map(member::clients)
+                        .filter(clients -> !clients.isEmpty())
+                        .findFirst()
+                        .orElse(""),
                 own == null ? "unknown" : own.text("role"),
                 own == null ? -1 : own.term(),
                 own == null ? -1 : own.appliedIndex(),
@@ -272,29 +262,22 @@ final class Diagnosis {
     private String silent(Place member) {
         String end = ends.apply(member);
         if (leader != null && heardBetweenLooks(leader, member.id())) {
-            return member.clients() == null
-                    ? "is connected to the leader, but has not announced its client address yet"
-                    : "is connected to the leader, but does not answer clients: " + whyNotClients(member, end);
+            return "is connected to the leader, but does not answer clients: " + whyNotClients(member, end);
         }
         if (leader == null && isHeardByFollower(member.id())) {
             return "is connected to its followers, but does not answer clients: " + whyNotClients(member, end);
         }
-        if (!end.isEmpty()) {
-            return "does not answer: " + end;
-        }
-        return member.clients() == null ? "could not be asked" : "does not answer: " + LOOK_THERE;
+        return "does not answer: " + (end.isEmpty() ? LOOK_THERE : end);
     }
 
     private static String whyNotClients(Place member, String end) {
-        if (isRunning(end)) {
-            return end;
-        }
-        if (member.isRaftPort()) {
-            return "check that UDP gets through to " + member.shownClients() + " and back";
-        }
-        return member.clients() == null
-                ? "name its file too"
-                : "check balsa.server.address, and that TCP gets through to " + member.shownClients();
+        return isRunning(end)
+                ? end
+                : "check that UDP gets through to " + RaftPorts.textOf(member.raftPort()) + " and back";
+    }
+
+    private static String fullRedisPort(NodeInfo own) {
+        return own.text("redis_full").equals("yes") ? "has as many clients as balsa.server.max-connections allows" : "";
     }
 
     private String note(Place member, NodeInfo own) {

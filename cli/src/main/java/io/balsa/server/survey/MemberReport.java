@@ -5,7 +5,7 @@ package io.balsa.server.survey;
  *
  * @param id           of the member
  * @param address      where the others reach it
- * @param clients      its Redis port; empty when it never told, or was asked on its Raft port
+ * @param clients      its Redis port; empty when it has none, or never told
  * @param role         its part, in small letters; {@code unknown} when it does not answer
  * @param term         its term; -1 when it does not answer
  * @param appliedIndex last index that its state machine reflects; -1 when it does not answer

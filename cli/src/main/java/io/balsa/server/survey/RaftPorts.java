@@ -15,7 +15,6 @@ public final class RaftPorts implements AutoCloseable {
     private final Map<String, StatusProbe> probes = new HashMap<>();
     private final Supplier<ClientTransport> transports;
     private NodeIdentity expected;
-    private volatile boolean hasMetEarlierRelease;
 
     /** @param cluster its name; empty if that is not known */
     public RaftPorts(Supplier<ClientTransport> transports, String cluster, int groupId) {
@@ -37,11 +36,6 @@ public final class RaftPorts implements AutoCloseable {
         return info.text(StatusFrames.KIND).equals(StatusFrames.HOST);
     }
 
-    /** Whether a node that was asked has no status on its Raft port. It may have a Redis port. */
-    public boolean hasMetEarlierRelease() {
-        return hasMetEarlierRelease;
-    }
-
     /** Only a node with a full status counts as having answered. */
     Inquiry ask(InetSocketAddress address) {
         Inquiry inquiry = probe(textOf(address)).ask();
@@ -53,12 +47,11 @@ public final class RaftPorts implements AutoCloseable {
             return new Inquiry(
                     Inquiry.Outcome.FOREIGN, null, "it is a host of the cluster " + info.text("cluster_name"));
         }
-        hasMetEarlierRelease = true;
         return new Inquiry(
                 Inquiry.Outcome.REFUSED,
                 null,
-                "it runs an earlier release, which reports only on a Redis port; use the server's file, or balsa member"
-                        + " list");
+                "it runs a release before 0.2.0, which reports only on a Redis port; use INFO raft there, or balsa"
+                        + " member list");
     }
 
     /** The transport resolves names, and does so again when a machine has moved. */

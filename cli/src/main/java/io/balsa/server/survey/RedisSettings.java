@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.Setting;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
@@ -33,5 +35,12 @@ public record RedisSettings(String address, int port, int maxConnections, boolea
                 values.getInt(SECTION + "port"),
                 values.getInt(SECTION + "max-connections"),
                 settings.stream().anyMatch(setting -> !setting.isDefault()));
+    }
+
+    /** Where the server is reached from its own machine. */
+    public InetSocketAddress local() {
+        InetSocketAddress bound = new InetSocketAddress(address, port);
+        boolean isAny = bound.getAddress() != null && bound.getAddress().isAnyLocalAddress();
+        return isAny ? new InetSocketAddress(InetAddress.getLoopbackAddress(), port) : bound;
     }
 }

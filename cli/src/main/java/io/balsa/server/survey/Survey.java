@@ -2,18 +2,15 @@ package io.balsa.server.survey;
 
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
-import io.balsa.server.client.ClientTls;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -23,21 +20,20 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Asks every member of a cluster how it stands, on its Redis port or on its Raft port. One thread. */
+/** Asks every member of a cluster how it stands, on its Raft port. One thread. */
 public final class Survey {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
     private static final int HEARTBEATS_BETWEEN_LOOKS = 3;
 
     private final String cluster;
-    private final Map<Integer, InetSocketAddress> given;
-    private final Set<InetSocketAddress> entries;
+    /** The addresses in the files, with the ids of their members. */
+    private final Map<InetSocketAddress, Integer> entries = new LinkedHashMap<>();
+
     private final IntFunction<String> disks;
     /** Between two looks. A member lags if it lacks what was committed before, and is alive if it was heard since. */
     private final long pauseMs;
 
-    private ClientTls tls = ClientTls.OFF;
-    /** Null to ask on the Redis ports. */
-    private @Nullable RaftPorts raftPorts;
+    private final RaftPorts ports;
 
     private final Map<Integer, NodeInfo> lastWords = new HashMap<>();
     /** What came of the last question to each. */
@@ -46,94 +42,21 @@ public final class Survey {
     /**
      * Asks nobody yet.
      *
-     * @param cluster name of it; nodes of another that answer at these addresses are passed over
-     * @param members where clients reach some of them, by id; one that answers is enough, because it names the others
-     * @param others  where else a member may answer
-     */
-    public Survey(String cluster, Map<Integer, InetSocketAddress> members, Collection<InetSocketAddress> others) {
-        this(cluster, members, others, id -> "");
-    }
-
-    /**
-     * The same, by one who sees disks of members.
-     *
+     * @param nodes configurations of its members; one member that answers is enough, because it names the others
      * @param disks what is wrong with the disk of a silent member, by id; empty for nothing, or where it is not known
      */
-    public Survey(
-            String cluster,
-            Map<Integer, InetSocketAddress> members,
-            Collection<InetSocketAddress> others,
-            IntFunction<String> disks) {
-        this(cluster, members, others, disks, 0);
-    }
-
-    private Survey(
-            String cluster,
-            Map<Integer, InetSocketAddress> members,
-            Collection<InetSocketAddress> others,
-            IntFunction<String> disks,
-            long heartbeatMs) {
+    public Survey(List<BalsaConfig> nodes, IntFunction<String> disks, RaftPorts ports) {
+        BalsaConfig first = nodes.getFirst();
+        long heartbeatMs = TimeUnit.NANOSECONDS.toMillis(first.raft().heartbeatIntervalNs());
         this.pauseMs = Math.max(Diagnosis.PAUSE_MS, HEARTBEATS_BETWEEN_LOOKS * heartbeatMs);
+        this.cluster = first.cluster().name();
         this.disks = disks;
-        this.cluster = cluster;
-        this.given = Map.copyOf(members);
-        this.entries = new LinkedHashSet<>(members.values());
-        entries.addAll(others);
-    }
-
-    /**
-     * Of the cluster of some nodes.
-     *
-     * @param nodes configurations of its members; one that answers is enough, because it names the others
-     * @param disks what is wrong with the disk of a silent member, by id; empty for nothing, or where it is not known
-     */
-    public static Survey of(List<BalsaConfig> nodes, IntFunction<String> disks) {
-        Map<Integer, InetSocketAddress> own = new LinkedHashMap<>();
-        Set<InetSocketAddress> others = new LinkedHashSet<>();
-        for (BalsaConfig config : nodes) {
-            RedisSettings server = RedisSettings.of(config);
-            if (server.port() == 0) {
-                continue;
-            }
-            own.put(config.cluster().nodeId(), clientsOf(server));
-            // On machines of their own all members usually have the same port.
-            for (Member member : config.cluster().initialMembers().all()) {
-                others.add(new InetSocketAddress(Place.hostOf(member.address()), server.port()));
-            }
-        }
-        BalsaConfig first = nodes.getFirst();
-        long heartbeatMs = TimeUnit.NANOSECONDS.toMillis(first.raft().heartbeatIntervalNs());
-        return new Survey(first.cluster().name(), own, others, disks, heartbeatMs);
-    }
-
-    /** As {@link #of}, over the Raft ports, which every node has. */
-    public static Survey of(List<BalsaConfig> nodes, IntFunction<String> disks, RaftPorts ports) {
-        Map<Integer, InetSocketAddress> members = new LinkedHashMap<>();
-        Set<InetSocketAddress> all = new LinkedHashSet<>();
+        this.ports = ports;
         for (BalsaConfig config : nodes) {
             for (Member member : config.cluster().initialMembers().all()) {
-                members.put(member.id(), RaftPorts.unresolved(member.address()));
-                all.add(RaftPorts.unresolved(member.address()));
+                entries.put(RaftPorts.unresolved(member.address()), member.id());
             }
         }
-        BalsaConfig first = nodes.getFirst();
-        long heartbeatMs = TimeUnit.NANOSECONDS.toMillis(first.raft().heartbeatIntervalNs());
-        Survey survey = new Survey(first.cluster().name(), members, all, disks, heartbeatMs);
-        survey.raftPorts = ports;
-        return survey;
-    }
-
-    /** Connects this way from now on, instead of in plain text. */
-    public Survey over(ClientTls wanted) {
-        tls = wanted;
-        return this;
-    }
-
-    /** Where a node is reached from its own machine. */
-    public static InetSocketAddress clientsOf(RedisSettings server) {
-        InetSocketAddress address = new InetSocketAddress(server.address(), server.port());
-        boolean isAny = address.getAddress() != null && address.getAddress().isAnyLocalAddress();
-        return isAny ? new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort()) : address;
     }
 
     /**
@@ -158,82 +81,33 @@ public final class Survey {
 
     /** Takes a second or two at most, more only when given members do not answer. @return null when none does */
     public @Nullable ClusterReport take() {
-        Found found = find();
-        return found.members.isEmpty() ? null : report(found.members, found.places);
-    }
-
-    /** Why the node of a given file did not answer the last {@link #take}, as far as it can be seen from here. */
-    public String whySilent(int id) {
-        InetSocketAddress clients = given.get(id);
-        if (clients == null) {
-            return withDisk(id, "its file sets balsa.server.port = 0, so its port is not known");
-        }
-        Place place = new Place(id, "", clients);
-        String found = foundAt(place);
-        return withDisk(id, found.isEmpty() ? "nothing listens at " + place.shownClients() : found);
-    }
-
-    /** As {@link #whySilent(int)}, with a line for each Raft port that was asked. */
-    public List<String> whyPortsAreSilent() {
-        Map<InetSocketAddress, Integer> ids = new HashMap<>();
-        given.forEach((id, address) -> ids.put(address, id));
-        return entries.stream()
-                .map(entry -> {
-                    int id = ids.getOrDefault(entry, 0);
-                    String found = foundAt(new Place(id, "", entry));
-                    return RaftPorts.textOf(entry) + ": " + withDisk(id, found.isEmpty() ? "no answer" : found);
-                })
-                .toList();
-    }
-
-    /**
-     * Who is a member.
-     *
-     * @param members none when nobody answers
-     * @param places  where clients reach some of them, by id
-     */
-    private record Found(List<Place> members, Map<Integer, InetSocketAddress> places) {}
-
-    private Found find() {
+        // A closed UDP port costs a whole timeout, so those must not add up.
+        inParallel(entries.keySet(), entry -> Optional.ofNullable(ask(entry)));
         Map<Integer, InetSocketAddress> answered = new HashMap<>();
-        List<Place> best = List.of();
-        boolean isLed = false;
-        if (raftPorts != null) {
-            // A closed UDP port costs a whole timeout, so those must not add up.
-            inParallel(entries, entry -> Optional.ofNullable(ask(entry)));
-        }
-        for (InetSocketAddress entry : entries) {
-            NodeInfo info = raftPorts == null ? ask(entry) : answerAt(entry);
-            if (info == null) {
-                continue;
-            }
-            answered.put((int) info.number("node_id"), entry);
-            List<Place> known = placed(Place.of(info, entry), Map.of());
-            boolean knowsLeader = info.leaderId() != 0;
-            // One without a leader may know nobody else: it is new, or lost its data.
-            if (knowsLeader && !isLed || knowsLeader == isLed && reachable(known) > reachable(best)) {
-                best = known;
-                isLed = knowsLeader;
-            }
-            if (isLed && reachable(placed(best, answered)) == best.size()) {
-                break;
+        List<NodeInfo> answers = new ArrayList<>();
+        for (InetSocketAddress entry : entries.keySet()) {
+            NodeInfo info = answerAt(entry);
+            if (info != null) {
+                answered.put((int) info.number("node_id"), entry);
+                answers.add(info);
             }
         }
-        Map<Integer, InetSocketAddress> places = new HashMap<>(raftPorts == null ? given : Map.of());
-        places.putAll(answered);
-        return new Found(placed(best, places), places);
+        // One without a leader may know nobody else: it is new, or lost its data.
+        return answers.stream()
+                .max(Comparator.comparing((NodeInfo info) -> info.leaderId() != 0)
+                        .thenComparingInt(info -> Place.of(info, answered).size()))
+                .map(best -> report(Place.of(best, answered), answered))
+                .orElse(null);
     }
 
-    private static long reachable(List<Place> members) {
-        return members.stream().filter(member -> member.clients() != null).count();
-    }
-
-    /** Members that never reached a leader told nobody where their clients are. */
-    private List<Place> placed(List<Place> members, Map<Integer, InetSocketAddress> places) {
-        return members.stream()
-                .map(member -> raftPorts == null
-                        ? member.orAt(places.get(member.id()))
-                        : member.atRaftPort(places.get(member.id())))
+    /** Why nobody answered the last {@link #take}, as far as it can be seen from here: a line for each address. */
+    public List<String> whySilent() {
+        return entries.entrySet().stream()
+                .map(entry -> {
+                    String found = foundAt(entry.getKey());
+                    return RaftPorts.textOf(entry.getKey()) + ": "
+                            + withDisk(entry.getValue(), found.isEmpty() ? "no answer" : found);
+                })
                 .toList();
     }
 
@@ -242,7 +116,7 @@ public final class Survey {
         Diagnosis early = new Diagnosis(known, before, before, member -> endOf(member, before));
         NodeInfo leader = early.leader();
         // Who was asked first may be cut off, and know other members than the leader does.
-        List<Place> members = leader == null ? known : placed(Place.of(leader, null), places);
+        List<Place> members = leader == null ? known : Place.of(leader, places);
         if (members.equals(known) && !early.hasLag() && !early.hasSuspect()) {
             return early.report();
         }
@@ -261,42 +135,33 @@ public final class Survey {
 
     /** Why a member may have ended; empty when nobody knows. */
     private String endOf(Place member, Map<Integer, NodeInfo> answers) {
-        String found = foundAt(member);
+        String found = foundAt(member.raftPort());
         if (Diagnosis.isRunning(found)) {
             return found;
         }
-        if (found.isEmpty() && member.clients() != null) {
+        if (found.isEmpty()) {
             // Without a leader that misses it too, a closed port may only mean that it listens elsewhere.
             found = answers.values().stream().anyMatch(NodeInfo::isLeader) ? Diagnosis.IS_DOWN : Diagnosis.LOOK_THERE;
         }
         return withDisk(member.id(), found);
     }
 
-    /** What is in the member's place instead of it; empty when nothing listens there, or the place is not known. */
-    private String foundAt(Place member) {
-        InetSocketAddress clients = member.clients();
-        Inquiry inquiry = clients == null ? null : inquiries.get(clients);
+    /** What is at a member's address instead of it; empty when nothing answers there. */
+    private String foundAt(InetSocketAddress address) {
+        Inquiry inquiry = inquiries.get(address);
         if (inquiry == null) {
             return "";
         }
-        String at = member.shownClients();
+        String at = RaftPorts.textOf(address);
         NodeInfo info = inquiry.info();
         if (info != null) {
             String other = info.isOf(cluster) ? "" : " of the cluster " + info.text("cluster_name");
             return "node " + info.number("node_id") + other + " answers at " + at + " instead";
         }
         return switch (inquiry.outcome()) {
-            case STANDS_STILL ->
-                "its process accepts connections at " + at
-                        + " but is stalled: check that it is not suspended, and the end of its log";
             case REFUSED -> Diagnosis.REFUSED + inquiry.refusal();
-            case FULL -> Diagnosis.TAKES_NO_MORE;
-            case FOREIGN ->
-                inquiry.refusal().isEmpty()
-                        ? "a program that is not a Balsa node answers at " + at
-                        : "a program answers at " + at + ", but " + inquiry.refusal();
-            case UNREACHABLE -> at + " cannot be reached from here: check the host name, the machine and the network";
-            case NOBODY, ANSWERED -> "";
+            case FOREIGN -> "a program answers at " + at + ", but " + inquiry.refusal();
+            default -> "";
         };
     }
 
@@ -311,7 +176,7 @@ public final class Survey {
     }
 
     private @Nullable NodeInfo ask(InetSocketAddress address) {
-        inquiries.put(address, raftPorts == null ? Inquiry.at(address, PATIENCE, tls) : raftPorts.ask(address));
+        inquiries.put(address, ports.ask(address));
         return answerAt(address);
     }
 
@@ -323,8 +188,7 @@ public final class Survey {
     }
 
     private Map<Integer, NodeInfo> askAll(List<Place> members) {
-        List<Optional<NodeInfo>> replies = inParallel(
-                members, member -> Optional.ofNullable(member.clients()).map(this::ask));
+        List<Optional<NodeInfo>> replies = inParallel(members, member -> Optional.ofNullable(ask(member.raftPort())));
         Map<Integer, NodeInfo> answers = new HashMap<>();
         for (int i = 0; i < members.size(); i++) {
             int id = members.get(i).id();

@@ -171,15 +171,15 @@ class DiagnosisTest {
 
     /** Its followers know it, and the members that do answer are well. */
     @Test
-    void aLeaderThatTakesNoMoreClientsIsNamed() {
+    void aLeaderThatRefusesTheQuestionIsNamed() {
         NodeInfo follower = new NodeInfo(Map.of("node_id", "2", "role", "follower", "term", "7", "leader_id", "1"));
         Map<Integer, NodeInfo> answers = Map.of(2, follower, 3, follower);
         List<Place> members =
                 List.of(new Place(1, "a:1", CLIENTS), new Place(2, "b:1", CLIENTS), new Place(3, "c:1", CLIENTS));
-        String full = "it has as many clients as balsa.server.max-connections allows";
-        ClusterReport report = new Diagnosis(members, answers, answers, member -> full).report();
+        ClusterReport report =
+                new Diagnosis(members, answers, answers, member -> Diagnosis.REFUSED + "too many clients").report();
         assertThat(report.summary())
-                .isEqualTo("node 1 leads in term 7, as the others say, and accepts no more clients; 1 of 3 members need"
+                .isEqualTo("node 1 leads in term 7, as the others say, and does not answer clients; 1 of 3 members need"
                         + " attention");
         assertThat(report.leader()).isEqualTo(1);
         assertThat(report.members()).extracting(MemberReport::isWell).containsExactly(false, true, true);
@@ -221,14 +221,13 @@ class DiagnosisTest {
     void aMemberThatWasHeardAfterItFailedToAnswerIsAlive() {
         Map<Integer, NodeInfo> before = Map.of(1, leader(100));
         assertThat(noteOfSecond(before, 30, 500))
-                .isEqualTo(
-                        "is connected to the leader, but does not answer clients: check balsa.server.address, and that"
-                                + " TCP gets through to a:2");
+                .isEqualTo("is connected to the leader, but does not answer clients: check that UDP gets through to a:2"
+                        + " and back");
         assertThat(noteOfSecond(before, 900, 3000)).as("with slow heartbeats").startsWith("is connected to the leader");
     }
 
     @Test
-    void aLeaderWhoseRedisPortIsBlockedStillLeads() {
+    void aLeaderWhosePortIsBlockedForClientsStillLeads() {
         NodeInfo follower = new NodeInfo(Map.of("node_id", "2", "role", "follower", "term", "7", "leader_id", "1"));
         List<Place> members = List.of(new Place(1, "a:1", CLIENTS), new Place(2, "b:1", CLIENTS));
         Map<Integer, NodeInfo> heard = Map.of(2, hearing(follower, 1, 20));

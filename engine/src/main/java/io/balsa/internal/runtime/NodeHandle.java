@@ -8,8 +8,10 @@ import io.balsa.internal.platform.Interrupts;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
 import io.balsa.spi.NodeIdentity;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The side of a running replica that callers see, on a node or a host. Any thread. */
@@ -64,6 +66,10 @@ public final class NodeHandle {
     /** At least as recent as the last {@link #status} that returned. */
     public StatusDetails details() {
         return loop.details;
+    }
+
+    public void addStatusValues(Supplier<? extends Map<String, ?>> values) {
+        loop.parts.router.status.added = values;
     }
 
     /** The numbers of this moment. Asks the loop, as {@link #status} does. */

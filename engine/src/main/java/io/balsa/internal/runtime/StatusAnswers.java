@@ -12,6 +12,7 @@ import io.balsa.internal.wire.StatusFrames;
 import io.balsa.node.Counter;
 import java.io.IOException;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,9 @@ final class StatusAnswers {
     private final LoopContext context;
     private final Refusals refusals;
     final @Nullable SnapshotSetup disk;
+
+    /** What the program around the node adds. Must not block. */
+    volatile Supplier<? extends Map<String, ?>> added = Map::of;
 
     private volatile long freeBytes = UNKNOWN;
     private volatile boolean isMeasuring;
@@ -117,6 +121,7 @@ final class StatusAnswers {
             values.put("disk_free_limit", disk.config().minFreeBytes());
         }
         values.putAll(context.transport().statusValues());
+        values.putAll(added.get());
         StatusValues.addPlainText(values, status.security());
         CodeGauges code = new CodeGauges();
         code.add(loop);

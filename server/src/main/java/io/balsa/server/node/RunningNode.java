@@ -86,6 +86,7 @@ public final class RunningNode implements AutoCloseable {
             ServerConfig fitted = serverConfig.with(serverConfig.memory().of(heapBytes(limits)));
             RedisServer server =
                     RedisServer.open(fitted, replicated, store::keyspace, store::roster, store.occupancy());
+            node.addStatusValues(server::statusValues);
             AdminServer admin = openAdmin(node, server);
             introduce(config, node, server);
             long closeNs = serverConfig.longestFarewellNs()

@@ -120,11 +120,14 @@ class SecureCommandsTest {
             assertThat(run("status", plain, authority.expiredClient("old", Role.READ)))
                     .contains("expired: ");
             TestCertificates other = new TestCertificates(folder, "test");
-            assertThat(run("status", plain, other.client("a", Role.READ)))
-                    .contains("unknown authority: the certificate of member 1");
+            assertThat(run("status", plain, other.client("a", Role.READ))).contains("unknown authority: ");
             assertThat(run("status", plain, other.client("a", Role.READ).trust(authority)))
+                    .contains("unknown authority: ");
+            assertThat(run("doctor", plain, other.client("a", Role.READ)))
+                    .contains("unknown authority: the certificate of member 1");
+            assertThat(run("doctor", plain, other.client("a", Role.READ).trust(authority)))
                     .contains("unknown authority: the peer refused");
-            assertThat(run("status", plain, authority.member(2))).contains("wrong id");
+            assertThat(run("doctor", plain, authority.member(2))).contains("wrong id");
             assertThat(run("status --key k", plain)).contains("--key needs --cert");
         }
     }

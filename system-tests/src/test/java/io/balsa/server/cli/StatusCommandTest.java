@@ -54,6 +54,10 @@ class StatusCommandTest {
             Answer well = run("status", "--config", file.toString());
             assertThat(well.out).startsWith("node " + leader.id() + " leads in term ");
             assertThat(well.exitCode).isZero();
+            await(
+                    file,
+                    report -> report.members().stream()
+                            .noneMatch(member -> member.clients().isEmpty()));
             assertThatTopHasRates(file);
 
             NodeProcess follower = cluster.node(leader.id() % 3 + 1);
@@ -99,7 +103,7 @@ class StatusCommandTest {
         try (LocalCluster cluster = LocalCluster.create("balsa-status", 2, "", List.of())) {
             Answer nobody = run(
                     "status", "--config", cluster.folder().resolve("node1.conf").toString());
-            assertThat(nobody.err).contains("name the files of others too");
+            assertThat(nobody.err).contains(": no answer", "Check that the nodes are running");
             assertThat(nobody.exitCode).isOne();
         }
     }
@@ -111,8 +115,7 @@ class StatusCommandTest {
         Path data = TestDisk.inMemory(folder.resolve("data"), 1).path();
         Path file = Files.writeString(folder.resolve("node.conf"), alone("test"));
         assertThat(Program.balsa(command.split(" "), "--config", file).run(1))
-                .contains("node 1: nothing listens at ", "; only 1 MiB are left on the disk of " + data)
-                .doesNotContain("name the files of others");
+                .contains("127.0.0.1:1: no answer; only 1 MiB are left on the disk of " + data);
     }
 
     @Test

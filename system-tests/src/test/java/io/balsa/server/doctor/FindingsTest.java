@@ -6,6 +6,12 @@ import static io.balsa.server.doctor.Finding.Grade.WARN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.RaftNode;
+import io.balsa.journal.ChronicleJournal;
+import io.balsa.redis.store.KeyValueStore;
+import io.balsa.server.client.ClientTls;
+import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.transport.aeron.AeronTransport;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
@@ -179,25 +185,33 @@ class FindingsTest {
 
     @Test
     void aClockThatIsNotThatOfAnotherMemberWarns() throws IOException {
-        try (ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            String member = "node_id:2\r\nleader_id:2\r\nmembers:2@127.0.0.1:1\r\nclock_ms:"
-                    + Instant.now().plus(Duration.ofDays(1)).toEpochMilli() + "\r\n";
-            List<Finding> findings = findingsWhere(door, text(member));
-            assertThat(findings.getLast().grade()).isEqualTo(WARN);
-            assertThat(findings.getLast().found())
-                    .containsPattern("the clock of node 2 is 2\\d\\.\\d hours ahead of this one");
-        }
+        Finding clock = clockBeside(Map.of("clock_ms", Instant.now().plus(Duration.ofDays(1)).toEpochMilli()));
+        assertThat(clock.grade()).isEqualTo(WARN);
+        assertThat(clock.found()).containsPattern("the clock of node 2 is 2\\d\\.\\d hours ahead of this one");
     }
 
     @Test
     void aClusterTimeThatIsAheadFailsAndNamesTheRepair() throws IOException {
-        try (ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            String leader = "node_id:2\r\nrole:leader\r\nleader_id:2\r\nmembers:2@127.0.0.1:1\r\n"
-                    + "cluster_time_ahead_ms:31536000000\r\n";
-            Finding clock = findingsWhere(door, text(leader)).getLast();
-            assertThat(clock.grade()).isEqualTo(FAIL);
-            assertThat(clock.found()).contains("365.0 days ahead");
-            assertThat(clock.remedy()).contains("balsa time reset");
+        Finding clock = clockBeside(Map.of("role", "leader", "cluster_time_ahead_ms", 31_536_000_000L));
+        assertThat(clock.grade()).isEqualTo(FAIL);
+        assertThat(clock.found()).contains("365.0 days ahead");
+        assertThat(clock.remedy()).contains("balsa time reset");
+    }
+
+    /** What doctor says of the clock of node 1, which is down, while node 2 reports these values. */
+    private Finding clockBeside(Map<String, ?> reported) throws IOException {
+        BalsaConfig own = config("""
+            balsa.cluster.members = [{ id = 1, address = "127.0.0.1:%d" }, { id = 2, address = "127.0.0.1:%d" }]
+            """.formatted(FreePorts.udp(2).toArray()));
+        try (RaftNode other = RaftNode.builder(own.with("balsa { node.id = 2, journal.directory = \"" + folder.resolve("other") + "\" }"))
+                .journal(ChronicleJournal::open)
+                .transport(AeronTransport::open)
+                .stateMachine(new KeyValueStore(1024, 1024))
+                .start()) {
+            other.addStatusValues(() -> reported);
+            List<Finding> findings = new ArrayList<>();
+            new Doctor(own, ClientTls.OFF, AeronClientTransport::open).look(findings::add);
+            return findings.getLast();
         }
     }
 

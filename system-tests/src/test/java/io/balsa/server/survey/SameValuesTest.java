@@ -18,12 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code balsa status} must learn as much of an embedded node as of a server. */
+/** {@code balsa status} must learn as much on the Raft port as {@code INFO raft} shows. */
 @Tag("thorough")
 class SameValuesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Set<String> OF_THE_STORE =
-            Set.of("member1_clients", "redis_plain_text_clients", "state_index", "state_hash");
+    private static final Set<String> OF_THE_STORE = Set.of("state_index", "state_hash");
     private static final Set<String> CHANGING = Set.of("clock_ms", "clock_ahead_ms", "disk_free");
 
     @Test

@@ -6,15 +6,12 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
+import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,57 +22,42 @@ class SurveyTest {
     @TempDir
     private Path folder;
 
-    /** A node of a cluster of two, where nobody listens at the address that it has for the other. */
-    private RunningNode alone(int id) throws IOException {
-        return alone(id, "");
+    private final List<Integer> ports;
+
+    SurveyTest() throws IOException {
+        ports = FreePorts.udp(2);
     }
 
-    private RunningNode alone(int id, String more) throws IOException {
-        List<Integer> ports = FreePorts.udp(2);
-        return RunningNode.start(BalsaConfig.parse(
-                        """
-                        balsa.cluster { name = test, members = [
-                          { id = 1, address = "127.0.0.1:%d" }, { id = 2, address = "127.0.0.1:%d" }] }
-                        balsa.node.id = %d
-                        balsa.journal.directory = "%s"
-                        balsa.transport.driver.directory = "%s"
-                        balsa.server.port = 0
-                        balsa.admin.enabled = false
-                        balsa.limits.close-timeout = 100ms
-                        balsa.server.close-timeout = 100ms
-                        """.formatted(
-                                        ports.getFirst(),
-                                        ports.getLast(),
-                                        id,
-                                        folder.resolve("data" + id),
-                                        folder.resolve("driver" + id)),
-                        "test")
-                .with(more));
-    }
-
-    @Test
-    void nodesThatNeverReachedEachOtherAreFoundWhereTheirFilesSay() throws IOException {
-        try (RunningNode first = alone(1);
-                RunningNode second = alone(2)) {
-            ClusterReport report = take("test", first.address(), second.address());
-            assertThat(report).isNotNull();
-            assertThat(report.summary()).startsWith("there is no leader, although 2 of 2 members answer");
-            assertThat(report.members()).extracting(MemberReport::note).containsOnly("waits for a leader");
-            assertThat(take("other", first.address(), second.address()))
-                    .as("a cluster whose port another one got")
-                    .isNull();
-        }
+    /** A node of a cluster of two. */
+    private BalsaConfig config(int id) {
+        return BalsaConfig.parse(
+                """
+                balsa.cluster { name = test, members = [
+                  { id = 1, address = "127.0.0.1:%d" }, { id = 2, address = "127.0.0.1:%d" }] }
+                balsa.node.id = %d
+                balsa.journal.directory = "%s"
+                balsa.transport.driver.directory = "%s"
+                balsa.server.port = 0
+                balsa.admin.enabled = false
+                balsa.limits.close-timeout = 100ms
+                balsa.server.close-timeout = 100ms
+                """.formatted(
+                                ports.getFirst(),
+                                ports.getLast(),
+                                id,
+                                folder.resolve("data" + id),
+                                folder.resolve("driver" + id)),
+                "test");
     }
 
     @Test
     void aMemberThatNeverRanIsNotAnsweringWhereItsFileSays() throws IOException {
-        InetSocketAddress nobody =
-                new InetSocketAddress("127.0.0.1", FreePorts.tcp(1).getFirst());
-        try (RunningNode first = alone(1)) {
-            Map<Integer, InetSocketAddress> members = Map.of(1, first.address(), 2, nobody);
-            ClusterReport report = new Survey("test", members, List.of(), id -> "3 MiB are left").take();
+        try (RunningNode first = RunningNode.start(config(1));
+                RaftPorts links = links("test")) {
+            ClusterReport report = new Survey(List.of(config(1)), id -> "3 MiB are left", links).take();
             assertThat(report).isNotNull();
             assertThat(report.summary()).isEqualTo("there is no leader: 1 of 2 members answer, 2 are needed");
+            assertThat(report.members().getFirst().note()).isEqualTo("waits for a leader");
             assertThat(report.members().getLast().note())
                     .as("little room may not be the reason")
                     .startsWith("does not answer: check that it is running")
@@ -83,50 +65,42 @@ class SurveyTest {
         }
     }
 
-    /** As one that was stopped does: the system takes its connections. */
     @Test
-    void aMemberWhoseProcessStandsStillIsNotOneThatEnded() throws IOException {
-        try (RunningNode first = alone(1);
-                ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            ClusterReport report =
-                    take("test", first.address(), new InetSocketAddress("127.0.0.1", silent.getLocalPort()));
-            assertThat(report).isNotNull();
-            assertThat(report.members().getLast().note()).contains("but is stalled: check that it is not suspended");
-        }
-    }
-
-    @Test
-    void aMemberThatHasAllItsClientsDoesNotStandStill() throws IOException {
-        try (RunningNode first = alone(1);
-                RunningNode full = alone(2, "balsa.server.max-connections = 1");
-                RedisClient only = new RedisClient(full.address(), Duration.ofSeconds(30))) {
+    void aMemberReportsItsRedisPortAndThatItIsFull() throws IOException {
+        try (RunningNode first = RunningNode.start(config(1));
+                RunningNode full = RunningNode.start(config(2).with("balsa.server.max-connections = 1"));
+                RedisClient only = new RedisClient(full.address(), Duration.ofSeconds(30));
+                RaftPorts links = links("test")) {
             assertThat(only.call("PING")).isEqualTo("PONG");
-            ClusterReport report = take("test", first.address(), full.address());
-            assertThat(report).isNotNull();
-            assertThat(report.members().getLast().note())
-                    .isEqualTo("does not answer: it has as many clients as balsa.server.max-connections allows");
+            Survey survey = new Survey(List.of(config(1)), id -> "", links);
+            Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+                ClusterReport report = survey.take();
+                assertThat(report).isNotNull();
+                assertThat(report.members())
+                        .extracting(MemberReport::clients)
+                        .containsExactly(
+                                "127.0.0.1:" + first.address().getPort(),
+                                "127.0.0.1:" + full.address().getPort());
+                assertThat(report.members())
+                        .extracting(MemberReport::note)
+                        .containsExactly("", "has as many clients as balsa.server.max-connections allows");
+            });
         }
     }
 
     @Test
     void whenNobodyAnswersEachNodeHasItsReason() throws IOException {
-        try (RunningNode stranger = alone(1)) {
-            Map<Integer, InetSocketAddress> members = Map.of(
-                    1, stranger.address(),
-                    2, new InetSocketAddress("127.0.0.1", FreePorts.tcp(1).getFirst()),
-                    3, InetSocketAddress.createUnresolved("mistyped", 7003));
-            Survey survey = new Survey("other", members, List.of(), id -> id == 2 ? "3 MiB are left" : "");
+        try (RunningNode stranger = RunningNode.start(config(1));
+                RaftPorts links = links("other")) {
+            BalsaConfig other = config(1).with("balsa.cluster.name = other");
+            Survey survey = new Survey(List.of(other), id -> id == 2 ? "3 MiB are left" : "", links);
             assertThat(survey.take()).isNull();
-            assertThat(survey.whySilent(1)).startsWith("node 1 of the cluster test answers at ");
-            assertThat(survey.whySilent(2))
-                    .startsWith("nothing listens at 127.0.0.1:")
-                    .endsWith("; 3 MiB are left");
-            assertThat(survey.whySilent(3)).startsWith("mistyped:7003 cannot be reached from here");
-            assertThat(survey.whySilent(4)).contains("balsa.server.port = 0");
+            assertThat(survey.whySilent().getFirst()).contains("node 1 of the cluster test answers at ");
+            assertThat(survey.whySilent().getLast()).endsWith(": no answer; 3 MiB are left");
         }
     }
 
-    private static @Nullable ClusterReport take(String cluster, InetSocketAddress first, InetSocketAddress second) {
-        return new Survey(cluster, Map.of(1, first, 2, second), List.of()).take();
+    private static RaftPorts links(String cluster) {
+        return new RaftPorts(AeronClientTransport::open, cluster, 0);
     }
 }
