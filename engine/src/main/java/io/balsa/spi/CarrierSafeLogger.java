@@ -4,8 +4,8 @@ import java.util.ResourceBundle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A logger for code that a host's shard calls, such as the transport and the journal. A group that waits for the lock of a log appender can go
- * on only when its shard runs it, so a shard that queued behind it would wait forever. On a shard, and on all other
+ * The logger for all code that a loop or its carrier may run. An appender may wait for a disk, and the loop must not. And a loop that waits for
+ * the lock of an appender can go on only when its carrier runs it, so a carrier that queued behind it would wait forever. On all
  * {@link ReplicationThreads}, the line is therefore written by another thread.
  *
  * @hidden Internal, not part of the API.

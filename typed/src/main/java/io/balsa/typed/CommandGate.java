@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.ResultWriter;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.binary.Flyweights;
 import io.balsa.typed.internal.schema.Compatibility;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * replica, so every replica and every replay comes to the same result. A replica that cannot follow that decision applies nothing more. Loop thread.
  */
 final class CommandGate<C> {
-    private static final System.Logger LOG = System.getLogger("io.balsa.typed");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.typed");
 
     final Flyweights flyweights = new Flyweights();
 
@@ -108,13 +109,13 @@ final class CommandGate<C> {
             return;
         }
         hasWarned = true;
-        Thread.startVirtualThread(() -> LOG.log(
+        LOG.log(
                 System.Logger.Level.WARNING,
                 "the command at index " + index
                         + " precedes the first stored schema, cannot be decoded, and is rejected. If its type has"
                         + " changed since it was applied, stop all nodes before they take a snapshot, and restore that"
                         + " type (see docs/schemas.md): "
-                        + cause.getMessage()));
+                        + cause.getMessage());
     }
 
     /** Answers the query with which {@code balsa tail} asks for the schema. Returns false for any other query. */

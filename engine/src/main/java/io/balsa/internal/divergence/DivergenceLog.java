@@ -2,12 +2,13 @@ package io.balsa.internal.divergence;
 
 import io.balsa.api.NodeStatus.Divergence;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.CarrierSafeLogger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
 /** Logs what has become of a replica, and what to do. The groups of a host have no listener that could do it. */
 final class DivergenceLog {
-    private static final System.Logger LOG = System.getLogger("io.balsa.node");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
 
     private DivergenceLog() {}
 
@@ -68,11 +69,10 @@ final class DivergenceLog {
                         + " see docs/divergence.md");
     }
 
-    /** A logger may wait for a disk, and the loop must not. */
     private static void log(Envelope self, Level level, String text) {
         String group = self.groupId() == 0 ? "" : "group " + self.groupId() + " on ";
         String message = group + "node " + self.nodeId() + " of " + self.clusterName() + " " + text;
-        Thread.startVirtualThread(() -> LOG.log(level, message));
+        LOG.log(level, message);
     }
 
     private static String text(Divergence divergence, String sides) {

@@ -7,6 +7,7 @@ import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.statemachine.GuardedStateMachine;
+import io.balsa.spi.CarrierSafeLogger;
 import org.agrona.collections.LongLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * multiple of a power of two: those points are among the points of every faster replica.
  */
 final class StateHasher {
-    private static final System.Logger LOG = System.getLogger("io.balsa.node");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
     private static final int PERCENT = 100;
     /** A call may take this part of the election timeout. All replicas stall at the same entry, so a longer one risks an election. */
     private static final int CALLS_PER_ELECTION_TIMEOUT = 4;
@@ -181,11 +182,10 @@ final class StateHasher {
         disable("threw " + cause, cause);
     }
 
-    /** A logger may wait for a disk, and the loop must not. */
     private void disable(String why, @Nullable Throwable cause) {
         isDisabled = true;
         String message = "the state is not compared with other replicas until the next start, only results are: "
                 + (inspector == null ? "stateHash() " : "hashing it ") + why;
-        Thread.startVirtualThread(() -> LOG.log(System.Logger.Level.WARNING, message, cause));
+        LOG.log(System.Logger.Level.WARNING, message, cause);
     }
 }

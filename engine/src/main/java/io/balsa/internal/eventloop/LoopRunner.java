@@ -2,6 +2,7 @@ package io.balsa.internal.eventloop;
 
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.platform.CpuPin;
+import io.balsa.spi.ReplicationThreads;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.NanoClock;
@@ -72,6 +73,7 @@ public final class LoopRunner implements LoopControl {
             if (config.cpu() >= 0) {
                 pin();
             }
+            ReplicationThreads.markCurrent(true);
             stretch.begin(clock.nanoTime());
             while (!stopping) {
                 idle(turn());

@@ -2,6 +2,7 @@ package io.balsa.internal.eventloop;
 
 import io.balsa.internal.platform.FailureLog;
 import io.balsa.spi.Arrivals;
+import io.balsa.spi.ReplicationThreads;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.NanoClock;
@@ -130,9 +131,14 @@ public final class SingleLoopShard implements Loop {
 
     @Override
     public void finish(boolean inGoodOrder) {
-        if (!thread.hasEnded()) {
-            thread.abort(inGoodOrder);
-            resume();
+        try {
+            if (!thread.hasEnded()) {
+                thread.abort(inGoodOrder);
+                resume();
+            }
+        } finally {
+            // No loop waits for this carrier any more, and its last log lines must be written before the process exits.
+            ReplicationThreads.markCurrent(false);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.balsa.internal.platform;
 
-import io.balsa.spi.WarmUpAwareLogger;
+import io.balsa.spi.CarrierSafeLogger;
 
 /** Logs the 1st, the 10th, the 100th failure of a kind and so on: a log that is full of one failure hides the others. */
 public final class FailureLog {
@@ -8,14 +8,14 @@ public final class FailureLog {
 
     /** @param name of the logger */
     public FailureLog(String name) {
-        log = new WarmUpAwareLogger(name);
+        log = new CarrierSafeLogger(name);
     }
 
-    /** Returns at once: a logger may wait for a disk. {@code number}: of failures of this kind, this one included. */
+    /** {@code number}: of failures of this kind, this one included. */
     public void failed(String what, long number, Throwable thrown) {
         if (isPowerOfTen(number)) {
             String line = what + " (failure number " + number + "; few of the later ones are logged): " + thrown;
-            Thread.startVirtualThread(() -> log.log(System.Logger.Level.WARNING, line, thrown));
+            log.log(System.Logger.Level.WARNING, line, thrown);
         }
     }
 
@@ -23,7 +23,7 @@ public final class FailureLog {
     public void warn(String what, long number) {
         if (isPowerOfTen(number)) {
             String line = what + " (occurrence number " + number + "; few of the later ones are logged)";
-            Thread.startVirtualThread(() -> log.log(System.Logger.Level.WARNING, line));
+            log.log(System.Logger.Level.WARNING, line);
         }
     }
 

@@ -8,6 +8,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.repair.RepairMessages.Reply;
 import io.balsa.internal.repair.Shortage.Obstacle;
 import io.balsa.internal.wire.Features;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * members what they have, and fetch one run of entries at a time from any that has it.
  */
 final class Repair {
-    private static final System.Logger LOG = System.getLogger(Repair.class.getName());
+    private static final System.Logger LOG = new CarrierSafeLogger(Repair.class.getName());
 
     /** Terms that one round asks about. */
     private static final int MOST_TERMS = 64;
@@ -360,8 +361,7 @@ final class Repair {
         if (!found.equals(shortage)) {
             shortage = found;
             String message = describe(found);
-            // A logger may wait for a disk, and the loop must not.
-            Thread.startVirtualThread(() -> LOG.log(Level.ERROR, message));
+            LOG.log(Level.ERROR, message);
         }
         return found;
     }

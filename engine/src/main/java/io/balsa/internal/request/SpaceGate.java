@@ -9,6 +9,7 @@ import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Features;
 import io.balsa.node.Counter;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.CommandBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which commands a leader refuses because no majority has room on its disk (Rule 47). Loop thread. */
 final class SpaceGate {
-    private static final System.Logger LOG = System.getLogger(SpaceGate.class.getName());
+    private static final System.Logger LOG = new CarrierSafeLogger(SpaceGate.class.getName());
 
     private final LoopContext context;
     private final DiskSpace space;
@@ -77,9 +78,7 @@ final class SpaceGate {
     private void warnOnce(Throwable cause) {
         if (!hasWarned) {
             hasWarned = true;
-            // A logger may wait for a disk, and the loop must not.
-            Thread.startVirtualThread(() -> LOG.log(
-                    System.Logger.Level.WARNING, "StateMachine.freesSpace threw, so the command was refused", cause));
+            LOG.log(System.Logger.Level.WARNING, "StateMachine.freesSpace threw, so the command was refused", cause);
         }
     }
 

@@ -9,7 +9,7 @@ import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.VersionInForce;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
-import io.balsa.spi.WarmUpAwareLogger;
+import io.balsa.spi.CarrierSafeLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * are behind. A replica without a schema or a version has none until it needs one. Loop thread.
  */
 public final class Upgrades {
-    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.node");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
 
     final SchemaEntries entries;
 
@@ -120,8 +120,7 @@ public final class Upgrades {
     private void log(System.Logger.Level level, String event) {
         String message = "node " + raft.envelope().nodeId() + " of group "
                 + raft.envelope().groupId() + " " + event;
-        // A logger may wait for a disk, and the loop must not.
-        Thread.startVirtualThread(() -> LOG.log(level, message));
+        LOG.log(level, message);
     }
 
     /** Appends an {@code UPGRADE} entry, and returns as {@link Raft#append} does. */

@@ -4,11 +4,12 @@ import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.statemachine.Cursors;
 import io.balsa.internal.statemachine.FeedState;
 import io.balsa.node.Counter;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotStore;
 
 /** Reports what a full disk lacks and which cursor keeps the log from being purged, in the counters and the log. Loop thread. */
 final class DiskReport {
-    private static final System.Logger LOG = System.getLogger(DiskReport.class.getName());
+    private static final System.Logger LOG = new CarrierSafeLogger(DiskReport.class.getName());
 
     /** Active readers may take turns at being the furthest behind. */
     private static final long WARNING_INTERVAL_NS = 10_000_000_000L;
@@ -58,7 +59,6 @@ final class DiskReport {
                         : "")
                 + StatusValues.describeCursor(cursor, held)
                 + (isOfHost ? " --group NAME" : "");
-        // A logger may wait for a disk, and the loop must not.
-        Thread.startVirtualThread(() -> LOG.log(System.Logger.Level.WARNING, message));
+        LOG.log(System.Logger.Level.WARNING, message);
     }
 }

@@ -3,16 +3,16 @@ package io.balsa.internal.runtime;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.snapshot.SnapshotTaker;
 import io.balsa.internal.statemachine.VersionInForce;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
-import io.balsa.spi.WarmUpAwareLogger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 
 /** Logs the snapshots and the changes of schema and version of a replica, each with the index and the cluster time that a restore accepts. Loop thread. */
 public final class StateLog implements SnapshotTaker.Listener {
-    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.node");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
 
     private final String name;
     private final Level routine;
@@ -40,11 +40,11 @@ public final class StateLog implements SnapshotTaker.Listener {
     public void onResumed(long pausedNs) {
         if (!hasLoggedPause) {
             hasLoggedPause = true;
-            Thread.startVirtualThread(() -> LOG.log(
+            LOG.log(
                     Level.WARNING,
                     name + " paused commands and queries for " + pausedNs / 1_000_000 + " ms to take a snapshot of a"
                             + " large mutable state. Keep large collections in io.balsa.typed.Table, which needs no"
-                            + " pause (docs/typed-state.md). Further pauses are not logged"));
+                            + " pause (docs/typed-state.md). Further pauses are not logged");
         }
     }
 
@@ -67,11 +67,10 @@ public final class StateLog implements SnapshotTaker.Listener {
 
     private void log(Level level, String event, long index, long stamp) {
         if (LOG.isLoggable(level)) {
-            // A logger may wait for a disk, and the loop must not.
-            Thread.startVirtualThread(() -> LOG.log(
+            LOG.log(
                     level,
                     name + " " + event + " at index " + index + ", cluster time "
-                            + Instant.ofEpochMilli(TimeStamps.millis(stamp))));
+                            + Instant.ofEpochMilli(TimeStamps.millis(stamp)));
         }
     }
 }

@@ -9,8 +9,9 @@ import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
-import io.balsa.spi.WarmUpAwareLogger;
+import java.lang.System.Logger.Level;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -20,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * member can skip the rest at any time. This object exists only during a backfill. Loop thread.
  */
 public final class Backfill {
-    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.Backfill");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.Backfill");
 
     /**
      * Election timeouts to wait for a leader while a majority is reachable. After damage to several journals, an election may need this log to
@@ -81,7 +82,7 @@ public final class Backfill {
         if (raft.backfillTarget() == null || (raft.reaches(snapshot) && raft.writtenIndex() >= snapshot.index())) {
             raft.install(snapshot);
             if (isAnnounced && raft.firstIndex() <= snapshot.index()) {
-                Warnings.info(LOG, name() + " has copied the log that cursors hold, from index " + raft.firstIndex());
+                LOG.log(Level.INFO, name() + " has copied the log that cursors hold, from index " + raft.firstIndex());
             }
             return raft.backfillTarget() != null;
         }
@@ -165,8 +166,8 @@ public final class Backfill {
         }
         if (!isAnnounced) {
             isAnnounced = true;
-            Warnings.info(
-                    LOG,
+            LOG.log(
+                    Level.INFO,
                     name() + " copies the log that cursors hold, up to its snapshot at index " + snapshot.index()
                             + ", before it catches up");
         }
@@ -178,12 +179,11 @@ public final class Backfill {
     }
 
     private void warnOfGap(long upTo, String reason) {
-        Warnings.warn(
-                LOG,
+        LOG.log(
+                Level.WARNING,
                 name() + " continues without the log up to index " + upTo + ", because " + reason
                         + ". If balsa cursor list shows a cursor at or before that index, let its reader catch up"
-                        + " before you replace other members",
-                null);
+                        + " before you replace other members");
     }
 
     private String name() {

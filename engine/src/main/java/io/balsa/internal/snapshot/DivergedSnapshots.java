@@ -1,20 +1,22 @@
 package io.balsa.internal.snapshot;
 
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 
 /** After a repair, the snapshots that a node took of its diverged state must not stand in for the one that replaced it. */
 public final class DivergedSnapshots {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.SnapshotFetch");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.SnapshotFetch");
 
     private DivergedSnapshots() {}
 
     /** Takes them off the store's list in the background, and keeps them as evidence. {@code then} runs on the loop, also after a failure. */
     public static void setAside(SnapshotStore store, SnapshotHead installed, BackgroundTasks tasks, Runnable then) {
         tasks.submit(() -> setAside(store, installed), done -> then.run(), e -> {
-            Warnings.warn(LOG, "the snapshot of the diverged state could not be set aside; delete it: " + e, e);
+            LOG.log(Level.WARNING, "the snapshot of the diverged state could not be set aside; delete it: " + e, e);
             then.run();
         });
     }

@@ -7,8 +7,9 @@ import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
-import io.balsa.spi.WarmUpAwareLogger;
+import java.lang.System.Logger.Level;
 import java.util.function.IntUnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -21,7 +22,7 @@ public final class HoldRequests {
     /** In place of an index: nothing needs to be kept any more. */
     public static final long RELEASE = 0;
 
-    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.HoldRequests");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.HoldRequests");
     /** A hold outlasts several lost requests. */
     private static final long MAX_INTERVAL_NS = LogHolds.IDLE_NS / 6;
 
@@ -62,7 +63,7 @@ public final class HoldRequests {
         if (fetch.isIdle() && raft.leaderId() != 0 && commitIndex >= raft.knownCommitIndex()) {
             release();
             if (fetch.installedIndex() > installedBefore) {
-                Warnings.info(LOG, Warnings.nameOf(raft) + " has caught up with the log, at index " + commitIndex);
+                LOG.log(Level.INFO, Warnings.nameOf(raft) + " has caught up with the log, at index " + commitIndex);
             }
             return false;
         }

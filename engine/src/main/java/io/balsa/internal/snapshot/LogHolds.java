@@ -3,8 +3,9 @@ package io.balsa.internal.snapshot;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotStore;
-import io.balsa.spi.WarmUpAwareLogger;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -21,7 +22,7 @@ public final class LogHolds {
     /** A member that makes no progress for so long has what it needs, is gone, or cannot take it. */
     static final long IDLE_NS = 30_000_000_000L;
 
-    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.LogHolds");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.LogHolds");
     private static final long UNKNOWN = -1;
 
     private final List<Hold> holds = new ArrayList<>(0);
@@ -161,11 +162,10 @@ public final class LogHolds {
     }
 
     private void warnOfRelease(Hold hold) {
-        Warnings.warn(
-                LOG,
+        LOG.log(
+                Level.WARNING,
                 Warnings.nameOf(raft) + " has no room for the log from index " + neededFrom(hold) + " that node "
                         + hold.member + " needs to catch up, so that node may need another snapshot. If this repeats,"
-                        + " free disk space, raise balsa.snapshots.transfer-rate, or write less",
-                null);
+                        + " free disk space, raise balsa.snapshots.transfer-rate, or write less");
     }
 }

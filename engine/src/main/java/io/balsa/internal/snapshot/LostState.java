@@ -6,6 +6,8 @@ import io.balsa.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.CarrierSafeLogger;
+import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.Map;
 import org.agrona.ExpandableArrayBuffer;
@@ -15,7 +17,7 @@ import org.agrona.ExpandableArrayBuffer;
  * does not campaign. This object exists only for that time. Loop thread.
  */
 public final class LostState {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.LostState");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.LostState");
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final SnapshotWantedEncoder wanted = new SnapshotWantedEncoder();
@@ -48,11 +50,10 @@ public final class LostState {
                     + " 1 to " + leastIndex + " are gone. Put the snapshots back, or restore a backup");
         }
         raft.members().onStateLost(true);
-        Warnings.warn(
-                LOG,
+        LOG.log(
+                Level.WARNING,
                 name() + " has no intact snapshot that reaches index " + leastIndex + ", and asks the other members"
-                        + " for one. Until it arrives, this node stores entries and votes, but serves no reads",
-                null);
+                        + " for one. Until it arrives, this node stores entries and votes, but serves no reads");
     }
 
     /** The only member of a cluster has lost its state. */
@@ -127,8 +128,8 @@ public final class LostState {
         }
         if (first <= last && !isReportedGone) {
             isReportedGone = true;
-            Warnings.error(
-                    LOG,
+            LOG.log(
+                    Level.ERROR,
                     name() + " cannot recover its state: entries " + first + " to " + last + " are gone. No member"
                             + " has them in its log or in an intact snapshot. Put a snapshot that reaches index "
                             + last + " back into the directory of a member and restart it, or restore a backup");
@@ -138,7 +139,7 @@ public final class LostState {
     /** A snapshot up to that index is installed. */
     public void end(long index) {
         raft.members().onStateLost(false);
-        Warnings.info(LOG, name() + " has recovered its state from another member's snapshot at index " + index);
+        LOG.log(Level.INFO, name() + " has recovered its state from another member's snapshot at index " + index);
     }
 
     private boolean isOther(Member member) {

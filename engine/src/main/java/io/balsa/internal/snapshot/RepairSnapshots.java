@@ -1,8 +1,10 @@
 package io.balsa.internal.snapshot;
 
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import java.lang.System.Logger.Level;
 import java.util.function.IntPredicate;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * it, so it is offered only to those members, and deleted once they are repaired. This object exists only for that time. Loop thread.
  */
 public final class RepairSnapshots {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.RepairSnapshots");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.RepairSnapshots");
 
     private final IntHashSet members = new IntHashSet();
     private final SnapshotStore store;
@@ -88,8 +90,8 @@ public final class RepairSnapshots {
                 deleted -> isOver = true,
                 e -> {
                     isOver = true;
-                    Warnings.warn(
-                            LOG,
+                    LOG.log(
+                            Level.WARNING,
                             "the snapshot at index " + head.index() + " could not be deleted, and the earlier release"
                                     + " cannot restore it; delete it before a rollback: " + e,
                             e);

@@ -2,11 +2,13 @@ package io.balsa.internal.snapshot;
 
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotStore;
+import java.lang.System.Logger.Level;
 
 /** Knows whether the disk gets short of room. It is asked elsewhere, and only while the log grows, so that an idle node sleeps. Loop thread. */
 final class Room {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.Room");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.Room");
     private static final long EACH_NS = 1_000_000_000L;
 
     private final SnapshotStore store;
@@ -57,8 +59,8 @@ final class Room {
 
     private void failed(Throwable cause) {
         if (!isFailing) {
-            Warnings.warn(
-                    LOG,
+            LOG.log(
+                    Level.WARNING,
                     "the disk's free space is unknown, so balsa.snapshots.min-free-space has no effect: " + cause,
                     cause);
         }

@@ -11,11 +11,12 @@ import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.StoredSchemas.IncompatibleException;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
-import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * it discards the old one once the snapshot is durable and verified, and serves nothing until it has read it. Loop thread.
  */
 public final class SnapshotFetch {
-    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.SnapshotFetch");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.SnapshotFetch");
 
     /** The wait for a chunk grows to so many times its first length. */
     private static final int MAX_WAIT_FACTOR = 16;
@@ -201,8 +202,9 @@ public final class SnapshotFetch {
     }
 
     private void log(String event, SnapshotHead head, String details) {
-        Warnings.info(
-                LOG, Warnings.nameOf(target.raft()) + " " + event + " the snapshot at index " + head.index() + details);
+        LOG.log(
+                Level.INFO,
+                Warnings.nameOf(target.raft()) + " " + event + " the snapshot at index " + head.index() + details);
     }
 
     private void abandon(String reason) {
@@ -356,7 +358,10 @@ public final class SnapshotFetch {
                 gone -> state = State.IDLE,
                 e -> {
                     state = State.IDLE;
-                    Warnings.warn(LOG, "a snapshot that was not restored could not be moved out of the way: " + e, e);
+                    LOG.log(
+                            Level.WARNING,
+                            "a snapshot that was not restored could not be moved out of the way: " + e,
+                            e);
                 });
     }
 
@@ -473,7 +478,7 @@ public final class SnapshotFetch {
         String advice = cause instanceof OutOfMemoryError
                 ? ". If the heap cannot hold the old state and the new one, override StateMachine.canRestoreBeside"
                 : "";
-        Warnings.warn(LOG, "a snapshot was not fetched, and is tried again: " + cause + advice, cause);
+        LOG.log(Level.WARNING, "a snapshot was not fetched, and is tried again: " + cause + advice, cause);
         if (fetched != null && furthest == fetched.length()) {
             target.onUnusable();
         }

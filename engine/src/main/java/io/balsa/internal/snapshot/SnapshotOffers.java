@@ -10,11 +10,12 @@ import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Decision;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
-import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * whichever arrives first. So nothing depends on whether it can use the snapshot. Loop thread.
  */
 public final class SnapshotOffers {
-    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.SnapshotOffers");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.SnapshotOffers");
     private static final long UNKNOWN = -1;
     /** So many times longer than a snapshot the log has to be that it replaces. Also the share of min-log-bytes that is worth a restore. */
     private static final int SHORTER_BY = 4;
@@ -210,7 +211,7 @@ public final class SnapshotOffers {
                     isMeasuring = false;
                     raft.onSnapshotRead(member, false);
                     if (!(e instanceof IOException)) {
-                        Warnings.warn(LOG, "the snapshot at index " + head.index() + " cannot be offered: " + e, e);
+                        LOG.log(Level.WARNING, "the snapshot at index " + head.index() + " cannot be offered: " + e, e);
                     }
                 });
     }

@@ -7,11 +7,12 @@ import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
-import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * node's clients do not notice. Loop thread.
  */
 public final class SnapshotSource {
-    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.SnapshotSource");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.SnapshotSource");
 
     /** Most that one request is given, and that is held for a member. */
     static final int PIECE_BYTES = 256 * 1024;
@@ -185,8 +186,8 @@ public final class SnapshotSource {
     }
 
     private void log(Piece piece, SnapshotHead head, String event, String details) {
-        Warnings.info(
-                LOG,
+        LOG.log(
+                Level.INFO,
                 Warnings.nameOf(raft) + " " + event + " the snapshot at index " + head.index() + " to node "
                         + piece.member + details);
     }
@@ -251,7 +252,7 @@ public final class SnapshotSource {
     private static void failed(Piece piece, SnapshotHead head, Throwable cause) {
         piece.giveUp(head);
         if (!(cause instanceof IOException)) {
-            Warnings.warn(LOG, "the snapshot at index " + head.index() + " cannot be sent: " + cause, cause);
+            LOG.log(Level.WARNING, "the snapshot at index " + head.index() + " cannot be sent: " + cause, cause);
         }
     }
 

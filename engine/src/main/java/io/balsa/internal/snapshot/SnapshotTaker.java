@@ -8,9 +8,9 @@ import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.ServiceSnapshot;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.metrics.FlightEvents;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
-import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * while applying pauses if the snapshot reads the live state. Loop thread.
  */
 public final class SnapshotTaker {
-    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.SnapshotTaker");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.SnapshotTaker");
     /** After one that failed. */
     private static final long RETRY_NS = 10_000_000_000L;
 
@@ -192,7 +192,7 @@ public final class SnapshotTaker {
     private void defer(long nowNs) {
         if (!isDeferring && (isWanted || config.isDue(logBytes, newestBytes, nowNs - newestAtNs))) {
             isDeferring = true;
-            tell(System.Logger.Level.WARNING, whyDeferred(), null);
+            LOG.log(System.Logger.Level.WARNING, whyDeferred());
         }
         if (isWanted) {
             isWanted = false;
@@ -242,7 +242,7 @@ public final class SnapshotTaker {
         }
         if (state == null) {
             isWithout = true;
-            tell(System.Logger.Level.INFO, "the state machine has no snapshots: the whole log is kept", null);
+            LOG.log(System.Logger.Level.INFO, "the state machine has no snapshots: the whole log is kept");
             return;
         }
         begin(head, state, nowNs);
@@ -403,7 +403,7 @@ public final class SnapshotTaker {
         awaitsRetry = true;
         retryAtNs = nowNs + RETRY_NS;
         isWanted = true;
-        tell(System.Logger.Level.WARNING, "a snapshot was not written, and is tried again: " + cause, cause);
+        LOG.log(System.Logger.Level.WARNING, "a snapshot was not written, and is tried again: " + cause, cause);
     }
 
     /** Whether a snapshot is being written, and so holds on to the state. */
@@ -459,11 +459,6 @@ public final class SnapshotTaker {
     /** How many could not be written. */
     public long failedCount() {
         return failedCount;
-    }
-
-    /** A logger may wait for a disk, and the loop must not. */
-    private static void tell(System.Logger.Level level, String message, @Nullable Throwable cause) {
-        Thread.startVirtualThread(() -> LOG.log(level, message, cause));
     }
 
     /**

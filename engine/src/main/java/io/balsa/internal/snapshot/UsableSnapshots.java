@@ -1,10 +1,12 @@
 package io.balsa.internal.snapshot;
 
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * is reported, is not offered, justifies no purge, and is replaced by a new one. Loop thread, where nothing else is said.
  */
 public final class UsableSnapshots {
-    private static final System.Logger LOG = System.getLogger("io.balsa.snapshot.UsableSnapshots");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.UsableSnapshots");
 
     /** A node cannot restart without its snapshot, so it looks for it also while no member needs it. */
     private static final long PROBE_INTERVAL_NS = 60_000_000_000L;
@@ -56,7 +58,7 @@ public final class UsableSnapshots {
                     return head;
                 },
                 handled -> {},
-                e -> Warnings.warn(LOG, "a damaged snapshot could not be set aside: " + e, e));
+                e -> LOG.log(Level.WARNING, "a damaged snapshot could not be set aside: " + e, e));
     }
 
     private synchronized void countLoss(long index) {
@@ -132,7 +134,7 @@ public final class UsableSnapshots {
                 probed -> isProbing = false,
                 e -> {
                     isProbing = false;
-                    Warnings.warn(LOG, "the snapshots could not be checked: " + e, e);
+                    LOG.log(Level.WARNING, "the snapshots could not be checked: " + e, e);
                 });
     }
 
@@ -194,13 +196,13 @@ public final class UsableSnapshots {
         String which = "the snapshot at index " + head.index();
         if (missing != null) {
             String advice = "; a new one is taken. Do not delete snapshots: a node needs them to restart";
-            Warnings.warn(LOG, which + " is gone (" + missing.getFile() + ")" + advice, failure);
+            LOG.log(Level.WARNING, which + " is gone (" + missing.getFile() + ")" + advice, failure);
             reject(head);
         } else if (causeOf(failure, DamagedSnapshotException.class) != null) {
-            Warnings.warn(LOG, which + " is damaged, and a new one is taken: " + failure.getMessage(), failure);
+            LOG.log(Level.WARNING, which + " is damaged, and a new one is taken: " + failure.getMessage(), failure);
             reject(head);
         } else if (mark(head, true)) {
-            Warnings.warn(LOG, which + " cannot be read, and a new one is taken: " + failure.getMessage(), failure);
+            LOG.log(Level.WARNING, which + " cannot be read, and a new one is taken: " + failure.getMessage(), failure);
         } else {
             return;
         }
@@ -215,7 +217,10 @@ public final class UsableSnapshots {
             isNews = mark(head, true);
             // A file that is gone cannot be moved, and need not be.
             if (causeOf(failure, NoSuchFileException.class) == null) {
-                Warnings.warn(LOG, "a snapshot could not be moved out of the way: " + failure.getMessage(), failure);
+                LOG.log(
+                        Level.WARNING,
+                        "a snapshot could not be moved out of the way: " + failure.getMessage(),
+                        failure);
             }
         }
         if (isNews) {

@@ -5,16 +5,16 @@ import static io.balsa.server.doctor.Finding.Grade.OK;
 import static io.balsa.server.doctor.Finding.Grade.WARN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.config.BalsaConfig;
 import io.balsa.RaftNode;
+import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.redis.store.KeyValueStore;
 import io.balsa.server.client.ClientTls;
-import io.balsa.transport.aeron.AeronClientTransport;
-import io.balsa.transport.aeron.AeronTransport;
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
+import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -185,7 +185,8 @@ class FindingsTest {
 
     @Test
     void aClockThatIsNotThatOfAnotherMemberWarns() throws IOException {
-        Finding clock = clockBeside(Map.of("clock_ms", Instant.now().plus(Duration.ofDays(1)).toEpochMilli()));
+        Finding clock = clockBeside(
+                Map.of("clock_ms", Instant.now().plus(Duration.ofDays(1)).toEpochMilli()));
         assertThat(clock.grade()).isEqualTo(WARN);
         assertThat(clock.found()).containsPattern("the clock of node 2 is 2\\d\\.\\d hours ahead of this one");
     }
@@ -203,7 +204,8 @@ class FindingsTest {
         BalsaConfig own = config("""
             balsa.cluster.members = [{ id = 1, address = "127.0.0.1:%d" }, { id = 2, address = "127.0.0.1:%d" }]
             """.formatted(FreePorts.udp(2).toArray()));
-        try (RaftNode other = RaftNode.builder(own.with("balsa { node.id = 2, journal.directory = \"" + folder.resolve("other") + "\" }"))
+        try (RaftNode other = RaftNode.builder(
+                        own.with("balsa { node.id = 2, journal.directory = \"" + folder.resolve("other") + "\" }"))
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
                 .stateMachine(new KeyValueStore(1024, 1024))

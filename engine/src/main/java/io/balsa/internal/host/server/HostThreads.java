@@ -15,7 +15,6 @@ import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.ShardThreads;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
-import io.balsa.spi.ReplicationThreads;
 import io.balsa.spi.Transport;
 import io.balsa.spi.WarmUpAwareLogger;
 import java.lang.System.Logger.Level;
@@ -71,7 +70,6 @@ public final class HostThreads {
         shard.latencies.timeSyncs(journal, id);
         threads = new ShardThreads(LOG, name, config, shard, journal, listener);
         shard.onWork(threads.runner()::wake);
-        shard.post(() -> ReplicationThreads.markCurrent(true));
         watchdog = new ShardWatchdog(shard, name);
         lastSummary = shard.summarize();
     }
