@@ -12,12 +12,9 @@ import io.balsa.codec.EntryType;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.EntryFrame;
-import io.balsa.spi.Journal;
-import io.balsa.spi.JournalEvents;
 import io.balsa.spi.NodeIdentity;
-import io.balsa.spi.Recovered;
-import io.balsa.spi.Transport;
-import io.balsa.spi.TransportHandler;
+import io.balsa.testing.CountingJournal;
+import io.balsa.testing.SendingTransport;
 import java.lang.management.ManagementFactory;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -29,7 +26,7 @@ class AllocationTest {
     private static final int TURNS = 50_000;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    private final QuietJournal journal = new QuietJournal();
+    private final CountingJournal journal = new CountingJournal();
     private final QuietTransport links = new QuietTransport();
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[200]);
     private long nowNs;
@@ -43,7 +40,7 @@ class AllocationTest {
         raft.onTick(nowNs);
         raft.replicate();
         raft.persist();
-        raft.onDurable(journal.position);
+        raft.onDurable(journal.position());
         raft.acknowledge();
         raft.commit();
     }
@@ -139,62 +136,15 @@ class AllocationTest {
                 : Message.VoteRequest.vote(1, 0, 0).campaign(2).granted();
     }
 
-    /** Takes everything and keeps nothing. */
-    private static final class QuietJournal implements Journal {
-        long position;
-
-        @Override
-        public Recovered recovered() {
-            return Recovered.empty(1);
-        }
-
-        @Override
-        public String durability() {
-            return "none";
-        }
-
-        @Override
-        public long append(DirectBuffer frames, int offset, int length, long firstIndex, long lastIndex) {
-            return ++position;
-        }
-
-        @Override
-        public long truncateFrom(long fromIndex) {
-            return ++position;
-        }
-
-        @Override
-        public long storeVote(long term, int votedFor) {
-            return ++position;
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public int poll(JournalEvents events) {
-            return 0;
-        }
-
-        @Override
-        public void read(long token, long fromIndex, long toIndex, int maxBytes) {}
-
-        @Override
-        public void purgeBefore(long index) {}
-
-        @Override
-        public void close() {}
-    }
-
     /** Remembers of the last append what a reply to it echoes. */
-    private static final class QuietTransport implements Transport {
+    private static final class QuietTransport extends SendingTransport {
         private final MessageHeaderDecoder header = new MessageHeaderDecoder();
         private final AppendEntriesDecoder append = new AppendEntriesDecoder();
         long lastRequestId;
         long lastRound;
 
         @Override
-        public boolean send(int nodeId, DirectBuffer frame, int offset, int length) {
+        public boolean send(int nodeId, DirectBuffer frame, int offset, int length, DirectBuffer body, int o, int l) {
             header.wrap(frame, offset);
             if (header.templateId() == AppendEntriesDecoder.TEMPLATE_ID) {
                 append.wrap(frame, offset + Envelope.LENGTH, header.blockLength(), header.version());
@@ -205,38 +155,9 @@ class AllocationTest {
         }
 
         @Override
-        public boolean send(int nodeId, DirectBuffer head, int at, int headLength, DirectBuffer body, int o, int l) {
-            return send(nodeId, head, at, headLength);
-        }
-
-        @Override
-        public void connect(Membership membership) {}
-
-        @Override
-        public int poll(TransportHandler handler, int limit) {
-            return 0;
-        }
-
-        @Override
-        public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
-            return false;
-        }
-
-        @Override
-        public void disconnect(long clientLink) {}
-
-        @Override
-        public int flush() {
-            return 0;
-        }
-
-        @Override
         public int maxFrameLength() {
             return 1 << 16;
         }
-
-        @Override
-        public void close() {}
     }
 
     private static final class Unobserved implements RaftObserver {

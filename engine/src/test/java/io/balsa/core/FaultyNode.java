@@ -7,15 +7,14 @@ import io.balsa.api.RoleName;
 import io.balsa.codec.EntryType;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.NodeIdentity;
-import io.balsa.spi.Transport;
-import io.balsa.spi.TransportHandler;
+import io.balsa.testing.SendingTransport;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** One life of one member of a {@link FaultyCluster}: a core, its disk, its clock, and the clients it serves. */
-final class FaultyNode implements Transport, JournalEvents, RaftObserver {
+final class FaultyNode extends SendingTransport implements JournalEvents, RaftObserver {
     private record PendingRead(long term, long round, long index, long acknowledgedBefore) {}
 
     final int id;
@@ -145,11 +144,6 @@ final class FaultyNode implements Transport, JournalEvents, RaftObserver {
     }
 
     @Override
-    public boolean send(int nodeId, DirectBuffer frame, int offset, int length) {
-        return send(nodeId, frame, offset, length, frame, 0, 0);
-    }
-
-    @Override
     public boolean send(int to, DirectBuffer head, int headOffset, int headLength, DirectBuffer body, int o, int l) {
         byte[] bytes = new byte[headLength + l];
         head.getBytes(headOffset, bytes, 0, headLength);
@@ -198,33 +192,9 @@ final class FaultyNode implements Transport, JournalEvents, RaftObserver {
     public void onMembership(Membership membership) {}
 
     @Override
-    public void connect(Membership membership) {}
-
-    @Override
-    public int poll(TransportHandler handler, int limit) {
-        return 0;
-    }
-
-    @Override
-    public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
-        return false;
-    }
-
-    @Override
-    public void disconnect(long clientLink) {}
-
-    @Override
-    public int flush() {
-        return 0;
-    }
-
-    @Override
     public int maxFrameLength() {
         return 1 << 14;
     }
-
-    @Override
-    public void close() {}
 
     @Override
     public void onContacts(Membership heard, Membership reached) {}

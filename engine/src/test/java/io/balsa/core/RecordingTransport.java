@@ -1,8 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.api.Membership;
-import io.balsa.spi.Transport;
-import io.balsa.spi.TransportHandler;
+import io.balsa.testing.SendingTransport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -10,18 +9,13 @@ import java.util.TreeSet;
 import org.agrona.DirectBuffer;
 
 /** Keeps what was sent. A link without room takes nothing. */
-final class RecordingTransport implements Transport {
+final class RecordingTransport extends SendingTransport {
     final List<Scripted.Sent> sent = new ArrayList<>();
     private final TreeMap<Integer, byte[]> lastBytes = new TreeMap<>();
     final TreeSet<Integer> withoutRoom = new TreeSet<>();
     int maxFrameLength = 1 << 15;
     /** Whom the links lead to. */
     Membership connected = Membership.of(List.of());
-
-    @Override
-    public boolean send(int nodeId, DirectBuffer frame, int offset, int length) {
-        return send(nodeId, frame, offset, length, frame, 0, 0);
-    }
 
     @Override
     public boolean send(int nodeId, DirectBuffer head, int at, int headLength, DirectBuffer body, int o, int length) {
@@ -48,28 +42,7 @@ final class RecordingTransport implements Transport {
     }
 
     @Override
-    public int poll(TransportHandler handler, int limit) {
-        return 0;
-    }
-
-    @Override
-    public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
-        return false;
-    }
-
-    @Override
-    public void disconnect(long clientLink) {}
-
-    @Override
-    public int flush() {
-        return 0;
-    }
-
-    @Override
     public int maxFrameLength() {
         return maxFrameLength;
     }
-
-    @Override
-    public void close() {}
 }

@@ -1,6 +1,5 @@
 package io.balsa.testing;
 
-import io.balsa.api.Membership;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
@@ -9,12 +8,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Delivers each frame in a buffer of the pool, as a shard does, and takes the buffer back afterwards. */
-public final class InboxTransport implements Transport {
-    private final Transport inner;
+public final class InboxTransport extends ForwardingTransport {
     private final BufferPool pool;
 
     public InboxTransport(Transport inner, BufferPool pool) {
-        this.inner = inner;
+        super(inner);
         this.pool = pool;
     }
 
@@ -45,52 +43,5 @@ public final class InboxTransport implements Transport {
         copy.putBytes(0, frame, offset, length);
         receiver.accept(copy);
         pool.give(copy);
-    }
-
-    @Override
-    public void connect(Membership membership) {
-        inner.connect(membership);
-    }
-
-    @Override
-    public boolean send(int nodeId, DirectBuffer frame, int offset, int length) {
-        return inner.send(nodeId, frame, offset, length);
-    }
-
-    @Override
-    public boolean send(
-            int nodeId,
-            DirectBuffer head,
-            int headOffset,
-            int headLength,
-            DirectBuffer body,
-            int bodyOffset,
-            int bodyLength) {
-        return inner.send(nodeId, head, headOffset, headLength, body, bodyOffset, bodyLength);
-    }
-
-    @Override
-    public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
-        return inner.reply(clientLink, frame, offset, length);
-    }
-
-    @Override
-    public void disconnect(long clientLink) {
-        inner.disconnect(clientLink);
-    }
-
-    @Override
-    public int flush() {
-        return inner.flush();
-    }
-
-    @Override
-    public int maxFrameLength() {
-        return inner.maxFrameLength();
-    }
-
-    @Override
-    public void close() {
-        inner.close();
     }
 }

@@ -22,6 +22,7 @@ import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.spi.NodeIdentity;
+import io.balsa.testing.CountingJournal;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.api.Membership;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
+import io.balsa.testing.SendingTransport;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.agrona.BufferUtil;
@@ -33,7 +33,7 @@ public final class RingNetwork {
         return new End(nodeId, inbox);
     }
 
-    private final class End implements Transport {
+    private final class End extends SendingTransport {
         private final int nodeId;
         private final ManyToOneRingBuffer inbox;
         private final MessageHandler deliver = this::deliver;
@@ -45,9 +45,6 @@ public final class RingNetwork {
         }
 
         @Override
-        public void connect(Membership membership) {}
-
-        @Override
         public int poll(TransportHandler handler, int limit) {
             this.handler = handler;
             return inbox.read(deliver, limit);
@@ -55,12 +52,6 @@ public final class RingNetwork {
 
         private void deliver(int type, MutableDirectBuffer buffer, int index, int length) {
             Objects.requireNonNull(handler).onPeerFrame(buffer, index, length);
-        }
-
-        @Override
-        public boolean send(int to, DirectBuffer frame, int offset, int length) {
-            ManyToOneRingBuffer outbox = inboxes.get(to);
-            return outbox != null && outbox.write(FRAME, frame, offset, length);
         }
 
         @Override
@@ -84,21 +75,8 @@ public final class RingNetwork {
         }
 
         @Override
-        public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
-            return false;
-        }
-
-        @Override
-        public void disconnect(long clientLink) {}
-
-        @Override
         public boolean offersTls() {
             return offersTls;
-        }
-
-        @Override
-        public int flush() {
-            return 0;
         }
 
         @Override

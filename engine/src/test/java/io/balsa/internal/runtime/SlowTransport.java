@@ -1,10 +1,10 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.api.Membership;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
+import io.balsa.testing.ForwardingTransport;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.agrona.DirectBuffer;
 
 /** A transport whose incoming links are {@link SlowLink}s. */
-public final class SlowTransport implements Transport, TransportHandler {
+public final class SlowTransport extends ForwardingTransport implements TransportHandler {
     static final int UNLIMITED = 1 << 28;
 
     public int bytesPerTurn = UNLIMITED;
@@ -22,13 +22,12 @@ public final class SlowTransport implements Transport, TransportHandler {
     /** Every link that a client ever sent over. */
     final Set<Long> clientLinks = new TreeSet<>();
 
-    private final Transport inner;
     private final Map<Integer, SlowLink> members = new TreeMap<>();
     private final Map<Long, SlowLink> clients = new TreeMap<>();
     private final ReceivedFrame received = new ReceivedFrame();
 
     public SlowTransport(Transport inner) {
-        this.inner = inner;
+        super(inner);
     }
 
     @Override
@@ -58,52 +57,5 @@ public final class SlowTransport implements Transport, TransportHandler {
     @Override
     public void onClientGone(long clientLink) {
         clients.remove(clientLink);
-    }
-
-    @Override
-    public void connect(Membership membership) {
-        inner.connect(membership);
-    }
-
-    @Override
-    public boolean send(int nodeId, DirectBuffer frame, int offset, int length) {
-        return inner.send(nodeId, frame, offset, length);
-    }
-
-    @Override
-    public boolean send(
-            int nodeId,
-            DirectBuffer head,
-            int headOffset,
-            int headLength,
-            DirectBuffer body,
-            int bodyOffset,
-            int bodyLength) {
-        return inner.send(nodeId, head, headOffset, headLength, body, bodyOffset, bodyLength);
-    }
-
-    @Override
-    public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
-        return inner.reply(clientLink, frame, offset, length);
-    }
-
-    @Override
-    public void disconnect(long clientLink) {
-        inner.disconnect(clientLink);
-    }
-
-    @Override
-    public int flush() {
-        return inner.flush();
-    }
-
-    @Override
-    public int maxFrameLength() {
-        return inner.maxFrameLength();
-    }
-
-    @Override
-    public void close() {
-        inner.close();
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportFixture;
 import io.balsa.spi.TransportHandler;
+import io.balsa.testing.ForwardingTransport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,12 +56,14 @@ final class TlsFixture implements TransportFixture {
     }
 
     /** The contract's frames are arbitrary bytes, so this adds the envelope that TLS demands, and removes it on arrival. */
-    private record Enveloping(Transport inner, int self) implements Transport {
+    private static final class Enveloping extends ForwardingTransport {
         private static final int ENVELOPE = TlsNetwork.ENVELOPE_LENGTH;
 
-        @Override
-        public void connect(Membership membership) {
-            inner.connect(membership);
+        private final int self;
+
+        Enveloping(Transport inner, int self) {
+            super(inner);
+            this.self = self;
         }
 
         @Override
@@ -105,28 +108,8 @@ final class TlsFixture implements TransportFixture {
         }
 
         @Override
-        public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
-            return inner.reply(clientLink, frame, offset, length);
-        }
-
-        @Override
-        public void disconnect(long clientLink) {
-            inner.disconnect(clientLink);
-        }
-
-        @Override
-        public int flush() {
-            return inner.flush();
-        }
-
-        @Override
         public int maxFrameLength() {
             return inner.maxFrameLength() - ENVELOPE;
-        }
-
-        @Override
-        public void close() {
-            inner.close();
         }
     }
 }

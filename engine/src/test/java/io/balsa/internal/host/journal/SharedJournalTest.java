@@ -13,6 +13,7 @@ import io.balsa.spi.JournalEvents;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import io.balsa.testing.CountingJournal;
 import io.balsa.testing.MemoryDisk;
 import io.balsa.testing.MemoryJournal;
 import io.balsa.testing.MemorySnapshotStore;
@@ -103,7 +104,7 @@ class SharedJournalTest {
     @Test
     void aRoundAllocatesNothing() {
         SharedJournal journal =
-                SharedJournal.open(new DiscardingJournal(), new Settings(1024, 4096, 1024, 16 << 20, 1L << 40));
+                SharedJournal.open(new CountingJournal(), new Settings(1024, 4096, 1024, 16 << 20, 1L << 40));
         Journal group = journal.open(1);
         SharedJournal.Events ignored = new SharedJournal.Events() {
             @Override

@@ -1,4 +1,4 @@
-package io.balsa.internal.runtime;
+package io.balsa.testing;
 
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
@@ -9,6 +9,10 @@ import org.agrona.DirectBuffer;
 public final class CountingJournal implements Journal {
     private long position;
     private long reported;
+
+    public long position() {
+        return position;
+    }
 
     @Override
     public Recovered recovered() {
