@@ -20,7 +20,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Who is a member and who leads, and how that is changed. Called as {@link Raft} is. */
-public final class Members {
+public final class Members implements RaftView.Configuration {
     /** In place of a successor: whoever is best. */
     public static final int ANYBODY = Transfer.ANYBODY;
 
@@ -114,6 +114,7 @@ public final class Members {
     }
 
     /** Whether this node sends the log to new members that no configuration names yet. */
+    @Override
     public boolean hasNewcomers() {
         return !state.membership().equals(state.configurations.membership());
     }
@@ -124,6 +125,7 @@ public final class Members {
     }
 
     /** How often a member was readmitted, by the configuration in force. */
+    @Override
     public int generationOf(int id) {
         return state.configurations.generationOf(id);
     }
@@ -160,6 +162,7 @@ public final class Members {
      *
      * @param mayStay whether this leader could as well go on, so that a member with a slow disk is not worth it
      */
+    @Override
     public boolean mayFollow(int member, boolean mayStay) {
         checkLeads();
         return roles.leader.transfer().isReady(member, mayStay);
@@ -196,6 +199,7 @@ public final class Members {
     }
 
     /** Index of the entry that put the configuration in force; 0 while only the file names members. */
+    @Override
     public long configurationIndex() {
         return state.configurations.index();
     }
@@ -217,11 +221,13 @@ public final class Members {
     }
 
     /** Whether a node was removed by the configuration in force, committed or not, and TLS is in use (Rule 41). Allocates nothing. */
+    @Override
     public boolean isShutOut(int id) {
         return state.isShutOut(id);
     }
 
     /** The majorities of the configuration in force. */
+    @Override
     public Quorum quorum() {
         return state.quorum();
     }

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden Internal, not part of the API.
  */
-public final class Raft {
+public final class Raft implements RaftView {
     /** {@link #append} refused: this node is not the leader. */
     public static final long NOT_LEADER = -1;
     /** {@link #append} refused: too much waits for commit. */
@@ -281,11 +281,13 @@ public final class Raft {
     }
 
     /** Whether this node leads, and is neither handing over nor fenced. */
+    @Override
     public boolean takesCommands() {
         return role == roles.leader && !roles.leader.transfer().isUnderWay() && !state.isFenced;
     }
 
     /** Who is a member and who leads, and how that is changed. */
+    @Override
     public Members members() {
         return members;
     }
@@ -310,6 +312,7 @@ public final class Raft {
     }
 
     /** Whether this node has applied the log, and keeps up. */
+    @Override
     public Readiness readiness() {
         return state.readiness;
     }
@@ -499,11 +502,13 @@ public final class Raft {
     }
 
     /** What has to be applied before a read arriving now may be answered; waits for a commit of the leader's own term. */
+    @Override
     public long readIndex() {
         return Math.max(state.commitIndex(), roles.leader.openingIndex());
     }
 
     /** Rounds up to this one are confirmed; -1 when this node is not the leader. */
+    @Override
     public long confirmedRound() {
         return role == roles.leader ? roles.leader.confirmedRound() : -1;
     }
@@ -513,10 +518,12 @@ public final class Raft {
         return state.log.entryAt(index, view);
     }
 
+    @Override
     public RoleName role() {
         return roles.present();
     }
 
+    @Override
     public long term() {
         return state.term();
     }
@@ -532,10 +539,12 @@ public final class Raft {
     }
 
     /** 0 for nobody. */
+    @Override
     public int leaderId() {
         return state.leaderId();
     }
 
+    @Override
     public long commitIndex() {
         return state.commitIndex();
     }
@@ -553,11 +562,13 @@ public final class Raft {
         return state.log.firstIndex();
     }
 
+    @Override
     public long lastIndex() {
         return state.log.lastIndex();
     }
 
     /** Term of an index from {@code firstIndex() - 1} to {@code lastIndex()}. */
+    @Override
     public long termAt(long index) {
         return state.log.termAt(index);
     }
@@ -586,11 +597,18 @@ public final class Raft {
         return role == roles.follower ? roles.follower.verifiedIndex() : 0;
     }
 
+    @Override
     public Membership membership() {
         return state.membership();
     }
 
     /** Writes the header of the frames that the node sends on its own account; learns what others say of themselves. */
+    @Override
+    public Membership latestMembership() {
+        return repair().latest();
+    }
+
+    @Override
     public Envelope envelope() {
         return state.outbox.envelope();
     }

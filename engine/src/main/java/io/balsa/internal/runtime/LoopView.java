@@ -1,6 +1,6 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.statemachine.Service;
@@ -11,7 +11,7 @@ import java.util.Map;
 /** What the components of a host see of a group's {@link NodeLoop}. Only its replica turns, schedules or ends the loop. */
 public interface LoopView {
     /** The core, for inspection. Loop thread. */
-    Raft raft();
+    RaftView raft();
 
     /** The replicated state, for inspection. Loop thread. */
     Service service();

@@ -3,6 +3,7 @@ package io.balsa.simulator.hosts;
 import io.balsa.api.Member;
 import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.server.Replica;
 import io.balsa.internal.runtime.LoopView;
@@ -81,7 +82,7 @@ final class HostLiveness {
         for (SimHost host : cluster.hosts) {
             LoopView loop = host.loop(groupId);
             if (host.runs(groupId) && loop != null && loop.raft().role() == RoleName.LEADER) {
-                Raft raft = loop.raft();
+                RaftView raft = loop.raft();
                 if (isMajority(raft.membership().voters(), id -> follows(id, groupId, host.id, raft.term()))) {
                     return host;
                 }
@@ -165,7 +166,7 @@ final class HostLiveness {
         if (leader == null) {
             return "has no leader";
         }
-        Raft raft = Objects.requireNonNull(leader.loop(groupId)).raft();
+        RaftView raft = Objects.requireNonNull(leader.loop(groupId)).raft();
         List<Integer> members = raft.membership().all().stream().map(Member::id).toList();
         if (members.size() != hosts.size() || !members.containsAll(hosts)) {
             return "has the members " + members + " in place of " + hosts;
@@ -210,7 +211,7 @@ final class HostLiveness {
         if (loop == null || replica.hasEnded()) {
             return replica.hasEnded() ? "stopped" : "starting";
         }
-        Raft raft = loop.raft();
+        Raft raft = (Raft) loop.raft();
         return (replica.isAsleep() ? "asleep, " : "awake, ") + raft.role() + " in term " + raft.term() + ", leader "
                 + raft.leaderId() + ", applied " + loop.appliedIndex() + " of " + raft.lastIndex() + ", peers "
                 + raft.peers();

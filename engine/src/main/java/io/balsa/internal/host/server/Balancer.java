@@ -2,7 +2,7 @@ package io.balsa.internal.host.server;
 
 import io.balsa.api.Member;
 import io.balsa.config.HostConfig;
-import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.server.PlacementPolicy.Move;
@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -89,22 +90,22 @@ final class Balancer {
             endIfArrived(groupId);
             retreatIfFailed(groupId);
         }
-        Raft leader = settledLeader(Catalogue.GROUP_ID);
+        RaftView leader = settledLeader(Catalogue.GROUP_ID);
         if (leader != null && catalogue.moves().isUsed()) {
-            leader.members().requireVersion(Features.HOST_BALANCE);
+            Objects.requireNonNull(shard.find(Catalogue.GROUP_ID)).requireVersion(Features.HOST_BALANCE);
         }
         boolean isScanning = leader != null && config.moveRate() > 0 && !shard.load.isOverloaded() && scan(nowNs);
         stepAtNs = nowNs + (isScanning || !moving.isEmpty() ? SECOND_NS / Math.max(1, config.moveRate()) : SECOND_NS);
     }
 
     /** The core of a group that this host leads, unless its members are changing. */
-    private @Nullable Raft settledLeader(int groupId) {
+    private @Nullable RaftView settledLeader(int groupId) {
         Replica replica = shard.find(groupId);
         LoopView loop = replica != null && replica.leads() && !replica.isBlocked ? replica.loop() : null;
         if (loop == null) {
             return null;
         }
-        Raft raft = loop.raft();
+        RaftView raft = loop.raft();
         boolean isSettled = !raft.membership().isJoint()
                 && !raft.members().hasNewcomers()
                 && raft.members().configurationIndex() <= raft.commitIndex();
@@ -126,7 +127,7 @@ final class Balancer {
     }
 
     private boolean hasArrived(Catalogue.Entry group) {
-        Raft leader = settledLeader(group.spec().id());
+        RaftView leader = settledLeader(group.spec().id());
         if (leader == null) {
             return false;
         }

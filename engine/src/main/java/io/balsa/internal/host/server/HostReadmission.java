@@ -4,7 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.codec.ReadmissionRequestDecoder;
 import io.balsa.codec.ReadmissionRequestEncoder;
 import io.balsa.config.RaftConfig;
-import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.membership.Generations;
@@ -159,7 +159,7 @@ final class HostReadmission {
                 .life(own(loop).number())
                 .origin(own(loop).origin())
                 .groupId(replica.spec.id());
-        for (Member member : loop.raft().repair().latest().all()) {
+        for (Member member : loop.raft().latestMembership().all()) {
             if (member.id() != host.nodeId()) {
                 host.write(
                         frame,
@@ -199,7 +199,7 @@ final class HostReadmission {
     }
 
     /** Whether the replica has taken a new generation since the request left. */
-    private boolean isLate(Raft raft, int host) {
+    private boolean isLate(RaftView raft, int host) {
         long life = Generations.lifeOf(raft.members().generationOf(host), Generations.startsOf(decoder.life()));
         return life > decoder.life() && raft.envelope().lives().isCurrent(host, life, decoder.origin());
     }

@@ -12,7 +12,7 @@ import io.balsa.codec.MembershipAnswerDecoder;
 import io.balsa.codec.MembershipQueryDecoder;
 import io.balsa.codec.ReadmissionRequestDecoder;
 import io.balsa.codec.VoteRequestDecoder;
-import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.request.Principal;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameReceiver;
@@ -150,7 +150,7 @@ final class HostRouter implements FrameReceiver {
             return false;
         }
         vote.wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
-        Raft raft = Objects.requireNonNull(replica.loop()).raft();
+        RaftView raft = Objects.requireNonNull(replica.loop()).raft();
         long lastTerm = raft.termAt(raft.lastIndex());
         return vote.lastLogTerm() == lastTerm ? vote.lastLogIndex() < raft.lastIndex() : vote.lastLogTerm() < lastTerm;
     }

@@ -1,6 +1,6 @@
 package io.balsa.internal.host.server;
 
-import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.runtime.LoopView;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +71,7 @@ final class HostStart {
         if (replica.hasEnded() || loop == null) {
             return !replica.hasEnded();
         }
-        Raft raft = loop.raft();
+        RaftView raft = loop.raft();
         return !raft.readiness().hasBeenReady() && !raft.readiness().isHalted();
     }
 }

@@ -3,7 +3,7 @@ package io.balsa.internal.host.server;
 import io.balsa.api.Membership;
 import io.balsa.codec.HostReportEncoder;
 import io.balsa.codec.MessageHeaderEncoder;
-import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostValues;
 import io.balsa.internal.host.LogEnds;
@@ -94,7 +94,7 @@ final class HostStatusAnswers {
 
     /** @param loop of the catalogue's replica */
     private HostReport report(LoopView loop) {
-        Raft raft = loop.raft();
+        RaftView raft = loop.raft();
         HostSummary now = shard.summarize();
         Membership hosts = raft.membership();
         Catalogue catalogue = shard.catalogue;

@@ -5,7 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.api.NodeStatus;
 import io.balsa.codec.LogEndsReplyEncoder;
 import io.balsa.codec.LogEndsRequestDecoder;
-import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.runtime.LoopView;
@@ -70,7 +70,7 @@ final class LogEndAnswers {
         if (loop == null || replica.hasEnded() || replica.isBlocked) {
             return null;
         }
-        Raft raft = loop.raft();
+        RaftView raft = loop.raft();
         Membership members = raft.membership();
         if (members.isJoint()
                 || !(members.find(shard.hosts.self()) instanceof Member self)

@@ -1,6 +1,6 @@
 package io.balsa.internal.host.server;
 
-import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -16,7 +16,7 @@ final class MembershipReads {
 
     private record Key(int groupId, int host) {}
 
-    private record Read(long id, Replica replica, long term, long round, long index, Consumer<Raft> reader) {}
+    private record Read(long id, Replica replica, long term, long round, long index, Consumer<RaftView> reader) {}
 
     MembershipReads(Shard shard) {
         this.shard = shard;
@@ -28,13 +28,13 @@ final class MembershipReads {
      * @param host on whose behalf; each has one read of a group at a time
      * @param id a read with the same id as the pending one only asks the members again, and any other replaces it
      */
-    void read(int groupId, int host, long id, Consumer<Raft> reader) {
+    void read(int groupId, int host, long id, Consumer<RaftView> reader) {
         Replica replica = shard.find(groupId);
         if (replica == null || !replica.leads() || replica.isBlocked) {
             return;
         }
-        Raft raft = coreOf(replica);
-        Read read = new Read(id, replica, raft.term(), raft.openRead(), raft.readIndex(), reader);
+        RaftView raft = coreOf(replica);
+        Read read = new Read(id, replica, raft.term(), replica.openRead(), raft.readIndex(), reader);
         pending.merge(new Key(groupId, host), read, (earlier, later) -> earlier.id() == id ? earlier : later);
         shard.queue.addPaced(replica);
     }
@@ -47,7 +47,7 @@ final class MembershipReads {
     }
 
     private static boolean tryToEnd(Read read) {
-        Raft raft = coreOf(read.replica());
+        RaftView raft = coreOf(read.replica());
         if (!read.replica().leads() || raft.term() != read.term()) {
             return true;
         }
@@ -60,7 +60,7 @@ final class MembershipReads {
         return isConfirmed;
     }
 
-    private static Raft coreOf(Replica replica) {
+    private static RaftView coreOf(Replica replica) {
         return Objects.requireNonNull(replica.loop()).raft();
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.internal.host.server;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
@@ -41,7 +42,7 @@ final class Placement {
     }
 
     /** Whether the leader of this group has a step to take. */
-    boolean isDue(Raft raft) {
+    boolean isDue(RaftView raft) {
         if (raft.envelope().groupId() == Catalogue.GROUP_ID) {
             // Its members are the hosts themselves, and it may be idle for so long that it never notices a hung disk.
             return !hosts.isFit(hosts.self()) && nextLeader(raft) != 0;
@@ -106,7 +107,7 @@ final class Placement {
     }
 
     /** A learner whose move has another target by now; 0 for none. */
-    private int abandoned(Raft raft) {
+    private int abandoned(RaftView raft) {
         List<Member> learners = raft.membership().learners();
         for (int i = 0; i < learners.size(); i++) {
             int host = learners.get(i).id();
@@ -118,7 +119,7 @@ final class Placement {
     }
 
     /** A voter that a group lacks since its recovery, on a host that is up. */
-    private @Nullable Member missing(Raft raft) {
+    private @Nullable Member missing(RaftView raft) {
         Catalogue.Entry group = catalogue.find(raft.envelope().groupId());
         List<Integer> wanted = group == null ? List.of() : group.hosts();
         for (int i = 0; i < wanted.size() && raft.membership().voters().size() < wanted.size(); i++) {
@@ -130,12 +131,12 @@ final class Placement {
         return null;
     }
 
-    private int successorOf(Raft raft, int host) {
+    private int successorOf(RaftView raft, int host) {
         return catalogue.successorIn(raft.envelope().groupId(), host);
     }
 
     /** A voter that belongs on another host, which is up. */
-    private @Nullable Member replaced(Raft raft, boolean onlyIfGone) {
+    private @Nullable Member replaced(RaftView raft, boolean onlyIfGone) {
         List<Member> voters = raft.membership().voters();
         for (int i = 0; i < voters.size(); i++) {
             int host = voters.get(i).id();
@@ -157,12 +158,12 @@ final class Placement {
      * The voter that should lead instead of this one; 0 for none. A host that closes, or whose disk hangs, may be unable to bring an eligible
      * voter up to date. It then hands over to a drained or replaced host, which does that and hands over in turn.
      */
-    private int nextLeader(Raft raft) {
+    private int nextLeader(RaftView raft) {
         int next = bestVoter(raft, false);
         return next != 0 || hosts.isFit(hosts.self()) ? next : bestVoter(raft, true);
     }
 
-    private int bestVoter(Raft raft, boolean takesAnyFitHost) {
+    private int bestVoter(RaftView raft, boolean takesAnyFitHost) {
         List<Member> voters = raft.membership().voters();
         boolean mayStay = mayLead(raft, hosts.self());
         int best = 0;
@@ -185,7 +186,7 @@ final class Placement {
         return best;
     }
 
-    private boolean mayLead(Raft raft, int host) {
+    private boolean mayLead(RaftView raft, int host) {
         return hosts.isFit(host) && !catalogue.isDrained(host) && successorOf(raft, host) == host;
     }
 

@@ -326,7 +326,7 @@ class BalancerTest {
         return hosts.host(host).shard.replicas().stream()
                 .filter(replica -> !replica.isCatalogue())
                 .flatMap(replica -> Stream.ofNullable(replica.loop()))
-                .map(loop -> loop.raft());
+                .map(loop -> (Raft) loop.raft());
     }
 
     private void startInZones(String... zones) {

@@ -261,7 +261,7 @@ class HostRecoveryTest {
     void aSourceWhoseLogEndsInTheJointConfigurationStays() throws IOException {
         int group = create("group", 3, 1, 4);
         add(3, group);
-        Raft source = Objects.requireNonNull(
+        Raft source = (Raft) Objects.requireNonNull(
                         Objects.requireNonNull(hosts.host(1).shard.find(group)).loop())
                 .raft();
         move(group, 1, 5);

@@ -208,7 +208,8 @@ class ReturningReplicaTest {
     }
 
     private Raft core(int host) {
-        return requireNonNull(requireNonNull(hosts.host(host).shard.find(GROUP)).loop())
+        return (Raft) requireNonNull(
+                        requireNonNull(hosts.host(host).shard.find(GROUP)).loop())
                 .raft();
     }
 }

@@ -1,0 +1,57 @@
+package io.balsa.core;
+
+import io.balsa.api.Membership;
+import io.balsa.api.RoleName;
+import io.balsa.internal.membership.Quorum;
+import io.balsa.internal.wire.Envelope;
+
+/**
+ * What can be read of a {@link Raft} between its turns. Nothing here feeds it an event or changes its members.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public interface RaftView {
+    RoleName role();
+
+    long term();
+
+    int leaderId();
+
+    boolean takesCommands();
+
+    long commitIndex();
+
+    long readIndex();
+
+    long confirmedRound();
+
+    long lastIndex();
+
+    long termAt(long index);
+
+    Membership membership();
+
+    /** The newest configuration that this node knows of, which may be ahead of its log. */
+    Membership latestMembership();
+
+    Configuration members();
+
+    Readiness readiness();
+
+    Envelope envelope();
+
+    /** What can be read of {@link Members}. */
+    interface Configuration {
+        long configurationIndex();
+
+        boolean hasNewcomers();
+
+        int generationOf(int id);
+
+        boolean mayFollow(int member, boolean mayStay);
+
+        boolean isShutOut(int id);
+
+        Quorum quorum();
+    }
+}
