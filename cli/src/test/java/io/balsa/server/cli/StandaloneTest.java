@@ -2,6 +2,7 @@ package io.balsa.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.server.survey.RedisSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,7 +35,7 @@ class StandaloneTest {
                 .as("%s", out)
                 .isZero();
         assertThat(out.toString()).contains("balsa.server is not a section", "is valid");
-        assertThat(NodeFile.namesRedisPort(NodeFile.load(file))).isFalse();
+        assertThat(RedisSettings.of(NodeFile.load(file)).isSet()).isFalse();
     }
 
     private int run(String... arguments) {
