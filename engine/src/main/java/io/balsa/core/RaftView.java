@@ -6,7 +6,7 @@ import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.wire.Envelope;
 
 /**
- * What can be read of a {@link Raft} between its turns. Nothing here feeds it an event or changes its members.
+ * What can be read of a Raft core between its turns. Nothing here feeds it an event or changes its members.
  *
  * @hidden Internal, not part of the API.
  */
@@ -36,11 +36,22 @@ public interface RaftView {
 
     Configuration members();
 
-    Readiness readiness();
+    ApplyState readiness();
 
     Envelope envelope();
 
-    /** What can be read of {@link Members}. */
+    /** How far the member has applied the log (Rule 75). */
+    interface ApplyState {
+        boolean isReady();
+
+        boolean hasBeenReady();
+
+        boolean isBehind();
+
+        boolean isHalted();
+    }
+
+    /** Who is a member. */
     interface Configuration {
         long configurationIndex();
 

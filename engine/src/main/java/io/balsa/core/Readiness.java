@@ -9,7 +9,7 @@ import io.balsa.codec.ApplyState;
  *
  * @hidden Internal, not part of the API.
  */
-public final class Readiness {
+public final class Readiness implements RaftView.ApplyState {
     private final RaftState state;
     private boolean hasBeenReady;
     private boolean isReady;
@@ -57,21 +57,25 @@ public final class Readiness {
                 && log.termAt(index) == state.term();
     }
 
+    @Override
     public boolean isReady() {
         return isReady;
     }
 
     /** Whether it was ready at any time since it started. */
+    @Override
     public boolean hasBeenReady() {
         return hasBeenReady;
     }
 
     /** Whether it has exceeded the lag, and has not caught up since. A member that has just started is neither this nor ready. */
+    @Override
     public boolean isBehind() {
         return isBehind;
     }
 
     /** Whether it applies nothing until its state is replaced or its code is upgraded. */
+    @Override
     public boolean isHalted() {
         return isHalted;
     }

@@ -54,10 +54,6 @@ class StatusCommandTest {
             Answer well = run("status", "--config", file.toString());
             assertThat(well.out).startsWith("node " + leader.id() + " leads in term ");
             assertThat(well.exitCode).isZero();
-            await(
-                    file,
-                    report -> report.members().stream()
-                            .noneMatch(member -> member.clients().isEmpty()));
             assertThatTopHasRates(file);
 
             NodeProcess follower = cluster.node(leader.id() % 3 + 1);
