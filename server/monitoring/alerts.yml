@@ -83,6 +83,15 @@ groups:
           summary: "{{ $labels.instance }} cannot write snapshots, so its log grows"
           action: "Its log says why; most often the disk is full."
 
+      - alert: BalsaUpgradeStopsCompaction
+        # Members of 0.4.0 report only the hold, which stops snapshots if the type of the state changes.
+        expr: (balsa_upgrade_snapshots_deferred or balsa_upgrade_held) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "a held or unfinished upgrade has kept {{ $labels.instance }} from compacting its log for 30 minutes"
+          action: "Upgrade the members that balsa status names and run balsa upgrade release, or roll back: see docs/releasing.md."
+
       - alert: BalsaJournalDamaged
         expr: balsa_journal_damaged_total > 0
         labels: { severity: warning }
@@ -112,7 +121,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has not replaced a lost snapshot for 10 minutes"
-          action: "Its log says why, and which entries are gone if no member has a copy: see docs/scrubbing.md."
+          action: "Its log says why, and which entries are gone if no member has a copy: see docs/repair.md."
 
       - alert: BalsaReplicaDiverged
         expr: increase(balsa_divergence_detected_total[1h]) + balsa_divergence_fenced > 0
@@ -127,7 +136,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} differs from another member, and no majority agrees with either"
-          action: "Clients may get different answers. Name the member that is right with balsa dispute resolve: see docs/disputes.md."
+          action: "Clients may get different answers. Name the member that is right with balsa dispute resolve: see docs/divergence.md."
 
       - alert: BalsaDiskNearlyFull
         expr: balsa_disk_free_bytes < balsa_disk_free_limit_bytes

@@ -161,6 +161,8 @@
             <validValue name="STRICT" sinceVersion="14" description="ORDER, and switches guarded batches and held numbers on. So do the following changes">10</validValue>
             <validValue name="BEGIN_STRICT" sinceVersion="14" description="STRICT and BEGIN in one entry; never in a request">11</validValue>
             <validValue name="HOLD" sinceVersion="14" description="`command` stays usable until it is settled (Rule 71). The result is one byte: 1 if the client may release that number">12</validValue>
+            <validValue name="MANAGE" sinceVersion="15" description="STRICT, and lets the state machine list and end sessions (Rule 78); never in a request">13</validValue>
+            <validValue name="BEGIN_MANAGED" sinceVersion="15" description="MANAGE and BEGIN in one entry; never in a request">14</validValue>
         </enum>
         <enum name="MemberChange" encodingType="uint8">
             <validValue name="PUT">1</validValue>
@@ -578,6 +580,7 @@
 
     <sbe:message name="StatusRequest" id="70" sinceVersion="8" description="Answered by StatusReply, without a hello or a leader, whichever cluster and group the header names; repeated until then">
         <field name="nonce" id="1" type="int64" sinceVersion="8" description="Echoed"/>
+        <field name="groupId" id="2" type="int32" sinceVersion="15" description="Unless 0, a host that runs a replica of this group reports only its code and what is in force there. A node ignores it"/>
     </sbe:message>
 
     <sbe:message name="TakeSnapshot" id="79" sinceVersion="13" description="From a client to one member, without a hello or a leader. Answered by StatusReply; repeated until that has the result">

@@ -28,7 +28,7 @@ public interface StateMachine {
 
     /**
      * Answers a read. Must not change the state. Reads are linearizable: the state reflects every command that was acknowledged before the
-     * read began. An exception fails only this query, with {@link Reason#FAILED}; the first one is logged.
+     * read began. An exception fails only this query, with {@link Reason#FAILED}. The 1st, 10th, 100th one and so on are logged.
      *
      * @param query buffer with the query's bytes; valid only during the call
      * @param offset of the first byte
@@ -116,7 +116,7 @@ public interface StateMachine {
         CLOSED,
         /** Its client was silent for the session's timeout. */
         EXPIRED,
-        /** The cluster dropped it: it was open in the backup from which this cluster was restored. */
+        /** The state machine {@linkplain Effects#endSession ended} it, or it was open in the backup from which this cluster was restored. */
         EVICTED
     }
 
@@ -137,6 +137,15 @@ public interface StateMachine {
      * @hidden Internal, not part of the API.
      */
     default @Nullable StateInspector stateInspector() {
+        return null;
+    }
+
+    /**
+     * For the state as it is now.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable TypeInspector typeInspector() {
         return null;
     }
 

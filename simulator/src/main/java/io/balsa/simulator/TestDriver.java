@@ -106,7 +106,8 @@ public final class TestDriver<C, Q, R> {
      * Writes a snapshot, verifies it as a node does, and continues with a new instance that restores it. Sessions and timers remain.
      * While a new type of state is {@linkplain #holdUpgrade held}, a node takes no snapshot, so the new instance replays the log.
      *
-     * @throws AssertionError if the snapshot cannot be written or restored, or the state hash differs afterwards
+     * @throws AssertionError if the snapshot cannot be written or restored, if the state hash differs afterwards, or if a typed state
+     *     holds a mutable collection or array twice
      */
     public void restart() {
         replica.restart();
@@ -145,7 +146,7 @@ public final class TestDriver<C, Q, R> {
         replica.hold(false);
     }
 
-    /** The session of one client. It stays open, however much time passes, until the test ends it. */
+    /** The session of one client. It stays open, however much time passes, until the test or the state machine ends it. */
     public final class Session {
         private final DrivenReplica.Client client;
 
@@ -181,6 +182,11 @@ public final class TestDriver<C, Q, R> {
         /** How many messages to this session were longer than their limit. A listener is told of a gap in place of each. */
         public int missedMessages() {
             return client.missed;
+        }
+
+        /** False once the test has ended the session, or the state machine has evicted it. */
+        public boolean isOpen() {
+            return replica.isOpen(client);
         }
 
         /** Ends the session with the reason {@code CLOSED}. */

@@ -2,12 +2,13 @@ package io.balsa.internal.divergence;
 
 import io.balsa.api.NodeStatus.Divergence;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.CarrierSafeLogger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
 /** Logs what has become of a replica, and what to do. The groups of a host have no listener that could do it. */
 final class DivergenceLog {
-    private static final System.Logger LOG = System.getLogger("io.balsa.node");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
 
     private DivergenceLog() {}
 
@@ -38,7 +39,7 @@ final class DivergenceLog {
                 Level.WARNING,
                 "is fenced, because an operator has chosen the state of node " + chosen
                         + ". It keeps its own as *.diverged, and answers no reads until it has fetched the chosen one."
-                        + " If that is lost, name another member with balsa dispute resolve: see docs/disputes.md");
+                        + " If that is lost, name another member with balsa dispute resolve: see docs/divergence.md");
     }
 
     static void logIgnored(Envelope self, int member) {
@@ -47,7 +48,7 @@ final class DivergenceLog {
                 Level.ERROR,
                 "cannot fetch the chosen state from node " + member
                         + ", which is behind the start of this log. If no other member has that state, name another"
-                        + " with balsa dispute resolve: see docs/disputes.md");
+                        + " with balsa dispute resolve: see docs/divergence.md");
     }
 
     static void logWithheld(Envelope self, int member) {
@@ -56,7 +57,7 @@ final class DivergenceLog {
                 Level.ERROR,
                 "sends no snapshot to node " + member
                         + ", which has lost its state, while it differs from another member. Find out which state is"
-                        + " right, and name its member with balsa dispute resolve: see docs/disputes.md");
+                        + " right, and name its member with balsa dispute resolve: see docs/divergence.md");
     }
 
     static void logReplaced(Envelope self, long index) {
@@ -65,14 +66,13 @@ final class DivergenceLog {
                 Level.ERROR,
                 "fell behind during a dispute, and has installed the leader's snapshot at index " + index
                         + ". Its own state, which may be the right one, is kept in the folder snapshots, as *.diverged:"
-                        + " see docs/disputes.md");
+                        + " see docs/divergence.md");
     }
 
-    /** A logger may wait for a disk, and the loop must not. */
     private static void log(Envelope self, Level level, String text) {
         String group = self.groupId() == 0 ? "" : "group " + self.groupId() + " on ";
         String message = group + "node " + self.nodeId() + " of " + self.clusterName() + " " + text;
-        Thread.startVirtualThread(() -> LOG.log(level, message));
+        LOG.log(level, message);
     }
 
     private static String text(Divergence divergence, String sides) {
@@ -85,7 +85,7 @@ final class DivergenceLog {
             case DISPUTED ->
                 "differs from another member " + range + ", and no majority agrees on either state. Nothing is fenced"
                         + " or overwritten." + sides + " Start the members that are down. If the dispute stays, name"
-                        + " the member that is right with balsa dispute resolve (see docs/disputes.md), and look for"
+                        + " the member that is right with balsa dispute resolve (see docs/divergence.md), and look for"
                         + " code in the state machine"
                         + " that is not deterministic";
             case REPAIRED ->

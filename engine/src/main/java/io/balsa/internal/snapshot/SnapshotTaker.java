@@ -8,9 +8,9 @@ import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.ServiceSnapshot;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.metrics.FlightEvents;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
-import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -23,13 +23,15 @@ import org.jspecify.annotations.Nullable;
  * while applying pauses if the snapshot reads the live state. Loop thread.
  */
 public final class SnapshotTaker {
-    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.snapshot.SnapshotTaker");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.SnapshotTaker");
     /** After one that failed. */
     private static final long RETRY_NS = 10_000_000_000L;
 
     private static final String DEFERRED =
             "this node takes no snapshot, and keeps its log, until its schema is in force:"
                     + " the earlier release could not restore its state. Finish the upgrade, or roll it back";
+
+    private static final String HELD = ". The upgrade is held until balsa upgrade release";
 
     private final SnapshotStore store;
     private final Service service;
@@ -190,15 +192,19 @@ public final class SnapshotTaker {
     private void defer(long nowNs) {
         if (!isDeferring && (isWanted || config.isDue(logBytes, newestBytes, nowNs - newestAtNs))) {
             isDeferring = true;
-            tell(System.Logger.Level.WARNING, DEFERRED, null);
+            LOG.log(System.Logger.Level.WARNING, whyDeferred());
         }
         if (isWanted) {
             isWanted = false;
             failedCount++;
-            lastFailure = new IllegalStateException(DEFERRED);
+            lastFailure = new IllegalStateException(whyDeferred());
             awaitsRetry = true;
             retryAtNs = nowNs;
         }
+    }
+
+    private String whyDeferred() {
+        return service.version().isHeld() ? DEFERRED + HELD : DEFERRED;
     }
 
     private boolean isDue(long nowNs, long bytes) {
@@ -236,7 +242,7 @@ public final class SnapshotTaker {
         }
         if (state == null) {
             isWithout = true;
-            tell(System.Logger.Level.INFO, "the state machine has no snapshots: the whole log is kept", null);
+            LOG.log(System.Logger.Level.INFO, "the state machine has no snapshots: the whole log is kept");
             return;
         }
         begin(head, state, nowNs);
@@ -397,7 +403,7 @@ public final class SnapshotTaker {
         awaitsRetry = true;
         retryAtNs = nowNs + RETRY_NS;
         isWanted = true;
-        tell(System.Logger.Level.WARNING, "a snapshot was not written, and is tried again: " + cause, cause);
+        LOG.log(System.Logger.Level.WARNING, "a snapshot was not written, and is tried again: " + cause, cause);
     }
 
     /** Whether a snapshot is being written, and so holds on to the state. */
@@ -453,11 +459,6 @@ public final class SnapshotTaker {
     /** How many could not be written. */
     public long failedCount() {
         return failedCount;
-    }
-
-    /** A logger may wait for a disk, and the loop must not. */
-    private static void tell(System.Logger.Level level, String message, @Nullable Throwable cause) {
-        Thread.startVirtualThread(() -> LOG.log(level, message, cause));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
+import io.balsa.api.TypeInspector;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
@@ -93,7 +94,7 @@ public final class DrivenReplica implements Outbox {
         define(caller);
         Client client = new Client(applier.index() + 1, caller);
         clients.put(client.id, client);
-        changeSession(client, SessionChange.BEGIN_STRICT, 1, NEVER_MS);
+        changeSession(client, SessionChange.BEGIN_MANAGED, 1, NEVER_MS);
         return client;
     }
 
@@ -178,6 +179,8 @@ public final class DrivenReplica implements Outbox {
         OfflineApplier restored = taken == null ? replay(next) : start(next, taken);
         OfflineApplier replayed = replay(next);
         requireDistinct(restored, replayed.service.stateMachine());
+        requireNoAliases(restored);
+        requireNoAliases(replayed);
         if (restored.stateHash() != replayed.stateHash()
                 || restored.service.timers().hash() != replayed.service.timers().hash()) {
             throw new AssertionError(
@@ -207,6 +210,7 @@ public final class DrivenReplica implements Outbox {
     /** Null while a node would take none, because the upgrade of its state's type is held. */
     private @Nullable Snapshot takeSnapshot() {
         requireRunning();
+        requireNoAliases(applier);
         if (applier.service.schemas().defersSnapshots()) {
             return null;
         }
@@ -217,6 +221,15 @@ public final class DrivenReplica implements Outbox {
             throw new AssertionError("the snapshot failed: " + e.getMessage(), e);
         }
         return taken;
+    }
+
+    /** No hash shows this until a later command changes the object. */
+    private static void requireNoAliases(OfflineApplier replica) {
+        if (replica.service.stateMachine().typeInspector() instanceof TypeInspector types
+                && types.findAliasedPart() instanceof String alias) {
+            throw new AssertionError(alias + ". A restore makes two of it, so a restarted replica would diverge at its"
+                    + " next change. Keep it in one place and refer to it by a key, copy it, or make it immutable");
+        }
     }
 
     private OfflineApplier start(Supplier<? extends StateMachine> stateMachines, @Nullable Snapshot from) {
@@ -303,7 +316,20 @@ public final class DrivenReplica implements Outbox {
         append(type, payload, 0, 0, 0);
     }
 
+    /** Like a leader, it follows an eviction with another entry. That has no result, but reuses the buffer of this one. */
     private ResultBlock append(EntryType type, DirectBuffer payload, long session, long sequence, int callerId) {
+        ResultBlock result = appendOne(type, payload, session, sequence, callerId);
+        if (!applier.service.hasEvictions()) {
+            return result;
+        }
+        ResultBlock kept = new ResultBlock();
+        kept.single(new UnsafeBuffer(copy(result.buffer(), result.offset(), result.length())), 0, result.length())
+                .at(result.index(), term, false);
+        appendOne(EntryType.NO_OP, NO_PAYLOAD, 0, 0, 0);
+        return kept;
+    }
+
+    private ResultBlock appendOne(EntryType type, DirectBuffer payload, long session, long sequence, int callerId) {
         requireRunning();
         UnsafeBuffer bytes = new UnsafeBuffer(new byte[EntryFrame.frameLength(payload.capacity())]);
         writer.origin(session, sequence, now.toEpochMilli()).caller(callerId);
@@ -333,8 +359,12 @@ public final class DrivenReplica implements Outbox {
         }
     }
 
+    public boolean isOpen(Client client) {
+        return applier.service.publicIdOf(client.id) != 0;
+    }
+
     private void requireOpen(Client client) {
-        if (applier.service.publicIdOf(client.id) == 0) {
+        if (!isOpen(client)) {
             throw new IllegalStateException("session " + client.id + " has ended; open another one");
         }
     }

@@ -12,7 +12,7 @@ import io.balsa.codec.MembershipAnswerDecoder;
 import io.balsa.codec.MembershipQueryDecoder;
 import io.balsa.codec.ReadmissionRequestDecoder;
 import io.balsa.codec.VoteRequestDecoder;
-import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.request.Principal;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameReceiver;
@@ -150,7 +150,7 @@ final class HostRouter implements FrameReceiver {
             return false;
         }
         vote.wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
-        Raft raft = Objects.requireNonNull(replica.loop()).raft();
+        RaftView raft = Objects.requireNonNull(replica.loop()).raft();
         long lastTerm = raft.termAt(raft.lastIndex());
         return vote.lastLogTerm() == lastTerm ? vote.lastLogIndex() < raft.lastIndex() : vote.lastLogTerm() < lastTerm;
     }
@@ -185,7 +185,7 @@ final class HostRouter implements FrameReceiver {
     @Override
     public void onClientFrame(long link, DirectBuffer frame, int offset, int length) {
         if (StatusFrames.isRequest(frame, offset, length)) {
-            status.onRequest(link, StatusFrames.nonceOf(frame, offset));
+            status.onRequest(link, StatusFrames.nonceOf(frame, offset), StatusFrames.groupOf(frame, offset));
         } else if (!header.wrap(frame, offset, length)) {
             fromClientToGroup(link, frame, offset, length);
         } else if (header.template() == LogEndsRequestDecoder.TEMPLATE_ID) {
