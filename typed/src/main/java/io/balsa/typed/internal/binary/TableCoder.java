@@ -6,6 +6,7 @@ import io.balsa.typed.internal.table.RowReader;
 import io.balsa.typed.internal.table.RowWriter;
 import io.balsa.typed.internal.table.TableBuilder;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A table, with the bytes of a sorted map. In a state, the rows of a large table are {@linkplain Transcoder transcoded}. */
@@ -13,13 +14,15 @@ final class TableCoder implements Coder {
     private final DeclaredType type;
     private final Coder keys;
     private final Coder values;
+    private final Supplier<Transcoders> factories;
 
     /** Made for the first large table. */
     private volatile @Nullable Pair transcoders;
 
     private record Pair(Transcoder keys, Transcoders.Tagged values) {}
 
-    TableCoder(DeclaredType type, Coder keys, Coder values) {
+    TableCoder(DeclaredType type, Coder keys, Coder values, Supplier<Transcoders> factories) {
+        this.factories = factories;
         this.type = type;
         this.keys = keys;
         this.values = values;
@@ -119,7 +122,7 @@ final class TableCoder implements Coder {
     private Pair transcoders() {
         Pair pair = transcoders;
         if (pair == null) {
-            Transcoders factory = new Transcoders();
+            Transcoders factory = factories.get();
             pair = new Pair(factory.plain(type.arguments().getFirst()), factory.tagged(type.content()));
             transcoders = pair;
         }

@@ -13,13 +13,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the transcoders of the keys and rows of a table. */
 final class Transcoders {
-    private final Coders coders = new Coders();
+    private final Function<DeclaredType, Coder> coders;
     /** Records may contain themselves. */
     private final Map<DeclaredType, Transcoder> started = new HashMap<>();
+
+    Transcoders(Function<DeclaredType, Coder> coders) {
+        this.coders = coders;
+    }
 
     /** For a scalar, enum or record that has no tag in a page, and is not null. */
     Transcoder plain(DeclaredType type) {
@@ -32,7 +37,7 @@ final class Transcoders {
         if (started.get(type) instanceof Transcoder known) {
             return known;
         }
-        RecordTranscoder record = new RecordTranscoder(type.raw(), coders.of(type));
+        RecordTranscoder record = new RecordTranscoder(type.raw(), coders.apply(type));
         started.put(type, record);
         List<RecordTranscoder.Slot> slots = new ArrayList<>();
         for (DeclaredType.Component component : type.components()) {
@@ -67,7 +72,7 @@ final class Transcoders {
         } else if (!Forms.isTagged(type.raw())) {
             cases.add(new Case(-1, type.raw(), 0, plain(type)));
         }
-        return new Tagged(cases.toArray(Case[]::new), type.isSealedInterface(), coders.of(type));
+        return new Tagged(cases.toArray(Case[]::new), type.isSealedInterface(), coders.apply(type));
     }
 
     /**

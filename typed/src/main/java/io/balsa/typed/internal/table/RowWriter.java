@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the bytes of keys or rows. It stops at {@link #MAX_LENGTH}, or at a part that has no form, and then ignores the rest. */
-public sealed class RowWriter permits Key {
+public class RowWriter {
     /** Decoding a longer row at every read would cost more than the cache misses of an object. */
     public static final int MAX_LENGTH = 255;
 
