@@ -9,15 +9,17 @@ import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.CallMethods;
+import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The leader restarted from a snapshot and has not heard node 3, so the cluster cannot hold reserved ids apart (Rule 71). */
+/** The log has had members of an earlier release. The leader restarted from a snapshot and has not heard node 3, so the cluster cannot hold reserved ids apart (Rule 71). */
 @ParameterizedClass(name = "remote client: {0}")
 @ValueSource(booleans = {false, true})
 class UnheldIdTest {
@@ -30,6 +32,11 @@ class UnheldIdTest {
     UnheldIdTest(boolean isRemote) {
         TurnedCluster nodes = cluster.nodes;
         nodes.sessionConfig = new SessionConfig(Duration.ofHours(1).toNanos(), 16, MAX_COMMANDS, 1 << 16);
+        nodes.aroundTransports = EarlierRelease.speaking(Features.MANAGED_SESSIONS - 1);
+        cluster.restartAll();
+        nodes.leader();
+        nodes.turns(100);
+        nodes.aroundTransports = UnaryOperator.identity();
         cluster.restartAll();
         nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
         cluster.await(new CallMethods(nodes.leader().calls).submit(Adder.add(0), LONG));

@@ -401,10 +401,10 @@ class TreeTest {
     void leavesChangeInPlaceWhileAnotherThreadScansThem(Keys keys) {
         SplittableRandom random = new SplittableRandom(1);
         Rows rows = keys == Keys.DENSE ? Rows.PACKED : Rows.NAMED;
-        Table<Object, @Nullable Object> table = Shapes.flatTable();
+        Table<Object, Object> table = Shapes.flatTable();
         int count = 0;
         while (table.size() < 2 * Tree.SMALL_SIZE) {
-            table.put(keys.of(count++), rows.next(random));
+            table.compute(keys.of(count++), (_, _) -> rows.next(random));
         }
         for (int round = 0; round < 10 * Integer.getInteger("test.effort", 1); round++) {
             try (Loan loan = new Loan(true)) {
