@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateSnapshot;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.typed.internal.state.FrozenCopy;
 import io.balsa.typed.internal.state.IterationOrder;
 import io.balsa.typed.internal.state.Part;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the snapshots and hashes of a {@link TypedStateMachine}. Event loop, or another thread while applying pauses. */
 final class StateKeeper<S> implements StateInspector {
-    private static final System.Logger LOG = System.getLogger("io.balsa.typed");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.typed");
     /** A state up to this part of the heap may be in memory three times: as it is, encoded, and read back. */
     private static final long LARGE_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 16, 256 << 20);
 
@@ -290,10 +291,9 @@ final class StateKeeper<S> implements StateInspector {
             throw new AssertionError(message);
         }
         isCopyRefused = true;
-        // A logger may wait for a disk, and the loop must not.
-        Thread.startVirtualThread(() -> LOG.log(
+        LOG.log(
                 System.Logger.Level.ERROR,
-                message + ". The copy is refused, and from now on applying pauses for each snapshot"));
+                message + ". The copy is refused, and from now on applying pauses for each snapshot");
     }
 
     private record Borrowed(StateSnapshot content, Loan loan) implements StateSnapshot {

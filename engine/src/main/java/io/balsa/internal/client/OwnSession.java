@@ -12,8 +12,8 @@ import io.balsa.codec.SessionReplyDecoder;
 import io.balsa.internal.client.UnknownOutcomes.Doubt;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.SettledCommand;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.CommandNumber;
-import io.balsa.spi.WarmUpAwareLogger;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -632,7 +632,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
      * resumed it (Rule 44). Such a client never sends a command without a session. One request is in flight at a time.
      */
     private final class KeptSession implements Repeatable {
-        private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.client");
+        private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.client");
 
         /** Keep-alives in one timeout. */
         private static final int KEEP_ALIVES = 4;
@@ -777,14 +777,13 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             }
         }
 
-        /** A logger may wait for a disk, and the loop must not. */
         private void warn() {
             if (!hasWarned) {
                 hasWarned = true;
-                Thread.startVirtualThread(() -> LOG.log(
+                LOG.log(
                         System.Logger.Level.WARNING,
                         "the cluster opens no session with a timeout for this client, so its commands wait: upgrade and"
-                                + " start every member, and set balsa.sessions.max-open above 0"));
+                                + " start every member, and set balsa.sessions.max-open above 0");
             }
         }
     }

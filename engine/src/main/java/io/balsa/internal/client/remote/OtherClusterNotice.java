@@ -3,12 +3,13 @@ package io.balsa.internal.client.remote;
 import io.balsa.codec.ElsewhereDecoder;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.NodeIdentity;
 import org.agrona.DirectBuffer;
 
 /** Recognizes a node of another cluster, which says so, and tells the log once. Loop thread. */
 final class OtherClusterNotice {
-    private static final System.Logger LOG = System.getLogger("io.balsa.client");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.client");
 
     private final ElsewhereDecoder decoder = new ElsewhereDecoder();
     private final Envelope envelope;
@@ -44,14 +45,13 @@ final class OtherClusterNotice {
         return isFound;
     }
 
-    /** A logger may wait for a disk, and the loop must not. */
     private void tell(int node, String cluster) {
-        Thread.startVirtualThread(() -> LOG.log(
+        LOG.log(
                 System.Logger.Level.WARNING,
                 "node {0} belongs to cluster {1}, and this client asks for cluster {2}: correct the name, or the"
                         + " addresses",
                 Integer.toString(node),
                 cluster,
-                envelope.clusterName()));
+                envelope.clusterName());
     }
 }
