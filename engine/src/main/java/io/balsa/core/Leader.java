@@ -39,6 +39,9 @@ final class Leader extends Role {
     private final SpaceQuorum space;
     private final HistoryNaming naming;
     private final UnsafeBuffer nothing = new UnsafeBuffer(0, 0);
+    /** Null unless this node leads, and may hold entries. */
+    private @Nullable RoundPacer pacer;
+
     private long openingIndex;
     private boolean isGoing;
     private long unfencedAtNs;
@@ -69,6 +72,9 @@ final class Leader extends Role {
         progress.reset(state.membership(), state.log.lastIndex(), state.nowNs());
         openingIndex = state.configurations.isFromLog() ? appendNoOp() : reconfiguration.append(state.membership());
         replicator.beginLeadership();
+        // The timeouts assume that a round takes less than a heartbeat interval.
+        long boundNs = Math.min(state.log.maxSyncDelayNs(), state.config.heartbeatIntervalNs() / 2);
+        pacer = boundNs > 0 ? new RoundPacer(state.log, boundNs, state.nowNs()) : null;
         space.beginLeadership();
         journalSeenNs = state.nowNs();
         commitStalledNs = 0;
@@ -112,6 +118,8 @@ final class Leader extends Role {
     void leave() {
         reconfiguration.forget();
         transfer.leave();
+        state.log.release();
+        pacer = null;
         isGoing = false;
     }
 
@@ -279,9 +287,17 @@ final class Leader extends Role {
 
     @Override
     void replicate() {
+        if (pacer != null) {
+            pacer.poll(state.nowNs(), state.commitIndex());
+        }
         replicator.replicate();
         reads.onLeft();
         transfer.poll();
+    }
+
+    /** As {@link Raft#nextRoundNs}. */
+    long nextRoundNs() {
+        return pacer != null && state.log.isHolding() ? pacer.waitNs(state.nowNs()) : Long.MAX_VALUE;
     }
 
     /** Longest batch that this leader takes; 0 for none. */
@@ -335,6 +351,9 @@ final class Leader extends Role {
         if (reached > state.commitIndex() && state.log.termAt(reached) == state.term()) {
             state.commitTo(reached);
             replicator.onCommitted();
+            if (pacer != null) {
+                pacer.onCommitted(reached, state.nowNs());
+            }
         }
     }
 

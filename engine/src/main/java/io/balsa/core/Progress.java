@@ -44,6 +44,9 @@ final class Progress {
     /** As its last acceptance said; negative from a release that does not report it. */
     long appliedIndex;
 
+    /** A caller on that member may wait until it has learned of the commit of this index. */
+    long awaitedIndex;
+
     /** As its last reply said. A release that does not report it counts as ready. */
     ApplyState applyState = ApplyState.STARTING;
 

@@ -143,6 +143,14 @@ public final class Raft implements RaftView {
         }
     }
 
+    /** That member has forwarded commands or asked for a read index. Its callers wait for the commit index, so that is not held for a round. */
+    public void onCallsOf(int member) {
+        Progress peer = role == roles.leader ? roles.leader.progress().find(member) : null;
+        if (peer != null) {
+            peer.awaitedIndex = state.log.lastIndex();
+        }
+    }
+
     private boolean isFromAnother() {
         return received.sender() >= 1 && received.sender() != state.nodeId;
     }
@@ -325,6 +333,11 @@ public final class Raft implements RaftView {
     /** Leader: sends to each peer what its window admits, heartbeats, and rounds of reads. */
     public void replicate() {
         role.replicate();
+    }
+
+    /** From this turn until the leader releases the entries that it holds (Rule 79); {@link Long#MAX_VALUE} while it holds none. */
+    public long nextRoundNs() {
+        return roles.leader.nextRoundNs();
     }
 
     /** Writes this turn's entries to the journal. Returns the bytes written. */

@@ -26,6 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class RaftLog {
     private static final long NO_BATCH = Long.MAX_VALUE;
+    private static final long NOT_HOLDING = Long.MAX_VALUE;
 
     private final Journal journal;
     private final History history;
@@ -56,6 +57,8 @@ final class RaftLog {
     /** A batch entry is known to be here as long as the log has this index; {@link #NO_BATCH} while none is. */
     private long batchIndex = NO_BATCH;
 
+    private long heldAfter = NOT_HOLDING;
+
     RaftLog(Journal journal, RaftConfig config, History history, BufferPool pool) {
         Recovered recovered = journal.recovered();
         this.journal = journal;
@@ -84,6 +87,24 @@ final class RaftLog {
 
     long lastTerm() {
         return termAt(lastIndex);
+    }
+
+    /** Last index that a leader does not {@linkplain RoundPacer hold} for its next round. */
+    long releasedIndex() {
+        return Math.min(heldAfter, lastIndex);
+    }
+
+    boolean isHolding() {
+        return heldAfter != NOT_HOLDING;
+    }
+
+    /** Leader: later entries are no reason to write or to send, but may go along with earlier ones. */
+    void holdAfter(long index) {
+        heldAfter = index;
+    }
+
+    void release() {
+        heldAfter = NOT_HOLDING;
     }
 
     /** Last index that the journal has. */
@@ -143,7 +164,7 @@ final class RaftLog {
 
     private boolean isWrittenBefore(long index) {
         if (index > writtenIndex + 1) {
-            persist();
+            persistUpTo(lastIndex);
         }
         return index <= writtenIndex + 1;
     }
@@ -249,6 +270,11 @@ final class RaftLog {
         return journal.spareBytes();
     }
 
+    /** As {@link Journal#maxSyncDelayNs}. */
+    long maxSyncDelayNs() {
+        return journal.maxSyncDelayNs();
+    }
+
     boolean isDiskFull() {
         return spareBytes() != Journal.UNLIMITED;
     }
@@ -352,9 +378,13 @@ final class RaftLog {
      * the journal does not answer for that much at once. Returns the bytes written.
      */
     int persist() {
+        return persistUpTo(releasedIndex());
+    }
+
+    private int persistUpTo(long index) {
         int written = 0;
         history.poll(durablePosition);
-        while (writtenIndex < lastIndex && history.isStored()) {
+        while (writtenIndex < index && history.isStored()) {
             long last = tail.run(writtenIndex + 1, maxExcerptBytes);
             int length = tail.runLength();
             if (!journal.isReady(length)) {
@@ -373,7 +403,7 @@ final class RaftLog {
      * durable.
      */
     long storeVote(long term, int votedFor) {
-        persist();
+        persistUpTo(lastIndex);
         wrote(journal.storeVote(term, votedFor));
         flush();
         return writtenPosition;
@@ -404,7 +434,7 @@ final class RaftLog {
 
     /** Whether something was written that is not durable yet, or is still to be written. */
     boolean isSyncing() {
-        return durablePosition < writtenPosition || writtenIndex < lastIndex;
+        return durablePosition < writtenPosition || writtenIndex < releasedIndex();
     }
 
     /** What was written becomes durable soon. Costs nothing when nothing was. */

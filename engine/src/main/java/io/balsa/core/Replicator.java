@@ -84,7 +84,7 @@ final class Replicator {
             return false;
         }
         int total = 0;
-        while (total < TURN_BYTES && peer.nextIndex() <= state.log.lastIndex() && peer.mayAppend()) {
+        while (total < TURN_BYTES && peer.nextIndex() <= state.log.releasedIndex() && peer.mayAppend()) {
             int sent = sendEntries(peer);
             if (sent == 0) {
                 break;
@@ -100,7 +100,9 @@ final class Replicator {
     }
 
     private boolean owesCommit(Progress peer) {
-        boolean hasAll = peer.nextIndex() > state.log.lastIndex();
+        // The next round carries the commit index, which is soon enough unless a caller on that member waits for it.
+        long lastIndex = peer.awaitedIndex > peer.sentCommit() ? state.log.releasedIndex() : state.log.lastIndex();
+        boolean hasAll = peer.nextIndex() > lastIndex;
         boolean isDue = state.nowNs() - committedAtNs >= state.config.commitNoticeDelayNs();
         return hasAll && isDue && state.commitIndex() > peer.sentCommit();
     }

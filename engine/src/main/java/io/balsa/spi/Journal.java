@@ -27,6 +27,14 @@ public interface Journal extends AutoCloseable {
     String durability();
 
     /**
+     * How long a leader may hold entries under a steady stream, so that the members sync less often. With 0, which suits a journal that does not
+     * sync, it replicates each entry at once. Constant.
+     */
+    default long maxSyncDelayNs() {
+        return 0;
+    }
+
+    /**
      * Whether this journal accepts batch entries, which cover many indexes ({@link EntryFrame#isBatch}). It must then step from entry to
      * entry with {@link EntryFrame#lastIndex}, and never split one. While any member's journal returns false, the cluster writes one entry
      * per command. Constant.

@@ -105,7 +105,7 @@ public interface Transport extends Arrivals, AutoCloseable {
 
     /**
      * May flush the frames sent so far in this turn. A leader calls it before it writes new entries, so that the followers write in
-     * parallel.
+     * parallel, and for its replies during a long turn.
      *
      * @return the amount of work done
      */

@@ -37,6 +37,7 @@ public final class MemoryJournal implements Journal {
     private boolean failSync;
     private long spareBytes = UNLIMITED;
     private boolean ignoresPurges;
+    private long maxSyncDelayNs;
     private boolean closed;
     private @Nullable String failure;
 
@@ -66,6 +67,16 @@ public final class MemoryJournal implements Journal {
     /** While held, nothing becomes durable. */
     public void holdDurability(boolean hold) {
         holdDurability = hold;
+    }
+
+    /** Before a node is made of it. */
+    public void maxSyncDelayNs(long ns) {
+        maxSyncDelayNs = ns;
+    }
+
+    @Override
+    public long maxSyncDelayNs() {
+        return maxSyncDelayNs;
     }
 
     /** While held, reads stay under way. */

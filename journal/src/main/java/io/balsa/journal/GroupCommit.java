@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class GroupCommit implements JournalThreads.Sync, RecordStore.Listener {
     private final RecordStore store;
     private final VoteCopies votes;
-    private final SyncPacer pacer;
     private final Queue<Long> rolled = new ConcurrentLinkedQueue<>();
     private volatile long segment;
     private volatile long requested;
@@ -28,8 +27,7 @@ final class GroupCommit implements JournalThreads.Sync, RecordStore.Listener {
     private long target;
     private long current;
 
-    GroupCommit(RecordStore store, long position, VoteCopies votes, SyncPacer pacer) {
-        this.pacer = pacer;
+    GroupCommit(RecordStore store, long position, VoteCopies votes) {
         this.votes = votes;
         this.store = store;
         this.requested = position;
@@ -61,20 +59,12 @@ final class GroupCommit implements JournalThreads.Sync, RecordStore.Listener {
 
     /** Everything up to that position should become durable. */
     void request(long position) {
-        if (position > requested) {
-            pacer.onWrite(System.nanoTime(), requested, durable);
-        }
         requested = position;
     }
 
     @Override
     public boolean hasWork() {
         return requested > durable && failure == null;
-    }
-
-    @Override
-    public long delayNs(long nowNs) {
-        return pacer.delayNs(nowNs, requested, durable);
     }
 
     @Override

@@ -20,7 +20,7 @@ import java.nio.file.Path;
  * @param closeNs how long close waits for syncs and snapshots, and then for its files; after that they finish in the background
  * @param lockNs how long open waits for another process to release the directory
  * @param reserveSize bytes that are set aside, so that the node keeps running when its disk is full
- * @param maxSyncDelayNs how long a sync may wait for more writes under a steady stream; 0 for never
+ * @param maxSyncDelayNs how long a leader may hold entries for one sync under a steady stream; 0 for never
  */
 public record JournalConfig(
         Path directory,

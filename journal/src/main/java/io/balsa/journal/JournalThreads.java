@@ -31,11 +31,6 @@ public interface JournalThreads {
         /** Whether a step would do anything. Any thread. */
         boolean hasWork();
 
-        /** How long a step that has work should wait for more, before this is asked again; 0 to begin. Asking is optional. */
-        default long delayNs(long nowNs) {
-            return 0;
-        }
-
         /** A sync begins: it will cover all that was asked for so far. */
         void begin();
 

@@ -71,21 +71,9 @@ final class OwnThreads implements JournalThreads {
     private void run() {
         while (!stopping || sync.hasWork()) {
             if (sync.hasWork()) {
-                awaitMoreWrites();
                 sync.syncOnce();
             } else {
                 parkUnlessThereIsWork();
-            }
-        }
-    }
-
-    /** Writes do not wake the thread meanwhile, which saves the loop a system call for each. */
-    private void awaitMoreWrites() {
-        long nowNs = System.nanoTime();
-        for (long delayNs = sync.delayNs(nowNs); delayNs > 0 && !stopping; delayNs = sync.delayNs(nowNs)) {
-            // A permit may be left from an earlier wake.
-            for (long dueNs = nowNs + delayNs; dueNs - nowNs > 0 && !stopping; nowNs = System.nanoTime()) {
-                LockSupport.parkNanos(this, dueNs - nowNs);
             }
         }
     }

@@ -127,7 +127,7 @@ public final class RecordJournal implements Journal {
         this.votes = new VoteCopies(store, pageCache);
         startIncarnation(recovery, isRepaired);
         this.recovered = opening.recovered(incarnation, writer.position());
-        this.commit = new GroupCommit(store, writer.position(), votes, new SyncPacer(config.maxSyncDelayNs()));
+        this.commit = new GroupCommit(store, writer.position(), votes);
         this.repairs = new Repairs(store, threads, opening, new Patches(), Opening.isOfHost(identity));
         this.reads = new ColdReads(store, threads, repairs);
         this.purge = new Purge(store, threads, commit::segmentEnds);
@@ -187,6 +187,11 @@ public final class RecordJournal implements Journal {
     @Override
     public String durability() {
         return config.durability().label();
+    }
+
+    @Override
+    public long maxSyncDelayNs() {
+        return pageCache ? 0 : config.maxSyncDelayNs();
     }
 
     @Override

@@ -1,13 +1,10 @@
 package io.balsa.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.lang.reflect.Proxy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,8 +20,7 @@ class GroupCommitStressTest {
     // By segment: the last position that is there, and the last that a sync covered.
     private final AtomicLongArray written = new AtomicLongArray(segmentOf(POSITIONS) + 1);
     private final AtomicLongArray forced = new AtomicLongArray(segmentOf(POSITIONS) + 1);
-    private final GroupCommit commit =
-            new GroupCommit(store(), 0, new VoteCopies(store(), false), new SyncPacer(100_000));
+    private final GroupCommit commit = new GroupCommit(store(), 0, new VoteCopies(store(), false));
     private final OwnThreads threads = new OwnThreads(1);
     private int checked;
 
@@ -44,42 +40,6 @@ class GroupCommitStressTest {
         check();
         assertThat(checked).isEqualTo(POSITIONS);
         assertThat(commit.failure()).isNull();
-    }
-
-    /** Each write follows the previous sync immediately. A single wait would outlast the test. */
-    @Test
-    void aLoneWriteIsNeverDelayed() {
-        GroupCommit paced = pacedByDays();
-        paced.onProgress(() -> paced.request(Math.min(paced.durable() + 1, BURST)));
-        paced.request(1);
-        threads.start(paced);
-
-        await().until(() -> paced.durable() == BURST);
-        assertThat(threads.stop(TimeUnit.MINUTES.toNanos(1))).isTrue();
-    }
-
-    @Test
-    void overlappingWritesWaitUntilTheJournalCloses() {
-        GroupCommit paced = pacedByDays();
-        AtomicReference<Thread> syncing = new AtomicReference<>(Thread.currentThread());
-        paced.onProgress(() -> {
-            syncing.set(Thread.currentThread());
-            paced.request(Math.min(paced.durable() + 1, BURST));
-            paced.request(Math.min(paced.durable() + 2, BURST));
-        });
-        paced.request(1);
-        threads.start(paced);
-
-        await().until(() -> threads.equals(LockSupport.getBlocker(syncing.get())));
-        assertThat(paced.durable()).isLessThan(BURST);
-        assertThat(threads.stop(TimeUnit.MINUTES.toNanos(1))).isTrue();
-        assertThat(paced.durable()).isEqualTo(BURST);
-    }
-
-    /** Its trial begins now. */
-    private GroupCommit pacedByDays() {
-        SyncPacer pacer = new SyncPacer(TimeUnit.DAYS.toNanos(1), System.nanoTime(), 0);
-        return new GroupCommit(store(), 0, new VoteCopies(store(), false), pacer);
     }
 
     private void write(int position) {

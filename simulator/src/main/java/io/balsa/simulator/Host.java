@@ -44,6 +44,8 @@ abstract class Host implements Caller {
     /** What the journal of its next process says. */
     boolean storesBatches = true;
 
+    long maxSyncDelayNs;
+
     boolean wasMadeToDiverge;
     int lives;
 

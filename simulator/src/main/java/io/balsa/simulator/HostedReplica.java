@@ -108,7 +108,8 @@ public final class HostedReplica extends Host {
         if (mayBeErased && view.recovered().term() == 0 && view.recovered().floor() == null) {
             onWiped();
         }
-        journal = new ObservedJournal(view, simulation.observers().journalObserver(node), storesBatches);
+        journal =
+                new ObservedJournal(view, simulation.observers().journalObserver(node), storesBatches, maxSyncDelayNs);
         return journal;
     }
 

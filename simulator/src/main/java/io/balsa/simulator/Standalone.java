@@ -150,7 +150,8 @@ final class Standalone extends Host {
                 options.journal(),
                 snapshotsOf(options),
                 options.sessions(),
-                storesBatches);
+                storesBatches,
+                maxSyncDelayNs);
     }
 
     /** Unasked, only for a state machine under test that has snapshots: a node whose machine has none would log that at every start. */
@@ -191,7 +192,10 @@ final class Standalone extends Host {
             busyUntilNs =
                     time.nowNs() + simulation.draw(simulation.options().timing().turn());
             // A loop that had something to do looks at once whether there is more.
-            turnBy(done > 0 ? busyUntilNs : time.nowNs() + tickNs);
+            turnBy(
+                    done > 0
+                            ? busyUntilNs
+                            : time.nowNs() + Math.min(tickNs, present.loop().dueInNs()));
         }
     }
 

@@ -49,6 +49,20 @@ public final class Storage {
         host.storesBatches = stores;
     }
 
+    /**
+     * Sets {@code balsa.journal.max-sync-delay} from the next start of its node on. It is 0 unless set, so that a leader holds no entries.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void maxSyncDelayNs(long ns) {
+        host.maxSyncDelayNs = ns;
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public long maxSyncDelayNs() {
+        return host.maxSyncDelayNs;
+    }
+
     /** Whether its journal takes batch entries. */
     public boolean storesBatches() {
         return host.storesBatches;

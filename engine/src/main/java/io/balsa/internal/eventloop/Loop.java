@@ -26,6 +26,11 @@ public interface Loop {
         return 0;
     }
 
+    /** How soon after its last turn it needs another, although nothing arrives; {@link Long#MAX_VALUE} unless milliseconds matter. */
+    default long dueInNs() {
+        return Long.MAX_VALUE;
+    }
+
     /** Refuses later calls. A leader does so only after it has handed over. Any thread. */
     void refuseCalls();
 

@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * on Linux a kernel thread that submits a sync may wait for some 5 ms behind one that yields all the time.
  */
 public final class LoopRunner implements LoopControl {
+    /** A transport waits for whole milliseconds. */
+    private static final long AWAIT_UNIT_NS = 1_000_000;
+
+    /** A loop that is due sooner parks instead, and polls this often for what has arrived. */
+    private static final long POLL_NS = 50_000;
+
     private final Loop loop;
     private final LoopConfig config;
     private final NanoClock clock;
@@ -185,7 +191,15 @@ public final class LoopRunner implements LoopControl {
     }
 
     private void sleep() {
-        if (!isAsleep.get() || loop.arrivals().await(Math.max(sleepNs, loop.idleNs()))) {
+        if (!isAsleep.get()) {
+            return;
+        }
+        long dueInNs = loop.dueInNs();
+        if (dueInNs < AWAIT_UNIT_NS) {
+            LockSupport.parkNanos(this, Math.min(dueInNs, POLL_NS));
+            return;
+        }
+        if (loop.arrivals().await(Math.min(Math.max(sleepNs, loop.idleNs()), dueInNs - dueInNs % AWAIT_UNIT_NS))) {
             return;
         }
         // This transport cannot signal arrivals, so the loop polls for them.

@@ -110,6 +110,11 @@ public final class SingleLoopShard implements Loop {
     }
 
     @Override
+    public long dueInNs() {
+        return loop.dueInNs();
+    }
+
+    @Override
     public Arrivals arrivals() {
         return loop.arrivals();
     }

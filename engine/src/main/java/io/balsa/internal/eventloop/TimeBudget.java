@@ -15,7 +15,7 @@ public final class TimeBudget {
     private long beganNs;
     private int begun;
     private int nextLook;
-    private boolean isUsedUp;
+    private long spentNs;
 
     public TimeBudget(LoopClock clock, long electionTimeoutNs) {
         this.clock = clock;
@@ -27,7 +27,7 @@ public final class TimeBudget {
         beganNs = pieces > 1 ? clock.elapsedNs() : 0;
         begun = 0;
         nextLook = 1;
-        isUsedUp = false;
+        spentNs = 0;
     }
 
     /** The piece that has begun turns out to have parts, which count as pieces. */
@@ -43,8 +43,14 @@ public final class TimeBudget {
         if (begun++ < nextLook) {
             return true;
         }
-        isUsedUp = isUsedUp || clock.elapsedNs() - beganNs >= limitNs;
+        spentNs = spentNs >= limitNs ? spentNs : clock.elapsedNs() - beganNs;
+        boolean isUsedUp = spentNs >= limitNs;
         nextLook = isUsedUp ? 0 : nextLook + Math.min(nextLook, MOST_BETWEEN_LOOKS);
         return !isUsedUp;
+    }
+
+    /** As of the last time that {@link #allowsAnother} read the clock. */
+    public long spentNs() {
+        return spentNs;
     }
 }

@@ -32,6 +32,12 @@ final class Applier implements LoopPart {
     /** Bytes of entries that are read from the journal at a time; they travel nowhere. */
     private static final int MOST_READ_BYTES = 1 << 20;
 
+    /**
+     * Replies leave this often while a turn goes on applying. If they all waited for its end, the commands in flight would travel together, and the
+     * leader and its callers would work by turns.
+     */
+    private static final long REPLY_EVERY_NS = 1_000_000;
+
     private static final int LEAST_READ_BYTES = 1 << 12;
 
     private static final DirectBuffer NOTHING = BufferPool.emptyBuffer();
@@ -60,6 +66,7 @@ final class Applier implements LoopPart {
 
     private long appliedBytes;
     private long clusterTimeMs;
+    private Runnable sendReplies = () -> {};
     private boolean isReading;
 
     /** @param restored what the state machine reflects already; null for nothing */
@@ -96,6 +103,11 @@ final class Applier implements LoopPart {
         if (service.hasBatches()) {
             context.raft().onBatchApplied();
         }
+    }
+
+    /** Sets what sends the replies to the entries that are applied so far. It is run between two entries. */
+    void replyEarlyBy(Runnable sender) {
+        sendReplies = sender;
     }
 
     /** Last index that the state machine reflects. */
@@ -179,6 +191,7 @@ final class Applier implements LoopPart {
         quota = context.limits().appliesPerTurn();
         share.begin(Math.max(0, commit - appliedIndex));
         boolean goesOn = true;
+        long repliedAtNs = 0;
         // A batch is divided between turns only where it is too long for one.
         while (goesOn
                 && wholeIndex < commit
@@ -186,6 +199,10 @@ final class Applier implements LoopPart {
                 && entry.lastIndex() <= commit
                 && (appliedIndex == from || entry.indexCount() <= quota)
                 && share.allowsAnother()) {
+            if (share.spentNs() - repliedAtNs >= REPLY_EVERY_NS) {
+                repliedAtNs = share.spentNs();
+                sendReplies.run();
+            }
             goesOn = applyEntry();
         }
         if (wholeIndex < commit && !isReading) {

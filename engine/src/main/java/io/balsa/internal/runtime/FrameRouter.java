@@ -123,15 +123,12 @@ final class FrameRouter implements FrameReceiver {
         }
         switch (template) {
             case -1 -> {}
-            case RequestsDecoder.TEMPLATE_ID -> proposals.onMember(received.sender(), requests(frame));
+            case RequestsDecoder.TEMPLATE_ID -> onForwarded(frame);
             case RepliesDecoder.TEMPLATE_ID ->
                 forwards.onReplies(
                         received.sender(),
                         replies.wrap(frame, received.bodyOffset(), received.blockLength(), received.version()));
-            case ReadIndexRequestDecoder.TEMPLATE_ID -> {
-                readIndexRequest.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-                grants.onQuestion(received.sender(), readIndexRequest.correlationId());
-            }
+            case ReadIndexRequestDecoder.TEMPLATE_ID -> onReadQuestion(frame);
             case ReadIndexReplyDecoder.TEMPLATE_ID -> onReadIndex(frame);
             case SnapshotOfferDecoder.TEMPLATE_ID -> onSnapshot(frame);
             case SnapshotRequestDecoder.TEMPLATE_ID, SnapshotChunkDecoder.TEMPLATE_ID -> onSnapshot(frame);
@@ -151,6 +148,17 @@ final class FrameRouter implements FrameReceiver {
             case CheckReportDecoder.TEMPLATE_ID -> divergence.onReport(received, frame);
             default -> raft.onMessage(frame, offset, length);
         }
+    }
+
+    private void onForwarded(DirectBuffer frame) {
+        proposals.onMember(received.sender(), requests(frame));
+        raft.onCallsOf(received.sender());
+    }
+
+    private void onReadQuestion(DirectBuffer frame) {
+        readIndexRequest.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        grants.onQuestion(received.sender(), readIndexRequest.correlationId());
+        raft.onCallsOf(received.sender());
     }
 
     private void onReadIndex(DirectBuffer frame) {

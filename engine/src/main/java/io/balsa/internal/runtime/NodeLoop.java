@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The event loop of a node. Each turn has six phases and handles everything that arrived since the last one, so batches grow with the
- * load and no timer waits for more. One thread turns the loop and owns all that it holds. The simulator turns the same object with its
+ * load. One thread turns the loop and owns all that it holds. The simulator turns the same object with its
  * own clock.
  */
 public final class NodeLoop implements Loop, LoopView, JournalEvents {
@@ -78,6 +78,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         slowDisks = setup.sharesDisk ? null : new SlowDiskLog("node", setup.raft);
         statusBoard = new StatusBoard(this::publishStatus, setup.clocks.monotonic());
         details = StatusDetails.INITIAL;
+        parts.applier.replyEarlyBy(this::replyEarly);
     }
 
     /**
@@ -144,7 +145,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         }
     }
 
-    /** New entries leave at once, so that the followers write them while the leader does. */
+    /** The entries of a round leave first, so that the followers write them while the leader does. */
     private void replicate() {
         raft.replicate();
         parts.stages.afterReplicating();
@@ -186,15 +187,26 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
             pendingCalls.close();
         }
         upkeep += pendingCalls.sweep(nowNs, raft.leaderId() != 0);
+        flushReplies();
+        upkeep += transport.flush();
+        upkeep += parts.feed.poll(Math.min(parts.applier.wholeIndex(), parts.applier.reportedIndex()));
+        endTurn(nowNs);
+    }
+
+    private void flushReplies() {
         parts.clients.sayWelcome();
         parts.messages.accompany(parts.answers);
         parts.answers.flush();
         parts.messages.flush();
-        pendingCalls.flush(nowNs);
+        pendingCalls.flush(clock.nowNs());
         parts.stages.afterAnswering(parts.applier.appliedIndex());
-        upkeep += transport.flush();
-        upkeep += parts.feed.poll(Math.min(parts.applier.wholeIndex(), parts.applier.reportedIndex()));
-        endTurn(nowNs);
+    }
+
+    /** While a long turn goes on applying. */
+    private void replyEarly() {
+        parts.stages.afterApplying(parts.applier.appliedIndex());
+        flushReplies();
+        upkeep += transport.flushEarly();
     }
 
     @Override
@@ -344,6 +356,11 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     @Override
     public void onStopping() {
         parts.resignation.begin();
+    }
+
+    @Override
+    public long dueInNs() {
+        return raft.nextRoundNs();
     }
 
     /** Whether a command or a read moved within the last moments; heartbeats and the upkeep of links do not count. */

@@ -83,6 +83,28 @@ class LongTurnsTest {
         assertThat(cluster.leader().loop.raft().term()).isEqualTo(term);
     }
 
+    @Test
+    void repliesLeaveWhileATurnGoesOnApplying() {
+        Node leader = cluster.leader();
+        cluster.openSession(leader);
+        cluster.nodes.values().forEach(node -> node.journal.holdDurability(true));
+        List<CompletableFuture<Outcome>> commands = place(3, () -> {
+            cluster.turn();
+            return leader.add(1);
+        });
+        cluster.turns(2);
+        List<Long> answered = new ArrayList<>();
+        leader.adder.labour = () -> {
+            cluster.clock.advanceNs(TimeUnit.MILLISECONDS.toNanos(1));
+            leader.loop.pendingCalls().completions().drain();
+            answered.add(commands.stream().filter(CompletableFuture::isDone).count());
+        };
+        cluster.nodes.values().forEach(node -> node.journal.holdDurability(false));
+        cluster.until("the first reply", commands.getFirst()::isDone);
+
+        assertThat(answered).as("as each of one turn's commands is applied").containsExactly(0L, 1L, 2L);
+    }
+
     /** So many timers with the numbers from 1 on, which {@link #passTime} makes due at one moment. @return the sum of these numbers */
     private long setTimers(int count) {
         Node leader = cluster.leader();

@@ -78,6 +78,9 @@ final class TurnedCluster {
     /** Of the nodes that start from now on. */
     SessionConfig sessionConfig = SessionConfig.DEFAULT;
 
+    /** Of the journals that open from now on. */
+    long maxSyncDelayNs;
+
     /** Of the state machines that start from now on. */
     int highestVersion;
 
@@ -115,6 +118,7 @@ final class TurnedCluster {
         Node(int id, Membership initial) {
             this.id = id;
             this.journal = new MemoryJournal(disks.computeIfAbsent(id, unused -> new MemoryDisk()));
+            journal.maxSyncDelayNs(maxSyncDelayNs);
             this.transport = aroundTransports.apply(network.transport(id));
             adder.highestVersion = highestVersion;
             Service service = Service.of(hearsSessions ? sessions : adder, sessionConfig);

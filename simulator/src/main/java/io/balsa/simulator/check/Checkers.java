@@ -67,6 +67,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             ChangesKeepMajority::new,
             TransferEnds::new,
             ReadyInTime::new,
+            RoundsInTime::new,
             PausesApart::new,
             MajorityTime::new,
             RemovedStayOut::new,

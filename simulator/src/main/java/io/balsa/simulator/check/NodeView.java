@@ -154,15 +154,21 @@ final class NodeView {
         return whole;
     }
 
-    /** 0 unless the journal has a reason not to take entries: other groups share it, its disk is full, or the first ones wait until their history is stored. */
+    /** 0 unless entries have a reason not to be in the journal. */
     private long lastInMemory() {
         if (node == null || !node.isUp()) {
             return 0;
         }
-        boolean mayWait = node.isHosted()
-                || node.storage().reserve().wasEverFull()
-                || journal.written().log().last() == 0;
-        return mayWait ? node.lastIndex() : 0;
+        boolean mayHold = node.role() == RoleName.LEADER && node.storage().maxSyncDelayNs() > 0;
+        return mayHold || mayJournalRefuse() ? node.lastIndex() : 0;
+    }
+
+    /** Whether other groups share the journal, its disk is full, or the first entries wait until their history is stored. */
+    boolean mayJournalRefuse() {
+        return node != null
+                && (node.isHosted()
+                        || node.storage().reserve().wasEverFull()
+                        || journal.written().log().last() == 0);
     }
 
     /** The most up-to-date log that it had stored and then lost to damage; empty for none. */

@@ -447,7 +447,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
         } else {
             roundWithin(
                     running.shard().isLively()
-                            ? LIVELY_TICK_NS
+                            ? Math.min(LIVELY_TICK_NS, running.shard().dueInNs())
                             : Math.min(IDLE_TICK_NS, options.raft().heartbeatIntervalNs() / 2));
         }
     }

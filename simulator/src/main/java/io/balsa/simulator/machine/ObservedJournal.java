@@ -17,11 +17,13 @@ public final class ObservedJournal implements Journal {
     private final Journal journal;
     private final JournalObserver observer;
     private final boolean storesBatches;
+    private final long maxSyncDelayNs;
     private final Reports reports = new Reports();
     private long purgedHolesUpTo;
 
     /** {@code storesBatches}: false to act as a journal of an earlier release. */
-    public ObservedJournal(Journal journal, JournalObserver observer, boolean storesBatches) {
+    public ObservedJournal(Journal journal, JournalObserver observer, boolean storesBatches, long maxSyncDelayNs) {
+        this.maxSyncDelayNs = maxSyncDelayNs;
         this.storesBatches = storesBatches;
         this.journal = journal;
         this.observer = observer;
@@ -50,6 +52,11 @@ public final class ObservedJournal implements Journal {
     @Override
     public String durability() {
         return journal.durability();
+    }
+
+    @Override
+    public long maxSyncDelayNs() {
+        return journal.maxSyncDelayNs() == 0 ? 0 : maxSyncDelayNs;
     }
 
     @Override

@@ -51,7 +51,8 @@ public final class Process implements Incarnation {
             JournalConfig journal,
             @Nullable SnapshotConfig snapshots,
             SessionConfig sessions,
-            boolean storesBatches) {}
+            boolean storesBatches,
+            long maxSyncDelayNs) {}
 
     /** Who is told what happens. {@code wake}: there may be something to do. */
     public record Listeners(StateMachine stateMachine, RaftListener listener, JournalObserver journal, Runnable wake) {}
@@ -79,7 +80,8 @@ public final class Process implements Incarnation {
         SimTransport transport = new SimTransport(machine.network(), nodeId, listeners.wake());
         Service service = Service.of(listeners.stateMachine(), settings.sessions());
         try {
-            var observed = new ObservedJournal(journal, listeners.journal(), settings.storesBatches());
+            var observed = new ObservedJournal(
+                    journal, listeners.journal(), settings.storesBatches(), settings.maxSyncDelayNs());
             ReplicaAssembly assembly = new ReplicaAssembly(
                     settings.identity(),
                     settings.members(),

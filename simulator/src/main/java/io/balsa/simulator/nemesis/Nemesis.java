@@ -42,12 +42,15 @@ public final class Nemesis {
     private static final int DISPUTES = (55 << 20) + 70;
     private static final int LONG_OUTPUT = (53 << 20) + 0;
     private static final int EVICTIONS = 78 << 20;
+    private static final int ROUNDS = (79 << 20) + 34;
     private static final int FULL_DISKS = 46 << 20;
     private static final int REPAIRS = 50 << 20;
     private static final long MIN_GAP_MS = 100;
     private static final long MAX_GAP_MS = 6_000;
     /** Of the plans with a minority, those in which something stays wrong before all is healed. */
     private static final double STANDING_SHARE = 0.5;
+
+    private static final double PACED_SHARE = 0.3;
 
     /** In plans with TLS, because only remote clients have certificates. */
     private static final int LEAST_REMOTE_PERCENT = 60;
@@ -80,6 +83,7 @@ public final class Nemesis {
         plan = DisputeTrouble.draw(new Chance(seed).branch(DISPUTES), plan);
         plan = LongOutput.draw(new Chance(seed).branch(LONG_OUTPUT), plan);
         plan = Letters.drawEvictions(new Chance(seed).branch(EVICTIONS), plan);
+        plan = withPacedRounds(plan, new Chance(seed).branch(ROUNDS));
         plan = plan.and(new RepairTrouble(new Chance(seed).branch(REPAIRS), plan).draw());
         return SlowTransfers.draw(new Chance(seed).branch(SLOW_TRANSFERS), plan);
     }
@@ -116,6 +120,12 @@ public final class Nemesis {
         plan = plan.and(SnapshotLoss.draw(new Chance(seed).branch(SNAPSHOT_LOSS), plan));
         plan = withClientRestarts(plan, new Chance(seed).branch(CLIENT_RESTARTS));
         return OrderTrouble.draw(new Chance(seed).branch(ORDER), plan);
+    }
+
+    private static Plan withPacedRounds(Plan plan, Chance chance) {
+        return chance.happens(PACED_SHARE)
+                ? plan.with(plan.parameters().with(Parameter.SYNC_DELAY_US, Parameter.SYNC_DELAY_US.draw(chance)))
+                : plan;
     }
 
     /** In one of three plans that have sessions and remote clients. */

@@ -113,6 +113,8 @@ public enum Parameter {
     LONG_OUTPUT(0, 0, 1),
     /** Of the commands, timers and session events: the state machine evicts a session. Above 0 it also broadcasts. Needs messages. */
     EVICTED_PERCENT(0, 0, 10),
+    /** {@code balsa.journal.max-sync-delay}: how long a leader may hold entries. */
+    SYNC_DELAY_US(0, 200, 20_000),
     /** {@code balsa.sessions.max-open}; 0: the default. */
     MAX_SESSIONS(0, 0, 4),
     /** When the steady load begins. */
@@ -154,6 +156,7 @@ public enum Parameter {
         APART.add(MAX_SESSIONS);
         APART.add(LONG_OUTPUT);
         APART.add(EVICTED_PERCENT);
+        APART.add(SYNC_DELAY_US);
         APART.add(FIRST_CALL_MS);
         APART.add(IDENTITIES);
         APART.add(RELEASE_PERCENT);

@@ -124,13 +124,15 @@ public final class Stage {
         bursts = performer;
     }
 
-    /** Before the first step: the nodes that the plan wants elastic, with limits of their own, or old with journals that store no batches, start again as such. */
+    /** Before the first step: the nodes that the plan wants elastic, pacing, with limits of their own, or old with journals that store no batches, start again as such. */
     public void restartNodes() {
         for (Node node : simulation.nodes()) {
             boolean isOld = node.id() <= plan.get(Parameter.OLD_NODES);
-            if (isOld || plan.get(Parameter.RELEASE_PERCENT) != 0 || plan.get(Parameter.LONG_OUTPUT) != 0) {
+            boolean differs = plan.get(Parameter.RELEASE_PERCENT) != 0 || plan.get(Parameter.LONG_OUTPUT) != 0;
+            if (isOld || differs || plan.get(Parameter.SYNC_DELAY_US) != 0) {
                 node.crash();
                 node.storage().storesBatches(!isOld);
+                node.storage().maxSyncDelayNs(isOld ? 0 : plan.us(Parameter.SYNC_DELAY_US));
                 start(node);
             }
         }

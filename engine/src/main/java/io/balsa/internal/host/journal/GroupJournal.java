@@ -76,6 +76,11 @@ final class GroupJournal implements Journal {
     }
 
     @Override
+    public long maxSyncDelayNs() {
+        return shared.underlying().maxSyncDelayNs();
+    }
+
+    @Override
     public boolean storesBatches() {
         return shared.underlying().storesBatches();
     }

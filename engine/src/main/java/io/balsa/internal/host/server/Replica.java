@@ -360,6 +360,9 @@ public final class Replica extends RunQueue.Item {
             } else {
                 shard.queue.addAt(this, nowNs + Math.clamp(timerMs, 1, LONGEST_TIMER_SLEEP_MS) * NS_PER_MS);
             }
+        } else if (running.dueInNs() != Long.MAX_VALUE) {
+            tick(running, nowNs);
+            shard.awaitRound(this, nowNs + Math.min(running.dueInNs(), FIRST_TICK_NS));
         } else if (transport.takeRefused()
                 || transport.hasFrames()
                 || !(awaitCommit(nowNs) || rest(running, sleeping, nowNs, isHeld))) {

@@ -52,6 +52,9 @@ public final class Shard implements Loop {
 
     private static final long LIVELY_NS = 20_000_000;
 
+    /** The queue reports no idle time while paced groups wait, although none may be due. */
+    private static final long SHORTEST_WAIT_NS = 20_000;
+
     final HostSetup setup;
     final ReplicaObserver observer;
     final HostConfig hostConfig;
@@ -105,6 +108,9 @@ public final class Shard implements Loop {
     private boolean isReconciled;
     private boolean isStopping;
     private long livelyAtNs;
+    /** When the last of the rounds is due for which leaders hold entries. */
+    private long holdsUntilNs;
+
     private long turns;
 
     public Shard(HostSetup setup) {
@@ -124,6 +130,7 @@ public final class Shard implements Loop {
         tasks = new BackgroundTasks(setup.background());
         long nowNs = nowNs();
         livelyAtNs = nowNs;
+        holdsUntilNs = nowNs;
         disk = new DiskWatchdog(journal, groupConfig, nowNs);
         start = new HostStart(this, nowNs);
         blocked = new BlockedReplicas(groupConfig.heartbeatIntervalNs());
@@ -314,6 +321,12 @@ public final class Shard implements Loop {
         }
     }
 
+    /** Gives a leader that holds entries a turn when its next round is due. */
+    void awaitRound(Replica leader, long dueNs) {
+        queue.addAt(leader, dueNs);
+        holdsUntilNs = dueNs - holdsUntilNs > 0 ? dueNs : holdsUntilNs;
+    }
+
     /** Gives a replica a turn. Any thread. */
     void signal(Replica replica) {
         if (queue.signal(replica)) {
@@ -399,6 +412,11 @@ public final class Shard implements Loop {
     @Override
     public boolean isLively() {
         return queue.hasPaced() || hosts.nowNs() - livelyAtNs < LIVELY_NS;
+    }
+
+    @Override
+    public long dueInNs() {
+        return holdsUntilNs - hosts.nowNs() > 0 ? Math.max(queue.idleNs(), SHORTEST_WAIT_NS) : Long.MAX_VALUE;
     }
 
     @Override
