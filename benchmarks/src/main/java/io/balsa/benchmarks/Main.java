@@ -1,6 +1,6 @@
 package io.balsa.benchmarks;
 
-import io.balsa.benchmarks.cluster.ClusterRun;
+import io.balsa.benchmarks.cluster.ClusterCommand;
 import io.balsa.benchmarks.cluster.CommitCommand;
 import io.balsa.benchmarks.command.Machine;
 import io.balsa.benchmarks.command.MeasureCommand;
@@ -12,7 +12,6 @@ import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.process.NodeMain;
 import io.balsa.benchmarks.rows.RowsCommand;
-import io.balsa.config.ConfigException;
 import io.balsa.config.HomePaths;
 import io.balsa.config.Spelling;
 import java.io.IOException;
@@ -23,7 +22,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Starts the benchmarks: {@code jmh} with JMH's own arguments, {@code cluster} for one run of a cluster, the rest by picocli. */
+/** Starts the benchmarks: {@code jmh} with JMH's own arguments, the rest by picocli. */
 public final class Main {
     private Main() {}
 
@@ -31,7 +30,7 @@ public final class Main {
         String[] rest = args.length == 0 ? args : Arrays.copyOfRange(args, 1, args.length);
         switch (args.length == 0 ? "" : args[0]) {
             case "jmh" -> jmh(rest);
-            case "cluster" -> cluster(rest);
+            case "cluster" -> System.exit(commandLine(new ClusterCommand()).execute(rest));
             case "commit" -> System.exit(commandLine(new CommitCommand()).execute(rest));
             case "load" -> System.exit(commandLine(new LoadCommand()).execute(rest));
             case "failover" -> System.exit(commandLine(new FailoverCommand()).execute(rest));
@@ -98,15 +97,6 @@ public final class Main {
                 missing.getCommandLine().getUnmatchedArguments();
             default -> List.of();
         };
-    }
-
-    private static void cluster(String[] args) throws IOException {
-        try {
-            ClusterRun.run(args, System.out);
-        } catch (IllegalArgumentException | ConfigException e) {
-            System.err.println("balsa: " + e.getMessage());
-            System.exit(2);
-        }
     }
 
     private static void jmh(String[] given) throws IOException {

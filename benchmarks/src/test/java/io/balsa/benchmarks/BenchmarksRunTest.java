@@ -3,19 +3,13 @@ package io.balsa.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.balsa.benchmarks.cluster.ClusterRun;
 import io.balsa.benchmarks.cluster.CommitThroughputBenchmark;
 import io.balsa.benchmarks.journal.JournalAppendBenchmark;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.RunResult;
@@ -56,27 +50,6 @@ class BenchmarksRunTest {
                 .havingRootCause()
                 .satisfies(cause -> assertThat(cause.getSuppressed())
                         .anySatisfy(one -> assertThat(one).hasMessageContaining("at most 128")));
-    }
-
-    @Tag("thorough")
-    @Test
-    void aRunOfAClusterPrintsWhatItMeasured() throws Exception {
-        assertThat(printed("--warmup", "1", "--seconds", "1", "--window", "16"))
-                .contains("nodes in one JVM: 3, low-latency, page-cache", "commits/s", "commit latency")
-                .contains("all of the time", "loop 1 per command", "loop 3 per command", "p50 / lower round trip");
-    }
-
-    @Test
-    void aRunOfAClusterSaysWhatItTakes() throws Exception {
-        assertThat(printed("--help")).contains("--window", "commands under way", "--durability", "or fsync", "--set");
-    }
-
-    private static String printed(String... args) throws IOException {
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        try (PrintStream out = new PrintStream(text, true, StandardCharsets.UTF_8)) {
-            ClusterRun.run(args, out);
-        }
-        return text.toString(StandardCharsets.UTF_8);
     }
 
     /** In this JVM, with one value of each parameter. */

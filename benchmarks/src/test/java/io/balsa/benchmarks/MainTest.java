@@ -1,9 +1,8 @@
 package io.balsa.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.balsa.benchmarks.cluster.ClusterRun;
+import io.balsa.benchmarks.cluster.ClusterCommand;
 import io.balsa.benchmarks.cluster.CommitCommand;
 import io.balsa.benchmarks.compare.CompareCommand;
 import io.balsa.benchmarks.failover.FailoverCommand;
@@ -29,6 +28,7 @@ class MainTest {
 
     static Stream<Object> commands() {
         return Stream.of(
+                new ClusterCommand(),
                 new CommitCommand(),
                 new LoadCommand(),
                 new FloorCommand(),
@@ -93,12 +93,16 @@ class MainTest {
         assertThat(run(command("compare"), "--help")).isZero();
         assertThat(out.toString().replaceAll("\\s+", " "))
                 .contains("--peers", "microraft", "--rows", "remote-fsync", "size-65536", "--reps", "--quick")
-                .contains("target/compare", "report.html", "goes on where it was interrupted", "Exit codes");
+                .contains("target/compare", "report.md", "goes on where it was interrupted", "Exit codes");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         load    | --windows 3                 | there is no option '--windows'; did you mean '--window'?
+        cluster | --windows 1                 | there is no option '--windows'; did you mean '--window'?
+        cluster | --window                    | Missing required parameter for option '--window'
+        cluster | --window=many               | 'many' is not an int
+        cluster | --nodes 10                  | --nodes is 1 to 9
         load    | --peer balso                | there is no peer 'balso'; did you mean 'balsa'?
         load    | --mode low-latncy           | there is no mode of balsa 'low-latncy'; did you mean 'low-latency'? there are
         load    | --mode fast                 | there is no mode of balsa 'fast'; there are low-latency, balanced
@@ -131,23 +135,18 @@ class MainTest {
 
     @Tag("thorough")
     @Test
+    void aClusterPrintsTheTableOfALoad() {
+        assertThat(run(command("cluster"), "--warmup=1 --seconds 1 --window 16 --nodes 5 --payload 1".split(" ")))
+                .isZero();
+        assertThat(out.toString()).contains("5, low-latency, page-cache", "commands/s", "p99 us", "window-16");
+    }
+
+    @Tag("thorough")
+    @Test
     void floorsSayOnWhichMachineTheyWere() {
         assertThat(run(command("floor"), "--rough")).isZero();
         assertThat(out.toString())
                 .startsWith("date ")
                 .contains("processors", "kernel", "hand-off between two virtual threads and back");
-    }
-
-    @Test
-    void aClusterTellsWhatIsMistypedToo() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> ClusterRun.run(new String[] {"--windows", "1"}, System.out))
-                .withMessageStartingWith("there is no option '--windows'; did you mean '--window'?");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> ClusterRun.run(new String[] {"--window"}, System.out))
-                .withMessage("--window needs a value");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> ClusterRun.run(new String[] {"--window=many"}, System.out))
-                .withMessageContaining("not \"many\"");
     }
 }

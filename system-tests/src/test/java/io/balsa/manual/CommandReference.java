@@ -1,6 +1,6 @@
 package io.balsa.manual;
 
-import io.balsa.benchmarks.cluster.ClusterRun;
+import io.balsa.benchmarks.cluster.ClusterCommand;
 import io.balsa.benchmarks.cluster.CommitCommand;
 import io.balsa.benchmarks.command.MeasureCommand;
 import io.balsa.benchmarks.compare.CompareCommand;
@@ -51,9 +51,8 @@ final class CommandReference {
         add("balsa simulate", usage);
         addOfLauncher("mutants");
         addOfLauncher("bench");
-        ClusterRun.run(new String[] {"--help"}, out);
-        add("balsa bench cluster", usage);
         for (Object command : List.of(
+                new ClusterCommand(),
                 new CommitCommand(),
                 new LoadCommand(),
                 new FloorCommand(),

@@ -1,6 +1,6 @@
 package io.balsa.released;
 
-import io.balsa.benchmarks.cluster.ClusterRun;
+import io.balsa.benchmarks.cluster.ClusterCommand;
 import io.balsa.benchmarks.cluster.CommitCommand;
 import io.balsa.benchmarks.compare.CompareCommand;
 import io.balsa.benchmarks.failover.FailoverCommand;
@@ -35,6 +35,7 @@ final class CommandLines {
         CommandLines found = new CommandLines();
         found.add("balsa", BalsaCommand.commandLine().getCommandSpec());
         for (Object command : List.of(
+                new ClusterCommand(),
                 new CommitCommand(),
                 new LoadCommand(),
                 new FloorCommand(),
@@ -46,8 +47,6 @@ final class CommandLines {
         }
         ByteArrayOutputStream usage = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(usage, true, StandardCharsets.UTF_8);
-        ClusterRun.run(new String[] {"--help"}, out);
-        found.addUsage("balsa bench cluster", usage);
         Simulate.run(out, out, "--help");
         found.addUsage("balsa simulate", usage);
         Visualize.run(out, out, "--help");

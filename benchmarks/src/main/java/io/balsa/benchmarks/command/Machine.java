@@ -1,7 +1,9 @@
 package io.balsa.benchmarks.command;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -31,6 +33,24 @@ public final class Machine {
         return describe().entrySet().stream()
                 .map(fact -> fact.getKey() + " " + fact.getValue())
                 .collect(java.util.stream.Collectors.joining("; "));
+    }
+
+    /** The same as a sentence for the manual, without the mount options, which can name local paths. */
+    public static String words() {
+        Map<String, String> facts = describe();
+        OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        return "The machine has %d processors (%s) and %d GiB of memory, and keeps the journals on %s. It ran %s %s and JDK %s, on %s."
+                .formatted(
+                        Runtime.getRuntime().availableProcessors(),
+                        first("/proc/cpuinfo", "model name")
+                                .replaceAll("\\((R|TM)\\)| Processor", "")
+                                .replace(" @ ", " at "),
+                        Math.ceilDiv(system.getTotalMemorySize(), 1L << 30),
+                        disk().replaceFirst(" .*", ""),
+                        System.getProperty("os.name"),
+                        System.getProperty("os.version").replaceFirst("-.*", ""),
+                        System.getProperty("java.version"),
+                        facts.get("date"));
     }
 
     /** Tells on which machine what follows is measured. {@code needsDisk}: whether some of that waits for a disk. */

@@ -10,8 +10,8 @@ public abstract class MeasureOptions {
             names = "--warmup",
             paramLabel = "SECONDS",
             description =
-                    "Before anything counts; loads are warmed up for up to five times as long in addition while the"
-                            + " JVM compiles (default: ${bundle:default-warmup}).")
+                    "Before anything counts; loads are warmed up for up to six times as long, until their rate has"
+                            + " stopped rising and the JVMs no longer compile (default: ${bundle:default-warmup}).")
     private @Nullable Integer warmupS;
 
     @Option(

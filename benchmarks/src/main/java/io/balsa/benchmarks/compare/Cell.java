@@ -2,7 +2,6 @@ package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.command.Spread;
 import io.balsa.benchmarks.load.LoadReport.PaceReport;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,14 +51,5 @@ record Cell(String peer, String mode, SortedMap<Integer, PaceReport> runs, int r
     /** Whether commands were refused or lost in one: its latencies say nothing then. */
     boolean isLost() {
         return runs.values().stream().anyMatch(run -> run.throughput() == 0);
-    }
-
-    /** The repetition whose median latency is the median of all: its curve stands for them. */
-    PaceReport middle() {
-        return runs.values().stream()
-                .sorted(Comparator.comparingDouble(PaceReport::p50Us))
-                .skip(runs.size() / 2)
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -8,28 +8,31 @@ import java.util.Locale;
 /** A chart of lines as SVG: one for each series, over axes that are linear or logarithmic. */
 final class Chart {
     private static final int WIDTH = 760;
-    private static final int HEIGHT = 340;
+    private static final int HEIGHT = 360;
     private static final int LEFT = 70;
     private static final int RIGHT = 170;
-    private static final int TOP = 20;
+    private static final int TOP = 48;
     private static final int BOTTOM = 45;
     /** What a logarithm can show. */
     private static final double LEAST = 0.001;
 
-    /** Carries its own style, so that a chart can also be a file. */
+    /** Carries its own style and background, so that it looks the same on any page. */
     private static final String HEAD = """
-        <svg viewBox="0 0 %d %d" role="img">
-        <style>text{font:12px system-ui,sans-serif;fill:#333}.grid{stroke:#ddd}</style><rect width="100%%" height="100%%" fill="#fff"/>
+        <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" role="img">
+        <style>text{font:12px system-ui,sans-serif;fill:#333}.grid{stroke:#ddd}.title{font-size:15px;font-weight:600}</style><rect width="100%%" height="100%%" fill="#fff"/>
         """;
 
-    private static final String[] COLOURS = {"#0b6e4f", "#c1121f", "#1d4e89", "#f4a259", "#7b2cbf", "#5f6c7b"};
+    /** From the palette of Okabe and Ito, which readers with any common colour blindness can tell apart. */
+    private static final String[] COLOURS = {"#0072b2", "#e69f00", "#000000", "#56b4e9", "#cc79a7"};
 
+    private final String title;
     private final String xTitle;
     private final String yTitle;
     private final List<Series> series = new ArrayList<>();
     private final List<Tick> xTicks = new ArrayList<>();
 
-    Chart(String xTitle, String yTitle) {
+    Chart(String title, String xTitle, String yTitle) {
+        this.title = title;
         this.xTitle = xTitle;
         this.yTitle = yTitle;
     }
@@ -78,7 +81,7 @@ final class Chart {
         return new Axes(x.getMin(), xMost, yLeast, yMost);
     }
 
-    /** With a logarithmic y axis. */
+    /** The content of a file, with a logarithmic y axis. */
     String svg() {
         Axes axes = axes();
         StringBuilder svg = new StringBuilder();
@@ -94,12 +97,12 @@ final class Chart {
         }
         text(svg, LEFT + (WIDTH - LEFT - RIGHT) / 2.0, HEIGHT - 8, "middle", xTitle);
         text(svg, LEFT, TOP - 8, "start", yTitle);
-        return svg.append("</svg>").toString();
+        svg.append("<text class=\"title\" x=\"%d\" y=\"18\">%s</text>".formatted(LEFT, escaped(title)));
+        return svg.append("</svg>\n").toString();
     }
 
-    /** The content of a file with that chart. */
-    static String file(String svg) {
-        return svg.replaceFirst("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"") + "\n";
+    private static String escaped(String text) {
+        return text.replace("&", "&amp;").replace("<", "&lt;");
     }
 
     private static void horizontal(StringBuilder svg, double value, double y) {
@@ -159,6 +162,6 @@ final class Chart {
                 x,
                 y,
                 anchor,
-                Html.escaped(content)));
+                escaped(content)));
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.command.MeasureCommand;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -53,17 +52,16 @@ public final class CompareCommand extends MeasureCommand {
     private int measureMatrix(PrintWriter out) throws Exception {
         int failed = new Comparison(options, out).run();
         Results results = Results.read(options.directory());
-        PercentileTables percentiles = new PercentileTables(results, options.p99LimitUs());
-        Report.write(results, percentiles, options.directory());
-        out.print(SummaryTable.markdown(results) + percentiles.markdown());
+        String summary =
+                SummaryTable.markdown(results) + new PercentileTables(results, options.p99LimitUs()).markdown();
         Optional<Build> earlier = options.baseline();
         if (earlier.isPresent()) {
-            String table =
-                    EarlierTable.markdown(results, Results.read(earlier.get().in(options.directory())));
-            Files.writeString(options.directory().resolve("earlier.md"), table);
-            out.print("\n" + table);
+            summary += "\n"
+                    + EarlierTable.markdown(results, Results.read(earlier.get().in(options.directory())));
         }
-        out.println("report: " + options.directory().resolve("report.html").toAbsolutePath());
+        Report.write(results, summary, options.directory());
+        out.print(summary);
+        out.println("report: " + options.directory().resolve(Report.FILE).toAbsolutePath());
         return failed;
     }
 }

@@ -26,7 +26,7 @@ final class CompareOptions extends MeasureOptions {
     private static final int QUICK_FILL_S = 45;
     private static final int FILL_S = 600;
     private static final int REPETITIONS = 5;
-    private static final int FIGURES_WARMUP_S = 4;
+    private static final int FIGURES_WARMUP_S = 24;
     private static final int FIGURES_SECONDS = 10;
 
     @Option(
@@ -40,8 +40,8 @@ final class CompareOptions extends MeasureOptions {
 
     @Option(
             names = "--figures",
-            description = "Measures the figures of docs/performance.md into target/figures: 3 repetitions, in about 25"
-                    + " minutes. It has its own rows: ledger, default, typed, tls, idle-clients and hosts, and on"
+            description = "Measures the figures of docs/performance.md into target/figures: 3 repetitions, in about 45"
+                    + " minutes. It has its own rows: ledger, default, cold, typed, tls, idle-clients and hosts, and on"
                     + " request page-cache and many-groups.")
     private boolean figures;
 
@@ -106,7 +106,7 @@ final class CompareOptions extends MeasureOptions {
             description =
                     "Where results and report lie (default: target/compare, or target/compare-quick, from where you"
                         + " are): a file of results and a log for each process, under the name of its row, and"
-                        + " report.html. What is there is not measured again: the same command goes on where it was"
+                        + " report.md. What is there is not measured again: the same command goes on where it was"
                         + " interrupted, more --reps add to what there is, and to measure anew give another directory"
                         + " or delete this one.")
     private @Nullable Path directory;
@@ -116,7 +116,7 @@ final class CompareOptions extends MeasureOptions {
             paramLabel = "JAR",
             description =
                     "The balsa-benchmarks.jar of an earlier commit. Its nodes and client are the baseline: they take"
-                        + " turns with these under this build's load generator, and earlier.md says for each cell of"
+                        + " turns with these under this build's load generator, and the report says for each cell of"
                         + " load how many times better this build is (default: none).")
     private @Nullable Path earlierJar;
 

@@ -3,6 +3,7 @@ package io.balsa.benchmarks.compare;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.process.ProcessCluster;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -15,16 +16,20 @@ import java.util.stream.Stream;
 record FigureRow(Part part, boolean isTiny) implements Row {
     static final String AERON = "aeron";
 
+    /** Which of them is faster depends on the machine and on the load, so each figure is that of the better one. */
+    private static final List<String> RIVAL_MODES = List.of("shared-yield", "dedicated-yield");
+
     private static final String LOAD = "load --processes --state-kb 64 ";
     private static final String PACES = "--window 1,4096 --rate 20000";
 
-    /** The ledger does not extend its warm-up while the JIT compilers work, as a load does. */
-    private static final int LEDGER_WARMUP_FACTOR = 4;
+    /** Hosts are warmed up before each of their loads. */
+    private static final int HOSTS_WARMUP_DIVISOR = 4;
 
     /** In the order in which they run. */
     enum Part {
         LEDGER,
         DEFAULT,
+        COLD,
         TYPED,
         TLS,
         IDLE_CLIENTS,
@@ -59,7 +64,8 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     @Override
     public boolean isFor(Peer peer) {
-        boolean hasRival = part == Part.LEDGER || part == Part.DEFAULT || part == Part.PAGE_CACHE;
+        boolean hasRival = EnumSet.of(Part.LEDGER, Part.DEFAULT, Part.COLD, Part.PAGE_CACHE)
+                .contains(part);
         return isOurs(peer) || (hasRival && peer.name().equals(AERON));
     }
 
@@ -69,7 +75,17 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     @Override
     public List<String> modes(Peer peer, List<String> some) {
-        return List.of(isOurs(peer) ? ProcessCluster.distributed(peer).usualMode() : some.getFirst());
+        if (isOurs(peer)) {
+            return List.of(ProcessCluster.distributed(peer).usualMode());
+        }
+        return part == Part.DEFAULT ? RIVAL_MODES : List.of(some.getFirst());
+    }
+
+    /** Huge pages speed up Aeron Cluster's ledger, so both systems get them there. */
+    @Override
+    public List<String> jvmFlags() {
+        boolean isLinux = System.getProperty("os.name").equals("Linux");
+        return part == Part.LEDGER && isLinux ? List.of("-XX:+UseTransparentHugePages") : List.of();
     }
 
     @Override
@@ -77,10 +93,10 @@ record FigureRow(Part part, boolean isTiny) implements Row {
         String line = switch (part) {
             case LEDGER -> "ledger " + (isTiny ? "--accounts 5000 --rate 200" : "--accounts 10000000 --rate 20000");
             case DEFAULT, PAGE_CACHE -> LOAD + PACES;
-            case TYPED -> LOAD + "--window 4096";
+            case TYPED, COLD -> LOAD + "--window 4096";
             case TLS -> LOAD + "--window 4096 --tls";
             case IDLE_CLIENTS -> LOAD + "--window 1 --idle-clients " + (isTiny ? 3 : 200);
-            case HOSTS -> "rows groups --parts throughput --groups " + (isTiny ? 12 : 1000);
+            case HOSTS -> "rows groups --parts idle,throughput --groups " + (isTiny ? 12 : 1000);
             case MANY_GROUPS -> "rows groups --parts idle,kill --groups " + (isTiny ? 12 : 10_000);
         };
         return List.of((line + " --durability " + (part == Part.PAGE_CACHE ? "page-cache" : "fsync")).split(" ", -1));
@@ -103,7 +119,11 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     @Override
     public int warmupS(int asked) {
-        return part == Part.LEDGER && !isTiny ? LEDGER_WARMUP_FACTOR * asked : asked;
+        return switch (part) {
+            case COLD -> 0;
+            case HOSTS, MANY_GROUPS -> Math.ceilDiv(asked, HOSTS_WARMUP_DIVISOR);
+            default -> asked;
+        };
     }
 
     @Override
@@ -115,11 +135,12 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     @Override
     public int expectedS(Peer peer, int warmupS, int seconds) {
         return switch (part) {
-            case LEDGER -> 35 + 5 * warmupS + 2 * seconds;
-            case DEFAULT, PAGE_CACHE -> 6 + 6 * warmupS + 3 * seconds;
-            case TYPED, TLS -> 6 + 6 * warmupS + seconds;
-            case IDLE_CLIENTS -> 16 + 8 * warmupS + 3 * seconds;
-            case HOSTS -> 15 + 4 * warmupS + 4 * seconds;
+            case LEDGER -> 60 + 2 * warmupS + 3 * seconds;
+            case DEFAULT, PAGE_CACHE -> 6 + 3 * warmupS + 3 * seconds;
+            case COLD -> 6 + seconds;
+            case TYPED, TLS -> 6 + 3 * warmupS + seconds;
+            case IDLE_CLIENTS -> 16 + 2 * warmupS + 5 * seconds;
+            case HOSTS -> 30 + 2 * warmupS + 6 * seconds;
             case MANY_GROUPS -> 120 + warmupS + 2 * seconds;
         };
     }

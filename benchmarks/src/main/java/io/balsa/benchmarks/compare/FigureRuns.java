@@ -8,6 +8,7 @@ import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadReport;
 import io.balsa.benchmarks.load.LoadReport.PaceReport;
 import io.balsa.benchmarks.load.Measured;
+import io.balsa.benchmarks.load.WarmUp;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -15,58 +16,73 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * The saved runs of one system in one {@link FigureRow}, as named values: a column of a table.
+ * The saved runs of one system in some {@link FigureRow}s, as named values: a column of a table.
  *
  * @param aborted runs that ended without a report, even if they were repeated later
  */
-record FigureRuns(String title, List<FindingsReport.Found> runs, int aborted) {
+record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, int aborted) {
     static final String FAILED = "failed commands";
     static final String NONE = "–";
+    static final String ACCOUNTS = "accounts";
+    static final String RATE = "rate";
 
-    private static final String COMPILING = "compiling";
+    private static final String COMPILING = WarmUp.STILL_COMPILING;
     private static final MathContext DIGITS = new MathContext(3);
     private static final double US_PER_MS = 1000;
 
-    static FigureRuns read(Path directory, Part part, String peer, String title) throws IOException {
-        List<FindingsReport.Found> runs = new ArrayList<>();
+    static FigureRuns read(Path directory, List<Part> parts, String peer, String title) throws IOException {
+        Map<String, List<FindingsReport.Found>> byMode = new TreeMap<>();
         int aborted = 0;
-        Path folder = directory.resolve(part.id());
-        if (Files.isDirectory(folder)) {
+        for (Part part : parts) {
+            Path folder = directory.resolve(part.id());
+            if (!Files.isDirectory(folder)) {
+                continue;
+            }
             try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, peer + "-*.{json,failed}")) {
                 for (Path file : files) {
                     if (file.toString().endsWith(".json")) {
-                        runs.add(read(part, file));
+                        String mode = file.getFileName().toString().replaceFirst("-\\d+\\.json$", "");
+                        byMode.computeIfAbsent(mode, _ -> new ArrayList<>()).add(read(part, file));
                     } else {
                         aborted += Files.readAllLines(file).size();
                     }
                 }
             }
         }
-        return new FigureRuns(title, runs, aborted);
+        return new FigureRuns(title, byMode, aborted);
     }
 
     private static FindingsReport.Found read(Part part, Path file) throws IOException {
         return switch (part) {
-            case LEDGER -> {
-                LedgerCommand.Run run = ReportFiles.read(file, LedgerCommand.Report.class)
-                        .runs()
-                        .values()
-                        .iterator()
-                        .next()
-                        .getFirst();
-                yield new FindingsReport.Found(run.values(), run.timeline());
-            }
+            case LEDGER -> ledger(ReportFiles.read(file, LedgerCommand.Report.class));
+            case COLD -> cold(ReportFiles.read(file, LoadReport.class));
             case HOSTS, MANY_GROUPS -> hosts(ReportFiles.read(file, FindingsReport.class));
             case DEFAULT, TYPED, TLS, IDLE_CLIENTS, PAGE_CACHE -> load(ReportFiles.read(file, LoadReport.class));
         };
+    }
+
+    private static FindingsReport.Found ledger(LedgerCommand.Report report) {
+        LedgerCommand.Run run = report.runs().values().iterator().next().getFirst();
+        Map<String, Double> values = new HashMap<>(run.values());
+        values.put(ACCOUNTS, (double) report.accounts());
+        values.put(RATE, (double) report.ratePerSec());
+        return new FindingsReport.Found(values, run.timeline());
+    }
+
+    private static FindingsReport.Found cold(LoadReport report) {
+        return new FindingsReport.Found(
+                Map.of(FAILED, 0.0, "cold throughput", report.paces().getFirst().throughput()), Map.of());
     }
 
     private static FindingsReport.Found hosts(FindingsReport report) {
@@ -105,41 +121,61 @@ record FigureRuns(String title, List<FindingsReport.Found> runs, int aborted) {
         Map.of(" p50", pace.p50Us(), " p99", pace.p99Us(), " p99.9", pace.p999Us())
                 .forEach((key, us) -> values.put(name + key, isOverloaded ? Double.POSITIVE_INFINITY : us / US_PER_MS));
         values.put(name + " throughput", pace.throughput());
-        Optional.ofNullable(pace.diskBytes()).ifPresent(bytes -> values.put(name + " written", bytes));
-        Optional.ofNullable(pace.syncs()).ifPresent(syncs -> values.put(name + " syncs", syncs));
+        if (!isOverloaded) {
+            Optional.ofNullable(pace.diskBytes()).ifPresent(bytes -> values.put(name + " written", bytes));
+            Optional.ofNullable(pace.syncs()).ifPresent(syncs -> values.put(name + " syncs", syncs));
+        }
+    }
+
+    List<FindingsReport.Found> runs() {
+        return byMode.values().stream().flatMap(List::stream).toList();
     }
 
     boolean wasRun() {
-        return !runs.isEmpty() || aborted > 0;
+        return !byMode.isEmpty() || aborted > 0;
     }
 
-    private List<Double> values(String name) {
+    private static List<Double> values(List<FindingsReport.Found> runs, String name) {
         return runs.stream()
                 .map(run -> run.values().get(name))
                 .filter(Objects::nonNull)
                 .toList();
     }
 
-    /** The median, and the range unless all runs agree. */
+    /** Of the best mode for that value: the median, and the range unless all runs agree. */
     String spread(String name) {
-        if (values(name).isEmpty()) {
-            return NONE;
-        }
-        Spread spread = Spread.of(values(name));
+        int sign = name.endsWith("throughput") ? -1 : 1;
+        return byMode.values().stream()
+                .map(runs -> values(runs, name))
+                .filter(values -> !values.isEmpty())
+                .map(Spread::of)
+                .min(Comparator.comparingDouble(spread -> sign * spread.median()))
+                .map(FigureRuns::text)
+                .orElse(NONE);
+    }
+
+    private static String text(Spread spread) {
         String range = " (" + number(spread.least()) + "–" + number(spread.most()) + ")";
         return number(spread.median()) + (spread.least() < spread.most() ? range : "");
     }
 
     /** The sum of all runs, because a median would hide the one that went wrong. */
     String failures() {
-        double sum = values(FAILED).stream().mapToDouble(Double::doubleValue).sum();
+        double sum =
+                values(runs(), FAILED).stream().mapToDouble(Double::doubleValue).sum();
         String count = Double.isNaN(sum) ? "at least 1" : String.format(Locale.ROOT, "%,.0f", sum);
-        return (runs.isEmpty() ? NONE : count) + (aborted == 0 ? "" : "; aborted runs: " + aborted);
+        return (byMode.isEmpty() ? NONE : count) + (aborted == 0 ? "" : "; aborted runs: " + aborted);
+    }
+
+    /** Runs whose warm-up did not come to an end. */
+    int compiling() {
+        return Collections.frequency(values(runs(), COMPILING), 1.0);
     }
 
     String count() {
-        int compiling = values(COMPILING).size();
-        return runs.size() + (compiling == 0 ? "" : ", " + compiling + " still compiling");
+        return byMode.values().stream().mapToInt(List::size).max().orElse(0)
+                + (byMode.size() > 1 ? " in each mode" : "")
+                + (compiling() == 0 ? "" : ", " + compiling() + " still compiling");
     }
 
     private static String number(double value) {

@@ -16,7 +16,11 @@ import java.util.function.Function;
 record FigureTable(String page, String name, String title, List<Column> columns, String lines) {
     static final String PERFORMANCE = "docs/performance.md";
 
-    private static final String README = "README.md";
+    static final String README = "README.md";
+
+    /** The page of a table that is only in {@code figures.md}. */
+    static final String UNPUBLISHED = "";
+
     private static final String LOAD_HEADLINE = """
         commands/s, 4096 in flight = window-4096 throughput
         p50 with one in flight, ms = window-1 p50
@@ -40,12 +44,18 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                 """);
 
     static final List<FigureTable> ALL = List.of(
-            new FigureTable(README, "ledger", "a ledger of ten million accounts", both(Part.LEDGER), """
-                transfers/s, 4096 in flight = commands/s
-                p99 at 20,000/s, ms = no snapshot, p99 ms
-                longest latency through a snapshot, ms = through a snapshot, max ms
+            new FigureTable(README, "headline", "with `fsync`", both(Part.LEDGER, Part.DEFAULT, Part.COLD), """
+                ledger: transfers/s = commands/s
+                ledger: p99 at 20,000/s, ms = no snapshot, p99 ms
+                ledger: longest latency through a snapshot, ms = through a snapshot, max ms
+                ledger: restart of a follower, s = restart, s
+                ledger: heap, MiB = heap, MiB
+                256 bytes: commands/s = window-4096 throughput
+                256 bytes: commands/s in the first ten seconds = cold throughput
+                256 bytes: p50 with one in flight, ms = window-1 p50
+                256 bytes: p50 at 20,000/s, ms = rate-20000 p50
+                256 bytes: p99 at 20,000/s, ms = rate-20000 p99
                 """),
-            new FigureTable(README, "default", "commands of 256 bytes", both(Part.DEFAULT), LOAD_HEADLINE),
             LEDGER,
             new FigureTable(PERFORMANCE, "default", "`fsync`", both(Part.DEFAULT), LOAD_HEADLINE + """
                 p99.9 at 20,000/s, ms = rate-20000 p99.9
@@ -54,13 +64,19 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                 """),
             new FigureTable(
                     PERFORMANCE,
+                    "cold",
+                    "new processes, `fsync`",
+                    both(Part.COLD),
+                    "commands/s in the first ten seconds, 4096 in flight = cold throughput"),
+            new FigureTable(
+                    PERFORMANCE,
                     "paths",
                     "Balsa with `fsync`",
                     List.of(
-                            new Column(Part.TYPED, Results.OURS, "typed, with futures"),
-                            new Column(Part.TLS, Results.OURS, "bytes over TLS")),
+                            new Column(List.of(Part.TYPED), Results.OURS, "typed, with futures"),
+                            new Column(List.of(Part.TLS), Results.OURS, "bytes over TLS")),
                     "commands/s, 4096 in flight = window-4096 throughput"),
-            new FigureTable(PERFORMANCE, "page-cache", "`page-cache`", both(Part.PAGE_CACHE), LOAD_HEADLINE),
+            new FigureTable(UNPUBLISHED, "page-cache", "`page-cache`", both(Part.PAGE_CACHE), LOAD_HEADLINE),
             new FigureTable(PERFORMANCE, "idle-clients", "200 idle clients", ours(Part.IDLE_CLIENTS), """
                 all three nodes without commands, % of a processor = idle nodes
                 the clients' process, % of a processor = idle clients
@@ -72,8 +88,9 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                 commands/s, one in flight in each group = fsync, all x window 1, commands/s
                 commands/s, 64 in flight in each group = fsync, all x window 64, commands/s
                 elections = fsync, elections
+                heap of an idle replica, KiB = idle, heap KiB/replica
                 """),
-            new FigureTable(PERFORMANCE, "many-groups", "10,000 groups", ours(Part.MANY_GROUPS), """
+            new FigureTable(UNPUBLISHED, "many-groups", "10,000 groups", ours(Part.MANY_GROUPS), """
                 creating them, s = created and led after, s
                 an idle host, % of a processor = idle, % of one processor, busiest host
                 heap of an idle replica, KiB = idle after use, heap KiB/replica
@@ -82,20 +99,22 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                 after the restart, leaders are spread evenly, s = restart, leaders within 10 % after s
                 """));
 
-    record Column(Part part, String peer, String title) {}
+    record Column(List<Part> parts, String peer, String title) {}
 
     private static List<Column> ours(Part part) {
         return both(part).subList(0, 1);
     }
 
-    private static List<Column> both(Part part) {
-        return List.of(new Column(part, Results.OURS, "Balsa"), new Column(part, FigureRow.AERON, "Aeron Cluster"));
+    private static List<Column> both(Part... parts) {
+        return List.of(
+                new Column(List.of(parts), Results.OURS, "Balsa"),
+                new Column(List.of(parts), FigureRow.AERON, "Aeron Cluster"));
     }
 
     List<FigureRuns> read(Path directory) throws IOException {
         List<FigureRuns> all = new ArrayList<>();
         for (Column column : columns) {
-            all.add(FigureRuns.read(directory, column.part, column.peer, column.title));
+            all.add(FigureRuns.read(directory, column.parts, column.peer, column.title));
         }
         return all;
     }

@@ -20,9 +20,7 @@ record Figures(Path directory) {
 
     void begin(int seconds, boolean isTiny) throws IOException {
         if (!Files.exists(directory.resolve(SETUP))) {
-            // Mount options can name local paths.
-            String machine = Machine.line().replaceFirst(" \\([^(]*\\)$", "");
-            ReportFiles.write(directory.resolve(SETUP), new Setup(machine, seconds, isTiny));
+            ReportFiles.write(directory.resolve(SETUP), new Setup(Machine.words(), seconds, isTiny));
         }
     }
 
@@ -31,7 +29,7 @@ record Figures(Path directory) {
         StringBuilder tables = new StringBuilder();
         for (FigureTable table : FigureTable.ALL) {
             String text = table.markdown(directory);
-            if (table.page().equals(FigureTable.PERFORMANCE) && !text.isEmpty()) {
+            if (!table.page().equals(FigureTable.README) && !text.isEmpty()) {
                 tables.append('\n').append(text);
             }
         }
@@ -48,9 +46,13 @@ record Figures(Path directory) {
                 pages,
                 checkout.resolve(FigureTable.PERFORMANCE),
                 "machine",
-                "Each measurement took %d s. The machine: %s.\n".formatted(setup.seconds, setup.machine));
+                "%s Each measurement took %d s.\n".formatted(setup.machine, setup.seconds));
         for (FigureTable table : FigureTable.ALL) {
             String text = table.markdown(directory);
+            if (table.page().equals(FigureTable.UNPUBLISHED)) {
+                continue;
+            }
+            requireWarm(table);
             if (text.isEmpty()) {
                 out.println("no results, so unchanged: " + table.name() + " in " + table.page());
             } else {
@@ -61,6 +63,14 @@ record Figures(Path directory) {
             out.println("wrote " + Files.writeString(page.getKey(), page.getValue()));
         }
         plot(checkout.resolve("docs"));
+    }
+
+    private void requireWarm(FigureTable table) throws IOException {
+        if (table.read(directory).stream().anyMatch(runs -> runs.compiling() > 0)) {
+            throw new IllegalArgumentException("a run of the table '" + table.name()
+                    + "' was still compiling; delete its JSON file and run --figures again, or start over with"
+                    + " a longer --warmup");
+        }
     }
 
     private Setup setup() throws IOException {

@@ -9,8 +9,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The tables of the {@link PercentileRow}s and of the machine's jitter. Figures are medians of the repetitions. */
@@ -19,20 +17,21 @@ final class PercentileTables {
 
     private final Results results;
     private final int p99LimitUs;
-    private final Table latencies = new Table("Latency in µs", withPercentiles("path", "load", "system", "commands/s"));
-    private final Table limits;
-    private final Table jitter = new Table("The idle machine's jitter in µs", withPercentiles("step"));
+    private final MarkdownTable latencies =
+            new MarkdownTable("Latency in µs", withPercentiles("path", "load", "system", "commands/s"));
+    private final MarkdownTable limits;
+    private final MarkdownTable jitter = new MarkdownTable("The idle machine's jitter in µs", withPercentiles("step"));
 
     PercentileTables(Results results, int p99LimitUs) {
         this.results = results;
         this.p99LimitUs = p99LimitUs;
-        this.limits = new Table(
+        this.limits = new MarkdownTable(
                 "The highest measured rate with a p99 of at most " + CellTables.number(p99LimitUs) + " µs",
                 List.of("path", "system", "commands/s"));
         for (PercentileRow row : PercentileRow.values()) {
             add(row);
         }
-        results.floors().jitter().us().forEach((step, us) -> jitter.add(List.of(step), us));
+        results.floors().jitter().us().forEach((step, us) -> jitter.add(List.of(step), numbers(us.stream())));
     }
 
     private static List<String> withPercentiles(String... first) {
@@ -49,8 +48,7 @@ final class PercentileTables {
             }
         }
         if (!row.comparesCollectors()) {
-            results.peers(row.id())
-                    .forEach(peer -> limits.add(List.of(row.title(), peer, highestRate(row, peer)), List.of()));
+            results.peers(row.id()).forEach(peer -> limits.add(row.title(), peer, highestRate(row, peer)));
         }
     }
 
@@ -68,9 +66,7 @@ final class PercentileTables {
                 : CellTables.number(cell.spread(Metric.THROUGHPUT).median());
         latencies.add(
                 List.of(row.title(), pace.replace('-', ' '), system, throughput),
-                LoadReport.PERCENTILES.stream()
-                        .map(percentile -> us(cell, percentile))
-                        .toList());
+                numbers(LoadReport.PERCENTILES.stream().map(percentile -> us(cell, percentile))));
     }
 
     /** A repetition that was overloaded at this rate, or at a lower one, counts as infinitely slow. */
@@ -98,48 +94,10 @@ final class PercentileTables {
     }
 
     String markdown() {
-        return join(Table::markdown);
+        return latencies.text() + limits.text() + jitter.text();
     }
 
-    String html() {
-        return join(Table::html);
-    }
-
-    private String join(Function<Table, String> format) {
-        return Stream.of(latencies, limits, jitter)
-                .filter(table -> !table.lines().isEmpty())
-                .map(format)
-                .collect(Collectors.joining());
-    }
-
-    private record Table(String title, List<String> head, List<List<String>> lines) {
-        Table(String title, List<String> head) {
-            this(title, head, new ArrayList<>());
-        }
-
-        void add(List<String> labels, List<Double> figures) {
-            Stream<String> numbers =
-                    figures.stream().map(figure -> Double.isFinite(figure) ? CellTables.number(figure) : "–");
-            lines.add(Stream.concat(labels.stream(), numbers).toList());
-        }
-
-        String markdown() {
-            StringBuilder text = new StringBuilder("\n**" + title + "**\n\n| " + String.join(" | ", head) + " |\n");
-            text.append("|---".repeat(head.size())).append("|\n");
-            lines.forEach(
-                    line -> text.append("| ").append(String.join(" | ", line)).append(" |\n"));
-            return text.toString();
-        }
-
-        String html() {
-            String body = lines.stream().map(line -> htmlLine("td", line)).collect(Collectors.joining());
-            return "<h2>" + Html.escaped(title) + "</h2><table>" + htmlLine("th", head) + body + "</table>";
-        }
-
-        private static String htmlLine(String tag, List<String> cells) {
-            return cells.stream()
-                    .map(cell -> "<%s>%s</%s>".formatted(tag, Html.escaped(cell), tag))
-                    .collect(Collectors.joining("", "<tr>", "</tr>"));
-        }
+    private static Stream<String> numbers(Stream<Double> figures) {
+        return figures.map(figure -> Double.isFinite(figure) ? CellTables.number(figure) : "–");
     }
 }

@@ -2,264 +2,145 @@ package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.command.Machine;
 import io.balsa.benchmarks.command.Spread;
-import io.balsa.benchmarks.command.Subject;
 import io.balsa.benchmarks.floor.FloorReport;
 import io.balsa.server.cluster.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** One HTML page that needs nothing else: tables and charts of every row, floors, versions, settings and the machine. */
+/** The report of a comparison, in Markdown: the tables of every row, floors, versions, settings and the machine. */
 final class Report {
+    static final String FILE = "report.md";
+
+    private static final String TIMELINE = "timeline.svg";
     private static final String HEAD = """
-        <!DOCTYPE html><html lang="en"><head><meta charset="utf-8"><title>Balsa beside its peers</title><style>
-        body{font:15px/1.5 system-ui,sans-serif;max-width:1100px;margin:2em auto;padding:0 1em;color:#1b1b1b;background:#fff}
-        table{border-collapse:collapse;margin:1em 0;font-size:13px}td,th{border:1px solid #ccc;padding:.25em .6em;text-align:right}
-        td:first-child,th:first-child{text-align:left}th{background:#f3f3f3}.best{font-weight:600}.note{color:#666}td .note{white-space:nowrap;display:block}
-        svg{max-width:100%;height:auto}svg text{font:12px system-ui,sans-serif;fill:#333}.grid{stroke:#ddd}
-        .bar{fill:#0b6e4f}.bar.other{fill:#9aa5b1}
-        </style></head><body><h1>Balsa beside its peers</h1>
+        # Balsa beside its peers
+
+        Three nodes of each system and one client on one machine, in one process unless the row says otherwise, one system at a time and in turn.
+        Every answer was given after a majority had the command and the leader had applied it. Figures are medians of the repetitions, with their range
+        in brackets, and × says how many times better Balsa is. Page-cache durability survives the end of a process, not a power cut. Processor time is
+        that of all nodes and the client, with compilation and collections. Raw histograms (.hdr), samples (.json) and logs lie beside this page, by row.
+
         """;
 
     private final Results results;
-    private final StringBuilder html = new StringBuilder(HEAD);
+    private final StringBuilder text = new StringBuilder(HEAD);
 
     private Report(Results results) {
         this.results = results;
     }
 
-    /** Writes {@code report.html}, {@code table.md} of the closed loops, {@code cells.md}, {@code percentiles.md} and {@code timeline.svg} there. */
-    static void write(Results results, PercentileTables percentiles, Path directory) throws IOException {
+    /** @param summary the tables that come first */
+    static void write(Results results, String summary, Path directory) throws IOException {
         Files.createDirectories(directory);
-        Files.writeString(directory.resolve("report.html"), new Report(results).page(percentiles));
-        Files.writeString(directory.resolve("percentiles.md"), percentiles.markdown());
         String timeline = TimelineChart.svg(results);
         if (!timeline.isEmpty()) {
-            Files.writeString(directory.resolve("timeline.svg"), Chart.file(timeline));
+            Files.writeString(directory.resolve(TIMELINE), timeline);
         }
-        Files.writeString(directory.resolve("table.md"), SummaryTable.markdown(results));
-        Files.writeString(directory.resolve("cells.md"), new CellTables(results).text());
+        String plot = timeline.isEmpty() ? "" : "\n![Latency over time](" + TIMELINE + ")\n";
+        Files.writeString(directory.resolve(FILE), new Report(results).page(summary + plot));
     }
 
-    private String page(PercentileTables percentiles) {
-        html.append("<p class=\"note\">Three nodes of each system and one client on one machine, in one process unless"
-            + " the row says otherwise, one system at a time and in turn. Every answer was given after a majority had"
-            + " the command and the leader had applied it. Medians of the repetitions, ranges in brackets, each system"
-            + " in its best mode for the cell; &times; says how many times better Balsa is. Page-cache durability"
-            + " survives the end of a process, not a power cut. Processor time is that of all nodes and the client,"
-            + " with compilation and collections. Raw histograms (.hdr), samples (.json) and logs lie beside this"
-            + " page, by row.</p>");
-
-        machine();
-        floors();
-        html.append(percentiles.html()).append(TimelineChart.svg(results));
-        results.loadRows().forEach(this::row);
+    private String page(String summary) {
+        text.append(summary).append("\n## Each system in its best mode\n").append(new CellTables(results).text());
         results.findingsRows().forEach(this::findings);
+        text.append("\n## All modes\n");
+        results.loadRows().forEach(this::modes);
+        text.append("\n## Conditions\n");
         failures();
+        floors();
         settings();
-        return html.append("</body></html>\n").toString();
-    }
-
-    /** Who reads medians is to know whose runs are missing in them, or were repeated. */
-    private void failures() {
-        if (results.failures().isEmpty()) {
-            return;
-        }
-        html.append("<h2>Runs that failed</h2><table><tr><th>run</th><th>times</th></tr>");
-        results.failures()
-                .forEach((run, times) ->
-                        html.append("<tr><td>" + Html.escaped(run) + "</td><td>" + times + "</td></tr>"));
-        html.append("</table>");
-    }
-
-    private void machine() {
-        html.append("<h2>Machine</h2><table>");
-        Map<String, String> facts = Machine.describe();
-        facts.put(
-                "flags of every process", String.join(" ", Job.HEAP) + " " + String.join(" ", JavaCommand.inherited()));
-        facts.forEach((name, value) -> html.append("<tr><td>")
-                .append(Html.escaped(name))
-                .append("</td><td>")
-                .append(Html.escaped(value))
-                .append("</td></tr>"));
-        html.append("</table>");
-    }
-
-    private void floors() {
-        Map<String, FloorReport> byMoment = results.floors().byMoment();
-        if (byMoment.isEmpty()) {
-            return;
-        }
-        html.append("<h2>Floors</h2><table><tr><th>what the machine takes</th>");
-        byMoment.keySet().forEach(moment -> html.append("<th>" + moment + "</th>"));
-        html.append("</tr>");
-        FloorReport first = byMoment.values().iterator().next();
-        first.p50Us()
-                .keySet()
-                .forEach(name ->
-                        floor(name + ", p50 µs", report -> report.p50Us().get(name)));
-        first.perSec()
-                .keySet()
-                .forEach(name ->
-                        floor(name + ", per second", report -> report.perSec().get(name)));
-        html.append("</table>");
-    }
-
-    private void floor(String name, java.util.function.Function<FloorReport, Double> value) {
-        html.append("<tr><td>").append(Html.escaped(name)).append("</td>");
-        for (FloorReport report : results.floors().byMoment().values()) {
-            Double found = value.apply(report);
-            html.append("<td>" + (found == null ? "–" : CellTables.number(found)) + "</td>");
-        }
-        html.append("</tr>");
-    }
-
-    private void row(LoadRow row) {
-        html.append("<h2>" + Html.escaped(row.title()) + ", " + row.payload() + " bytes</h2>");
-        for (String pace : results.paces(row.id())) {
-            html.append("<h3>" + pace.replace('-', ' ') + "</h3>");
-            table(row, pace);
-        }
-        for (String pace : results.paces(row.id())) {
-            if (pace.equals("window-1")) {
-                html.append("<h3>latency by percentile, window 1</h3>").append(curves(row, pace));
-            } else if (!row.isOpen()) {
-                html.append("<h3>commands per second, " + pace.replace('-', ' ') + "</h3>")
-                        .append(bars(row, pace));
-            }
-        }
-        if (results.paces(row.id()).stream().anyMatch(pace -> pace.startsWith("rate"))) {
-            html.append("<h3>latency at rising rates, to the knee</h3>").append(knee(row));
-        }
+        machine();
+        return text.toString();
     }
 
     private void findings(Row row) {
         Map<String, Map<String, Map<Integer, Double>>> found = results.found(row.id());
-        html.append("<h2>" + Html.escaped(row.title()) + "</h2><table><tr><th></th>");
-        found.keySet().forEach(peer -> html.append("<th>" + Html.escaped(peer) + "</th>"));
-        html.append("</tr>");
-        Set<String> names = new LinkedHashSet<>();
-        found.values().forEach(ofPeer -> names.addAll(ofPeer.keySet()));
-        for (String name : names) {
-            html.append("<tr><td>" + Html.escaped(name) + "</td>");
-            for (Map<String, Map<Integer, Double>> ofPeer : found.values()) {
-                Map<Integer, Double> values = ofPeer.get(name);
-                html.append("<td>" + (values == null ? "–" : spread(Spread.of(values.values()))) + "</td>");
-            }
-            html.append("</tr>");
-        }
-        html.append("</table>");
+        MarkdownTable table = new MarkdownTable(row.title(), "", found.keySet().stream());
+        found.values().stream()
+                .flatMap(ofPeer -> ofPeer.keySet().stream())
+                .distinct()
+                .forEach(name -> table.add(
+                        List.of(name),
+                        found.values().stream()
+                                .map(ofPeer -> ofPeer.get(name))
+                                .map(values -> values == null ? "–" : spread(Spread.of(values.values())))));
+        text.append(table.text());
     }
 
-    private void table(LoadRow row, String pace) {
-        html.append("<table><tr><th>system and mode</th><th>commands/s</th><th>p50 µs</th><th>p99 µs</th><th>p99.9"
-                + " µs</th><th>processor µs/command</th><th>of the busiest thread</th><th>bytes allocated per"
-                + " command</th><th>runs</th></tr>");
-        for (String peer : results.peers(row.id())) {
-            Optional<Cell> best = results.best(row.id(), peer, pace, Metric.of(pace));
-            for (Cell cell : results.cells(row.id(), peer, pace)) {
-                boolean isBest = best.isPresent() && best.get().mode().equals(cell.mode());
-                html.append(isBest ? "<tr class=\"best\">" : "<tr>");
-                html.append("<td>" + Html.escaped(peer + " " + cell.mode()) + "</td>");
-                for (Metric metric : Metric.values()) {
-                    html.append("<td>" + spread(cell.spread(metric)) + "</td>");
+    private void modes(LoadRow row) {
+        MarkdownTable table = new MarkdownTable(
+                row.title() + ", " + row.payload() + " bytes",
+                "load",
+                Stream.concat(
+                        Stream.of("system and mode", "runs", "bytes allocated per command"),
+                        Stream.of(Metric.values()).map(Metric::title)));
+        for (String pace : results.paces(row.id())) {
+            for (String peer : results.peers(row.id())) {
+                for (Cell cell : results.cells(row.id(), peer, pace)) {
+                    table.add(
+                            List.of(
+                                    pace.replace('-', ' '),
+                                    peer + " " + cell.mode(),
+                                    cell.runs().size() + (cell.isValid() ? "" : ", beyond the knee"),
+                                    cell.allocated().map(Report::spread).orElse("–")),
+                            Stream.of(Metric.values()).map(metric -> spread(cell.spread(metric))));
                 }
-                html.append("<td>" + cell.allocated().map(Report::spread).orElse("–") + "</td>");
-                html.append("<td>" + cell.runs().size() + (cell.isValid() ? "" : ", beyond the knee") + "</td></tr>");
             }
         }
-        html.append("</table>");
+        text.append(table.text());
     }
 
     private static String spread(Spread spread) {
         if (Double.isNaN(spread.median())) {
             return "–";
         }
-        String median = CellTables.number(spread.median());
-        return spread.least() == spread.most()
-                ? median
-                : median + " <span class=\"note\">(" + CellTables.number(spread.least()) + "–"
-                        + CellTables.number(spread.most()) + ")</span>";
+        return spread.least() == spread.most() ? CellTables.number(spread.median()) : CellTables.text(spread);
     }
 
-    private String curves(LoadRow row, String pace) {
-        Chart chart = new Chart("percentile", "µs");
-        for (double[] tick : new double[][] {{0, 0}, {1, 90}, {2, 99}, {3, 99.9}, {4, 99.99}}) {
-            chart.tick(tick[0], tick[1] == 0 ? "0" : Double.toString(tick[1]).replaceFirst("\\.0$", ""));
-        }
-        for (String peer : results.peers(row.id())) {
-            results.best(row.id(), peer, pace, Metric.of(pace))
-                    .ifPresent(cell -> chart.add(
-                            peer + " " + cell.mode(),
-                            cell.middle().curve().stream()
-                                    .filter(point -> point[0] < 100)
-                                    .map(point -> new double[] {-Math.log10(1 - point[0] / 100), point[1]})
-                                    .toList()));
-        }
-        return chart.isEmpty() ? "" : chart.svg();
+    /** A reader of medians has to know which runs are missing from them, or were repeated. */
+    private void failures() {
+        MarkdownTable table = new MarkdownTable("Runs that failed", List.of("run", "times"));
+        results.failures().forEach((run, times) -> table.add(run, times.toString()));
+        text.append(table.text());
     }
 
-    private String knee(LoadRow row) {
-        Chart chart = new Chart("commands per second offered (each doubling is a step)", "p99.9 µs");
-        List<String> paces = results.paces(row.id());
-        for (int at = 0; at < paces.size(); at++) {
-            chart.tick(at, paces.get(at).replaceFirst("rate-", ""));
-        }
-        for (String peer : results.peers(row.id())) {
-            List<double[]> points = new java.util.ArrayList<>();
-            for (int at = 0; at < paces.size(); at++) {
-                Optional<Cell> best = results.best(row.id(), peer, paces.get(at), Metric.P999);
-                if (best.isPresent() && best.get().isValid()) {
-                    points.add(new double[] {at, best.get().spread(Metric.P999).median()});
-                }
-            }
-            chart.add(peer, points);
-        }
-        return chart.isEmpty() ? "" : chart.svg();
+    private void floors() {
+        MarkdownTable table =
+                new MarkdownTable("Floors", "what the machine takes", results.floors().byMoment().keySet().stream());
+        addFloors(table, ", p50 µs", FloorReport::p50Us);
+        addFloors(table, ", per second", FloorReport::perSec);
+        text.append(table.text());
     }
 
-    private String bars(LoadRow row, String pace) {
-        List<Cell> cells = results.peers(row.id()).stream()
-                .flatMap(peer -> results.best(row.id(), peer, pace, Metric.of(pace)).stream())
-                .toList();
-        double most = cells.stream()
-                .mapToDouble(cell -> cell.spread(Metric.THROUGHPUT).median())
-                .max()
-                .orElse(1);
-        StringBuilder svg = new StringBuilder("<svg viewBox=\"0 0 760 " + (cells.size() * 28 + 4) + "\" role=\"img\">");
-        for (int at = 0; at < cells.size(); at++) {
-            Cell cell = cells.get(at);
-            double width = cell.spread(Metric.THROUGHPUT).median() / most * 440;
-            svg.append(String.format(
-                    Locale.ROOT,
-                    "<text x=\"170\" y=\"%d\" text-anchor=\"end\">%s</text><rect class=\"bar%s\" x=\"180\" y=\"%d\""
-                            + " width=\"%.1f\" height=\"18\"/><text x=\"%.1f\" y=\"%d\">%s</text>",
-                    at * 28 + 18,
-                    Html.escaped(cell.peer() + " " + cell.mode()),
-                    cell.peer().equals("balsa") ? "" : " other",
-                    at * 28 + 4,
-                    width,
-                    186 + width,
-                    at * 28 + 18,
-                    CellTables.number(cell.spread(Metric.THROUGHPUT).median())));
-        }
-        return svg.append("</svg>").toString();
+    private void addFloors(MarkdownTable table, String unit, Function<FloorReport, Map<String, Double>> values) {
+        List<Map<String, Double>> byMoment =
+                results.floors().byMoment().values().stream().map(values).toList();
+        byMoment.stream()
+                .flatMap(found -> found.keySet().stream())
+                .distinct()
+                .forEach(name -> table.add(
+                        List.of(name + unit),
+                        byMoment.stream()
+                                .map(found -> found.get(name))
+                                .map(value -> value == null ? "–" : CellTables.number(value))));
     }
 
     private void settings() {
-        html.append("<h2>Versions and settings</h2><table><tr><th>system</th><th>version</th><th>settings</th></tr>");
-        results.subjects().stream().map(Report::setting).forEach(html::append);
-        html.append("</table>");
+        MarkdownTable table = new MarkdownTable("Versions and settings", List.of("system", "version", "settings"));
+        results.subjects().forEach(subject -> table.add(subject.peer(), subject.version(), subject.settings()));
+        text.append(table.text());
     }
 
-    private static String setting(Subject subject) {
-        return "<tr><td>" + Html.escaped(subject.peer()) + "</td><td>" + Html.escaped(subject.version()) + "</td><td>"
-                + Html.escaped(subject.settings()) + "</td></tr>";
+    private void machine() {
+        MarkdownTable table = new MarkdownTable("Machine", List.of("part", "value"));
+        Machine.describe().forEach(table::add);
+        table.add(
+                "flags of every process", String.join(" ", Job.HEAP) + " " + String.join(" ", JavaCommand.inherited()));
+        text.append(table.text());
     }
 }

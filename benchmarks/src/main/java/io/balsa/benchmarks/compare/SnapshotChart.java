@@ -3,7 +3,9 @@ package io.balsa.benchmarks.compare;
 import io.balsa.benchmarks.command.FindingsReport.Found;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Plots the ledger's latency through a snapshot: for each system, the run whose longest latency is the median. */
@@ -16,7 +18,18 @@ final class SnapshotChart {
 
     /** An SVG file, or empty if there is no run. */
     static String svg(List<FigureRuns> systems) {
-        Chart chart = new Chart("seconds since the snapshot was requested", "longest latency in each 100 ms, in ms");
+        Optional<Found> any =
+                systems.stream().flatMap(system -> system.runs().stream()).findFirst();
+        if (any.isEmpty()) {
+            return "";
+        }
+        String title = String.format(
+                Locale.ROOT,
+                "A snapshot of %,.0f accounts under %,.0f transfers/s, with fsync",
+                value(any.get(), FigureRuns.ACCOUNTS),
+                value(any.get(), FigureRuns.RATE));
+        Chart chart =
+                new Chart(title, "seconds since the snapshot was requested", "longest latency in each 100 ms, in ms");
         double endS = 1;
         for (FigureRuns system : systems) {
             if (!system.runs().isEmpty()) {
@@ -30,7 +43,7 @@ final class SnapshotChart {
         for (int second = 0; second < endS + stepS; second += stepS) {
             chart.tick(second, Integer.toString(second));
         }
-        return chart.isEmpty() ? "" : Chart.file(chart.svg());
+        return chart.svg();
     }
 
     private static Found median(List<Found> runs) {

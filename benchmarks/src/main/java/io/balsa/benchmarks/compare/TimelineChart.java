@@ -12,7 +12,8 @@ final class TimelineChart {
 
     /** Empty if no timeline was measured. */
     static String svg(Results results) {
-        Chart chart = new Chart(String.format(Locale.ROOT, "time, at %,d commands/s", TimelineRow.RATE), "latency, µs");
+        Chart chart = new Chart(
+                String.format(Locale.ROOT, "Latency at %,d commands/s", TimelineRow.RATE), "time", "latency, µs");
         for (TimelineRow row : TimelineRow.values()) {
             for (Results.Repeated<FindingsReport> run : results.findings().getOrDefault(row.id(), List.of())) {
                 run.report().rows().values().forEach(found -> add(chart, row, found));

@@ -21,11 +21,6 @@ public final class EngineThreads {
                 .toList();
     }
 
-    /** The loops that run now, in the order of the nodes' ids. */
-    public static EngineThreads loops() {
-        return new EngineThreads(name -> name.startsWith(LOOPS));
-    }
-
     /** Loops and the threads of the journals. */
     public static EngineThreads all() {
         return new EngineThreads(name -> name.startsWith(LOOPS) || name.startsWith(JOURNALS));
@@ -35,13 +30,6 @@ public final class EngineThreads {
     public long[] allocatedBytes() {
         return own.stream()
                 .mapToLong(thread -> threads.getThreadAllocatedBytes(thread.threadId()))
-                .toArray();
-    }
-
-    /** Processor time since each began, in nanoseconds. */
-    public long[] cpuNs() {
-        return own.stream()
-                .mapToLong(thread -> threads.getThreadCpuTime(thread.threadId()))
                 .toArray();
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.benchmarks.groups;
 import io.balsa.benchmarks.command.Findings;
 import io.balsa.benchmarks.groups.GroupsSession.Totals;
 import io.balsa.benchmarks.groups.HostMain.Request;
+import io.balsa.benchmarks.load.Plateau;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.process.Ground;
@@ -221,14 +222,21 @@ public final class GroupsRun {
     private double closedLoop(int groups, int window) throws IOException, InterruptedException {
         settle();
         cluster.askAll(Integer.class, Request.CLOSED_LOOP, groups, window);
-        Thread.sleep(plan.warmupS() * 1000L);
-        long beganNs = System.nanoTime();
-        long before = applied();
-        Thread.sleep(plan.seconds() * 1000L);
-        long ns = System.nanoTime() - beganNs;
-        double perSec = (applied() - before) * SECOND_NS / ns;
+        Plateau plateau = new Plateau(plan.warmupS());
+        while (!plateau.isReached() && !plateau.isOverdue()) {
+            plateau.add(rateOver(1));
+        }
+        double perSec = rateOver(plan.seconds());
         findings.find("%s, %d x window %d, commands/s".formatted(durability, groups, window), perSec);
         return perSec;
+    }
+
+    private double rateOver(int seconds) throws IOException, InterruptedException {
+        long beganNs = System.nanoTime();
+        long before = applied();
+        Thread.sleep(seconds * 1000L);
+        long ns = System.nanoTime() - beganNs;
+        return (applied() - before) * SECOND_NS / ns;
     }
 
     private long applied() throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import io.balsa.benchmarks.load.Measured;
 import io.balsa.benchmarks.load.Pace;
 import io.balsa.benchmarks.load.Sender;
 import io.balsa.benchmarks.load.SteadyLoad;
+import io.balsa.benchmarks.load.WarmUp;
 import io.balsa.benchmarks.peer.Accounts;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Spec;
@@ -30,7 +31,6 @@ final class LedgerRun {
     private static final Pace PEAK = Pace.closed(4096);
     private static final int OPEN_WINDOW = 16;
     private static final int OPENS_BEFORE_SNAPSHOT = 1000;
-    private static final int REQUESTED_SNAPSHOTS = 2;
     private static final Pace KEEP_ALIVE = Pace.open(20);
     private static final int RESTART_RATE = 100;
     private static final int RESTART_POLL_MS = 20;
@@ -52,17 +52,19 @@ final class LedgerRun {
 
     void run() throws Exception {
         long firstTerm;
+        long earlierSnapshots;
         try (LoadClient client = new LoadClient(cluster, Accounts.COMMAND_BYTES, connector)) {
             openAccounts(client.sender());
             firstTerm = max(LedgerRequest.TERM);
-            client.run(PEAK, options.warmupS() * SECOND_NS);
+            warmUp(client);
+            earlierSnapshots = max(LedgerRequest.SNAPSHOTS);
             measurePeak(client);
         }
         if (options.scenario() == LedgerOptions.Scenario.FIGURES) {
             measureSnapshot();
             long snapshots = max(LedgerRequest.SNAPSHOTS);
             findings.find("snapshots", snapshots);
-            findings.find("automatic snapshots", snapshots - REQUESTED_SNAPSHOTS);
+            findings.find("automatic snapshots", snapshots - earlierSnapshots - 1);
             measureRestart();
         } else {
             measureDisruptions();
@@ -77,15 +79,31 @@ final class LedgerRun {
     /** Takes a first snapshot on the way, while that is cheap, so that the measured one runs compiled code. */
     private void openAccounts(Sender sender) throws IOException {
         openUpTo(Math.min(transfers.opens(), OPENS_BEFORE_SNAPSHOT), sender);
+        takeSnapshot(sender, KEEP_ALIVE);
+        openUpTo(transfers.opens(), sender);
+    }
+
+    /** The figures begin after a snapshot, so that the log of a long warm-up causes none while they are measured. */
+    private void warmUp(LoadClient client) throws IOException, InterruptedException {
+        if (options.scenario() != LedgerOptions.Scenario.FIGURES) {
+            client.run(PEAK, options.warmupS() * SECOND_NS);
+            return;
+        }
+        boolean isWarm = WarmUp.run(cluster, client, List.of(PEAK), options.warmupS());
+        takeSnapshot(client.sender(), Pace.open(options.ratePerSec));
+        client.run(PEAK, Math.ceilDiv(options.seconds(), 2) * SECOND_NS);
+        findings.find(WarmUp.STILL_COMPILING, isWarm ? 0 : 1);
+    }
+
+    private void takeSnapshot(Sender sender, Pace meanwhile) throws IOException {
         FutureTask<Long> snapshot = new FutureTask<>(() -> max(LedgerRequest.AWAIT_SNAPSHOT));
         Thread.startVirtualThread(snapshot);
         while (!snapshot.isDone()) {
-            sender.run(KEEP_ALIVE, INTERVAL_NS);
+            sender.run(meanwhile, INTERVAL_NS);
         }
         if (snapshot.state() == Future.State.FAILED) {
             throw new IOException("the snapshot failed", snapshot.exceptionNow());
         }
-        openUpTo(transfers.opens(), sender);
     }
 
     private void openUpTo(int commands, Sender sender) {

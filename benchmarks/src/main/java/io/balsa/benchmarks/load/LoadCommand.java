@@ -27,6 +27,13 @@ public final class LoadCommand extends MeasureCommand {
 
     @Override
     protected int run(PrintWriter out) throws Exception {
+        printHead(out);
+        new LoadRun(options, measured -> print(out, measured), idle -> print(out, idle)).run();
+        return 0;
+    }
+
+    /** Prints the titles of the columns. */
+    public static void printHead(PrintWriter out) {
         out.printf(
                 "%14s %12s %10s %10s %10s %10s %10s %10s %9s %8s %8s %10s %8s%n",
                 "pace",
@@ -43,8 +50,6 @@ public final class LoadCommand extends MeasureCommand {
                 "written/c",
                 "syncs/c");
         out.flush();
-        new LoadRun(options, measured -> print(out, measured), idle -> print(out, idle)).run();
-        return 0;
     }
 
     private void print(PrintWriter out, LoadReport.Idle idle) {
@@ -60,7 +65,8 @@ public final class LoadCommand extends MeasureCommand {
         out.flush();
     }
 
-    private static void print(PrintWriter out, Measured measured) {
+    /** Prints one line. */
+    public static void print(PrintWriter out, Measured measured) {
         out.printf(
                 Locale.ROOT,
                 "%14s %,12.0f %10.1f %10.1f %10.1f %10.1f %10.1f %10.0f %9.2f %8s %8s %10s %8s%s%n",

@@ -129,7 +129,7 @@ final class LoadOptions extends PeerOptions {
         return clients == null ? 1 : clients;
     }
 
-    /** Each pace runs for a moment before it is measured in any case. */
+    /** With 0, new processes are measured. */
     @Override
     protected int leastWarmupS() {
         return 0;

@@ -40,7 +40,7 @@ public record LoadReport(
      * @param ratePerSec     of an open loop; 0 for a closed one
      * @param throughput     commands per second
      * @param valid          whether an open loop got what it offered
-     * @param isWarm         whether the JVM of the client, and those of the nodes, compiled no more when it began
+     * @param isWarm         whether its {@link WarmUp} came to an end
      * @param cpuUs          processor time of a command over nodes and client, in microseconds
      * @param allocatedBytes by the threads of the engine, for each command; null where they cannot be told from others
      * @param p50Us          and so on: latencies in microseconds

@@ -24,17 +24,11 @@ final class LoadRun {
     /** Before each measurement, at its own pace. */
     private static final long SETTLE_NS = SECOND_NS / 4;
 
-    /** Windows take turns this often while they warm up, so that the compilers see the branches of all before they optimize. */
-    private static final long SLICE_NS = SECOND_NS / 8;
-
     /** At a time, until what was written before lies on the disk. */
     private static final long MEANWHILE_NS = SECOND_NS / 50;
 
     /** Waits until everything in the page cache is on a disk. */
     private static final Path SYNC = Path.of("/bin/sync");
-
-    /** Times {@code --warmup} that are added at most while this JVM compiles. */
-    private static final int MOST_WARMUPS = 5;
 
     private final LoadOptions options;
     private final Consumer<Measured> onMeasured;
@@ -101,11 +95,11 @@ final class LoadRun {
         try (IdleClients clients = new IdleClients(cluster)) {
             clients.connect(options.idleClients());
             // The compilers are still at work on the code that connects.
-            Thread.sleep(Duration.ofSeconds(options.warmupS()));
+            Thread.sleep(Duration.ofSeconds(Math.min(options.warmupS(), options.seconds())));
             LoadReport.Idle idle = clients.measure(Duration.ofSeconds(options.seconds()));
             onIdle.accept(idle);
             try (LoadClient client = connect(cluster, spec)) {
-                client.run(options.paces().getFirst(), options.warmupS() * SECOND_NS);
+                client.run(options.paces().getFirst(), options.seconds() * SECOND_NS);
                 return new LoadReport(options.subject(), place, paces, idle, measurePaces(cluster, client, "-idle"));
             }
         }
@@ -148,13 +142,9 @@ final class LoadRun {
     }
 
     private Measured measure(Cluster cluster, LoadClient client, Pace pace) throws IOException, InterruptedException {
-        // A large window would write faster than the disk takes it.
-        awaitWriteBack(client, pace.isOpen() ? pace : Pace.closed(1));
-        cluster.onWriteBack();
-        if (options.paces().getFirst().isOpen()) {
-            isWarm = awaitCompiled(cluster, client, List.of(pace));
-        } else {
-            client.run(pace, SETTLE_NS);
+        // Without a warm-up, a closed loop is measured from its first command.
+        if (client.sent() > 0 || pace.isOpen()) {
+            settle(cluster, client, pace);
         }
         DiskWrites before = diskWrites();
         Measured measured = client.run(pace, options.seconds() * SECOND_NS);
@@ -163,6 +153,16 @@ final class LoadRun {
             measured = measured.with(after.since(before));
         }
         return isWarm ? measured : measured.cold();
+    }
+
+    private void settle(Cluster cluster, LoadClient client, Pace pace) throws IOException, InterruptedException {
+        // A large window would write faster than the disk takes it.
+        awaitWriteBack(client, pace.isOpen() ? pace : Pace.closed(1));
+        cluster.onWriteBack();
+        if (options.paces().getFirst().isOpen() && !pace.equals(options.paces().getFirst())) {
+            isWarm = WarmUp.run(cluster, client, List.of(pace), options.warmupS());
+        }
+        client.run(pace, SETTLE_NS);
     }
 
     private @Nullable DiskWrites diskWrites() throws IOException {
@@ -204,36 +204,7 @@ final class LoadRun {
     private void warmUp(Cluster cluster, LoadClient client) throws IOException, InterruptedException {
         long windows = options.paces().stream().filter(pace -> !pace.isOpen()).count();
         List<Pace> paces = options.paces().stream().limit(windows + 1).toList();
-        runAll(client, paces, options.warmupS() * SECOND_NS);
-        isWarm = awaitCompiled(cluster, client, paces);
-    }
-
-    /**
-     * Goes on for as long as this JVM compiles: that takes its time from what is measured, and systems differ in how long it does.
-     *
-     * @return whether it compiles no more
-     */
-    private boolean awaitCompiled(Cluster cluster, LoadClient client, List<Pace> paces)
-            throws IOException, InterruptedException {
-        long beganNs = System.nanoTime();
-        Compilation compilation = new Compilation(cluster);
-        boolean isBusy;
-        do {
-            runAll(client, paces, options.warmupS() == 0 ? SETTLE_NS : SECOND_NS);
-            isBusy = compilation.isBusy();
-        } while (isBusy && System.nanoTime() - beganNs < MOST_WARMUPS * options.warmupS() * SECOND_NS);
-        return !isBusy;
-    }
-
-    /** For about that long in all. */
-    private static void runAll(LoadClient client, List<Pace> paces, long ns) throws IOException, InterruptedException {
-        long sliceNs = paces.size() == 1 ? ns : SLICE_NS;
-        long beganNs = System.nanoTime();
-        while (System.nanoTime() - beganNs < ns - sliceNs / 2) {
-            for (Pace pace : paces) {
-                client.run(pace, sliceNs);
-            }
-        }
+        isWarm = WarmUp.run(cluster, client, paces, options.warmupS());
     }
 
     /** Every answered command was applied once by every node, at the latest now that it is quiet, and in the same order. */

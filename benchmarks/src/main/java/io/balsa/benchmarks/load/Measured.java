@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param busiestNs processor time of the thread that worked most, the client's aside; empty where nodes have processes of their own
  * @param allocated bytes, by the nodes' own threads in that time; empty where they cannot be told from others
  * @param latencies in nanoseconds, from when a command was due to its answer
- * @param isWarm    whether this JVM compiled no more when it began
+ * @param isWarm    whether its {@link WarmUp} came to an end
  * @param written   to the disk in that time; null if it was not counted
  */
 public record Measured(
@@ -39,7 +39,7 @@ public record Measured(
         return new Measured(pace, 0, 0, 0, OptionalLong.empty(), OptionalLong.empty(), new Histogram(3), true, null);
     }
 
-    /** The same, begun before this JVM had compiled everything. */
+    /** The same, begun while the rate still rose or a JVM still compiled. */
     Measured cold() {
         return new Measured(pace, commands, ns, cpuNs, busiestNs, allocated, latencies, false, written);
     }

@@ -18,12 +18,11 @@ public final class Sender {
     private static final long PATIENCE_NS = 30_000_000_000L;
     /** Longest sleep: where a peer takes nothing although there is room, no answer has to come. */
     private static final long REST_NS = 1_000_000;
-    /** Of a command of an open loop, where threads of the peer's bring the answers. */
-    private static final long AWAKE_BEFORE_NS = 100_000;
     /** Of the time of an open loop: who is later than that at its end has not kept the rate. */
     private static final long HOPELESS_SHARE = 4;
 
-    private static final long PARK_NS = 100_000;
+    /** The longest sleep of an open loop whose answers have to be polled. */
+    private static final long POLL_NS = 50_000;
 
     private final Session session;
     private final Recording recording;
@@ -66,15 +65,14 @@ public final class Sender {
         awaitAll();
     }
 
-    /** Sends until it is stopped, however late it is. An open loop parks between commands, to leave the processors to the nodes. */
+    /** Sends until it is stopped, however late it is. */
     void runUntil(BooleanSupplier isStopped, Pace pace, long beginNs) {
         long firstToken = sent;
         while (!isStopped.getAsBoolean()) {
             if (!pace.isOpen()) {
                 sendWindow(pace.window());
             } else if (!sendDue(pace, firstToken, beginNs, Long.MAX_VALUE, System.nanoTime() + REST_NS) & !take()) {
-                long leftNs = beginNs + pace.dueNs(sent - firstToken) - System.nanoTime();
-                LockSupport.parkNanos(session.bringsAnswers() ? Math.max(leftNs, PARK_NS) : PARK_NS);
+                awaitDue(beginNs + pace.dueNs(sent - firstToken));
             }
         }
     }
@@ -130,14 +128,10 @@ public final class Sender {
         }
     }
 
-    /** Who sleeps wakes up later than it wanted to, and so is awake before a command is due. */
+    /** Sleeps, to leave the processors to the nodes. It wakes some 50 µs late, which counts toward the latency of every peer. */
     private void awaitDue(long dueNs) {
-        long leftNs = dueNs - System.nanoTime() - AWAKE_BEFORE_NS;
-        if (session.bringsAnswers() && leftNs > AWAKE_BEFORE_NS) {
-            LockSupport.parkNanos(this, leftNs);
-        } else {
-            Thread.yield();
-        }
+        long leftNs = Math.max(1, dueNs - System.nanoTime());
+        LockSupport.parkNanos(this, session.bringsAnswers() ? leftNs : Math.min(leftNs, POLL_NS));
     }
 
     private boolean sendDue(Pace pace, long firstToken, long beginNs, long commands, long endNs) {

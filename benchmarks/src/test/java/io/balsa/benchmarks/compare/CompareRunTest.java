@@ -62,7 +62,7 @@ class CompareRunTest {
         Path load = directory.resolve("embedded-page-cache");
         assertThat(load.resolve("microraft-in-process-1.json")).exists();
         assertThat(load.resolve("microraft-in-process-1-window-256.hdr")).exists();
-        assertThat(Files.readString(directory.resolve("report.html")))
+        assertThat(Files.readString(directory.resolve("report.md")))
                 .contains(
                         "nodes at rest",
                         "all nodes, % of one processor",
@@ -70,7 +70,7 @@ class CompareRunTest {
                         "before",
                         "resumed",
                         "after");
-        assertThat(directory.resolve("table.md")).content().contains("| load | microraft, commands/s |");
+        assertThat(directory.resolve("report.md")).content().contains("| load | microraft, commands/s |");
 
         assertThat(run("--seconds 2 --peers balsa --rows idle")).isEqualTo(2);
         assertThat(out.toString()).contains("was measured otherwise", "measurements of 1 s", "give another --out");

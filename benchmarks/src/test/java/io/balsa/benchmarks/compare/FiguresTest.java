@@ -24,6 +24,7 @@ class FiguresTest {
     private static final Subject SUBJECT = new Subject("balsa", "1", "balanced", "", "fsync", 256);
     private static final String PAGE = """
         <!-- figures: machine --><!-- end -->
+        <!-- figures: headline --><!-- end -->
         <!-- figures: ledger -->outdated<!-- end -->
         prose
         <!-- figures: default -->not measured<!-- end -->
@@ -88,7 +89,7 @@ class FiguresTest {
         CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--figures");
         List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
 
-        assertThat(jobs).hasSize(24).extracting(Job::repetition).isSorted();
+        assertThat(jobs).hasSize(33).extracting(Job::repetition).isSorted();
         assertThat(jobs)
                 .filteredOn(job -> job.row().id().equals("ledger"))
                 .extracting(job -> job.peer().name())
@@ -110,7 +111,7 @@ class FiguresTest {
         assertThat(directory.resolve("snapshot.svg"))
                 .content()
                 .as("the axis of the median run")
-                .contains("xmlns", ">100<")
+                .contains("xmlns", ">100<", "2 accounts under 1 transfers/s")
                 .doesNotContain(">1,000<");
     }
 
@@ -122,6 +123,16 @@ class FiguresTest {
 
         assertThat(new Figures(directory).report())
                 .contains("| p99 at 20,000/s, ms | 2 (1–overloaded) |", "| at least 1 |", "| 3, 1 still compiling |");
+    }
+
+    @Test
+    void eachFigureIsThatOfTheBestMode() throws IOException {
+        load(2, 20_000, 1000);
+        Files.move(directory.resolve("default/balsa-balanced-2.json"), directory.resolve("default/balsa-other-2.json"));
+        load(2, 20_000, 2000);
+
+        assertThat(new Figures(directory).report())
+                .contains("| p99 at 20,000/s, ms | 1 |", "| runs | 1 in each mode |");
     }
 
     @Test
@@ -141,8 +152,18 @@ class FiguresTest {
     }
 
     @Test
+    void aRunThatWasStillCompilingIsNotPublished() throws IOException {
+        Path page = prepare(PAGE);
+        load(1, 20_000, 1000);
+
+        assertThat(figures("--publish " + checkout)).isEqualTo(2);
+        assertThat(out.toString()).contains("still compiling", "--warmup");
+        assertThat(page).hasContent(PAGE);
+    }
+
+    @Test
     void aMissingMarkerChangesNoPage() throws IOException {
-        Path page = prepare(PAGE.replace("outdated<!-- end -->", ""));
+        Path page = prepare(PAGE.replace("headline --><!-- end -->", "headline -->"));
 
         assertThat(figures("--publish " + checkout)).isEqualTo(2);
         assertThat(out.toString()).contains("README.md lacks");

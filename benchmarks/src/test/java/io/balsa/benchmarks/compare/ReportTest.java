@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -222,31 +221,27 @@ class ReportTest {
     }
 
     @Test
-    void thePageShowsEverythingAndNeedsNothingElse() throws IOException {
+    void thePageShowsEverything() throws IOException {
         ran("balsa", "low-latency", 1, 20, 300_000);
         ran("aeron", "shared-yield", 1, 100, 50_000);
         failedOver("aeron", 1, 9000);
         failedOver("balsa", 1, 540);
-        Report.write(results(), new PercentileTables(results(), 1), directory);
-        String page = Files.readString(directory.resolve("report.html"));
+        Report.write(results(), SummaryTable.markdown(results()), directory);
+        String page = Files.readString(directory.resolve("report.md"));
         assertThat(page)
-                .contains("<polyline", "<rect", "aeron shared-yield", "as &lt;told&gt;", "kernel", "window 256")
+                .contains("aeron shared-yield", "as \\<told>", "kernel", "window 256")
                 .contains("failover, the leader killed", "9,000", "bytes allocated per command")
-                .contains("<th>balsa</th><th>aeron</th>")
+                .contains("| balsa | aeron |", "window 1, p50", "| load | balsa, commands/s |")
                 .doesNotContain("http://", "https://", "NaN", "Infinity");
-        assertThat(Files.readString(directory.resolve("cells.md"))).contains("window 1, p50");
-        try (Stream<String> lines = Files.lines(directory.resolve("table.md"))) {
-            assertThat(lines.filter(line -> line.startsWith("|"))).hasSize(4);
-        }
     }
 
     @Test
     void runsThatFailedAreListed() throws IOException {
         ran("balsa", "low-latency", 1, 20, 300_000);
         Files.writeString(directory.resolve(ROW).resolve("jraft-blocking-apply-2.failed"), "once\nagain\n");
-        Report.write(results(), new PercentileTables(results(), 1), directory);
-        assertThat(Files.readString(directory.resolve("report.html")))
-                .contains("Runs that failed", "<td>remote-page-cache jraft-blocking-apply-2</td><td>2</td>");
+        Report.write(results(), SummaryTable.markdown(results()), directory);
+        assertThat(Files.readString(directory.resolve("report.md")))
+                .contains("Runs that failed", "| remote-page-cache jraft-blocking-apply-2 | 2 |");
     }
 
     @Test
@@ -321,7 +316,7 @@ class ReportTest {
 
     @Test
     void withoutResultsThereIsStillAPage() throws IOException {
-        Report.write(results(), new PercentileTables(results(), 1), directory);
-        assertThat(Files.readString(directory.resolve("report.html"))).contains("Machine");
+        Report.write(results(), SummaryTable.markdown(results()), directory);
+        assertThat(Files.readString(directory.resolve("report.md"))).contains("Machine");
     }
 }

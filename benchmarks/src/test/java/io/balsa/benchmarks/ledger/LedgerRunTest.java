@@ -42,7 +42,7 @@ class LedgerRunTest {
                 .satisfies(run -> {
                     assertThat(run.values())
                             .containsEntry("replicas verified", 3.0)
-                            .containsEntry("snapshots", 2.0);
+                            .containsEntry("snapshots", 3.0);
                     assertThat(run.timeline().get("max us"))
                             .isNotEmpty()
                             .hasSameSizeAs(run.timeline().get("s"));
