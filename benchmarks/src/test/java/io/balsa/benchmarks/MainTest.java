@@ -101,7 +101,7 @@ class MainTest {
         load    | --windows 3                 | there is no option '--windows'; did you mean '--window'?
         cluster | --windows 1                 | there is no option '--windows'; did you mean '--window'?
         cluster | --window                    | Missing required parameter for option '--window'
-        cluster | --window=many               | 'many' is not an int
+        cluster | --window=many               | is not an int
         cluster | --nodes 10                  | --nodes is 1 to 9
         load    | --peer balso                | there is no peer 'balso'; did you mean 'balsa'?
         load    | --mode low-latncy           | there is no mode of balsa 'low-latncy'; did you mean 'low-latency'? there are

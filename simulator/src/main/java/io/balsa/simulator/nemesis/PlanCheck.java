@@ -69,7 +69,8 @@ final class PlanCheck {
 
     private static void check(Parameter parameter, int value) {
         boolean isPercent = parameter.word().endsWith(PERCENT);
-        int least = BOUNDED.contains(parameter) ? parameter.least() : Math.min(1, parameter.least());
+        int lowest = Math.min(parameter.least(), parameter.simplest());
+        int least = BOUNDED.contains(parameter) ? parameter.least() : Math.min(1, lowest);
         int most = isPercent ? ALL_PERCENT : BOUNDED.contains(parameter) ? parameter.most() : Integer.MAX_VALUE;
         require(value, least, most, parameter.word());
     }
