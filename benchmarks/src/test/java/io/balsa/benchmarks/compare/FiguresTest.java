@@ -186,6 +186,8 @@ class FiguresTest {
         assertThat(figures("--rough --reps 1 --warmup 1 --seconds 1 --peers balsa --rows " + row))
                 .as("%s", out)
                 .isZero();
-        assertThat(out.toString()).contains("| runs | 1 |").doesNotContainPattern("(?m)^\\|[^|]+\\| – ");
+        assertThat(out.toString())
+                .containsPattern("\\| runs \\| 1(, 1 still compiling)? \\|")
+                .doesNotContainPattern("(?m)^\\|[^|]+\\| – ");
     }
 }
