@@ -71,7 +71,12 @@ final class SessionsLast extends Checker {
     @Override
     void onTaken(NodeView view, SentFrame frame) {
         Process process = processes.get(view.id());
-        if (process != null && frame.kind() != SentFrame.Kind.OTHER && frame.isFor(process.incarnation)) {
+        if (process == null || process.heard.contains(frame.sender())) {
+            return;
+        }
+        // A node drops the frames of one that is not yet a member, and learns nothing from them.
+        boolean isMember = view.membershipBefore().all().stream().anyMatch(member -> member.id() == frame.sender());
+        if (isMember && frame.kind() != SentFrame.Kind.OTHER && frame.isFor(process.incarnation)) {
             process.heard.add(frame.sender());
         }
     }
