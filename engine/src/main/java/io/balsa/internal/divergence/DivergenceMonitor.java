@@ -621,6 +621,11 @@ public final class DivergenceMonitor implements LoopPart {
             long catchUpIndex;
             /** The least index of the snapshot; 0 until it is requested. */
             long snapshotIndex;
+            /** The newest snapshot when it was requested. The state may have changed since, although no entry was applied. */
+            @Nullable
+            SnapshotHead earlier;
+
+            boolean isSettingAside;
         }
 
         private Resolution() {}
@@ -750,15 +755,30 @@ public final class DivergenceMonitor implements LoopPart {
             SnapshotHead head = snapshots.newest();
             if (present.snapshotIndex == 0) {
                 present.snapshotIndex = appliedIndex;
-                snapshots.save();
-            } else if (head != null && holdsOwnState(head, present.snapshotIndex)) {
-                return decide(present.token, head);
+                present.earlier = head;
+                snapshots.saveAnew();
+            } else if (head != null && !head.equals(present.earlier) && holdsOwnState(head, present.snapshotIndex)) {
+                return isOnlyOneAt(head, present, snapshots)
+                        ? decide(present.token, head)
+                        : reply(Step.WAITING, "it is setting an earlier snapshot aside");
             } else if (snapshots.awaitsRetry()) {
                 return refuse("it could not write a snapshot; its log says why");
             } else if (!snapshots.isTaking()) {
-                snapshots.save();
+                snapshots.saveAnew();
             }
             return reply(Step.WAITING, "it is writing a snapshot");
+        }
+
+        /** A restart or an offer could take either of two snapshots of one index, so the earlier is set aside first. */
+        private static boolean isOnlyOneAt(SnapshotHead head, Attempt present, Snapshots snapshots) {
+            if (present.earlier == null || present.earlier.index() < head.index()) {
+                return true;
+            }
+            if (!present.isSettingAside) {
+                present.isSettingAside = true;
+                snapshots.setAsideBefore(head, () -> present.earlier = null);
+            }
+            return false;
         }
 
         /** The store also lists a snapshot that was fetched and never installed. */

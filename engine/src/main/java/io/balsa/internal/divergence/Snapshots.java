@@ -15,6 +15,9 @@ public interface Snapshots {
     /** As {@link #want}, also while snapshots are deferred for an upgrade: the state may be the right one, and must be saved. */
     void save();
 
+    /** As {@link #save}, also if the newest snapshot is of the same index. */
+    void saveAnew();
+
     /** Whether snapshots are deferred, because the earlier release could not restore them. */
     boolean areDeferred();
 

@@ -173,6 +173,12 @@ final class NodeSnapshots
     }
 
     @Override
+    public void saveAnew() {
+        save();
+        taker.wantAnother();
+    }
+
+    @Override
     public boolean areDeferred() {
         return service.schemas().defersSnapshots();
     }

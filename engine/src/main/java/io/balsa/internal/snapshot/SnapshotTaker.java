@@ -145,7 +145,7 @@ public final class SnapshotTaker {
     }
 
     /** As {@link #want}, also if the newest snapshot is of the same index, and without the delay after a failure. */
-    void wantAnother() {
+    public void wantAnother() {
         isWanted = true;
         awaitsRetry = false;
         mayRepeatIndex = true;

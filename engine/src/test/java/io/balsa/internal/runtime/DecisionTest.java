@@ -55,6 +55,21 @@ class DecisionTest extends DisputeFixture {
     }
 
     @Test
+    void theChosenStateIsSavedAlthoughASnapshotHasItsIndex() {
+        dispute(true);
+        node(1).loop.wantSnapshot();
+        cluster.turns(10);
+        long index = node(1).loop.snapshotIndex();
+        node(1).adder.corrupt(5);
+
+        choose(1);
+
+        assertThat(cluster.store(1).list()).singleElement().matches(head -> head.index() == index);
+        restart(1);
+        assertThat(node(1).adder.sum()).isEqualTo(rightSum + 105);
+    }
+
+    @Test
     void aLearnerCanBeChosenAlthoughAllVotersAreThenFenced() {
         disputeWithCopy(true);
         enableChecks(cluster.join(4));
