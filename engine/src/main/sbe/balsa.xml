@@ -371,7 +371,7 @@
 
     <sbe:message name="Messages" id="23" sinceVersion="3" description="What the state machine sent to a session: only to a client whose ClientHello names it">
         <field name="session" id="1" type="int64"/>
-        <field name="newest" id="2" type="int64" description="Number of the newest message to the session that the sender knows of; -1: the session ended"/>
+        <field name="newest" id="2" type="int64" description="Number of the newest message to the session that the sender knows of; -1: the session ended; -2, from version 15: it was evicted"/>
         <field name="appliedIndex" id="7" type="int64" sinceVersion="14" description="Every message after `newest` has a higher index; 0: not reported"/>
         <group name="message" id="3" dimensionType="groupSizeEncoding">
             <field name="number" id="4" type="int64" description="Within the session, from 1; those between two that arrive were missed"/>

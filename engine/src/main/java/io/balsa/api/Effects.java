@@ -76,7 +76,7 @@ public interface Effects {
     /**
      * Evicts a session. From this call on it is not listed and gets no more messages; earlier ones are still delivered. It ends at the
      * next log entry, which the leader appends at once, so the rest of a batch that is being applied still counts. There
-     * {@link StateMachine#onSessionEnded} is called with {@code EVICTED}. The client gets {@link MessageListener#onMissed}, and continues in
+     * {@link StateMachine#onSessionEnded} is called with {@code EVICTED}. The client gets {@link MessageListener#onEvicted}, and continues in
      * a new session.
      *
      * @return false if there is no such open session, and unless {@link #canManageSessions}

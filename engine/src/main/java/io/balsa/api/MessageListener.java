@@ -35,4 +35,10 @@ public interface MessageListener {
      * subscribe again, because an ended session is replaced by a new one.
      */
     void onMissed();
+
+    /**
+     * The state machine has ended the session with {@link Effects#endSession}. This comes after the session's last message, and {@link #onMissed}
+     * follows it. The node or client goes on in a new session; close a client that should stay away.
+     */
+    default void onEvicted() {}
 }

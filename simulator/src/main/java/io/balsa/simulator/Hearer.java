@@ -99,6 +99,13 @@ public final class Hearer implements MessageTaker {
         return true;
     }
 
+    @Override
+    public boolean evicted(long evicted) {
+        simulation.note("%s hears that session %d was evicted", process, evicted);
+        simulation.observers().onEvictionHeard(evicted, resumedSession);
+        return true;
+    }
+
     /** Session of the last message; 0 for none. */
     public long session() {
         return session;

@@ -63,6 +63,13 @@ public interface NodeObserver {
     default void onEviction(Node node, long session, long index) {}
 
     /**
+     * A process was told that its session was evicted. If it has resumed one, the state machine may know the session by that id.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onEvictionHeard(long session, long resumed) {}
+
+    /**
      * At that index, the state machine was told which session follows another; 0 for none.
      *
      * @hidden Internal, not part of the API.

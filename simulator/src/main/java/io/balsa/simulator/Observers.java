@@ -129,6 +129,10 @@ final class Observers {
         }
     }
 
+    void onEvictionHeard(long session, long resumed) {
+        ofNodes.forEach(observer -> observer.onEvictionHeard(session, resumed));
+    }
+
     void onMessage(Hearer hearer, long session, long number) {
         for (int i = 0; i < ofNodes.size(); i++) {
             ofNodes.get(i).onMessage(hearer, session, number);

@@ -212,6 +212,15 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
 
     /** As {@link #messages}, with the number and index of each message. */
     public MessageListener numberedMessages(MessageHandler<? super R> handler, Runnable onMissed) {
+        return numberedMessages(handler, onMissed, () -> {});
+    }
+
+    /**
+     * As {@link #numberedMessages(MessageHandler, Runnable)}, and reports evictions.
+     *
+     * @param onEvicted as {@link MessageListener#onEvicted}
+     */
+    public MessageListener numberedMessages(MessageHandler<? super R> handler, Runnable onMissed, Runnable onEvicted) {
         return new MessageListener() {
             @Override
             public void onMessage(long index, DirectBuffer message, int offset, int length) {
@@ -233,6 +242,11 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
             @Override
             public void onMissed() {
                 onMissed.run();
+            }
+
+            @Override
+            public void onEvicted() {
+                onEvicted.run();
             }
         };
     }

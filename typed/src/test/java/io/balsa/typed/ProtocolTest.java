@@ -62,6 +62,15 @@ class ProtocolTest {
     }
 
     @Test
+    void anEvictionReachesItsOwnHandler() {
+        List<String> events = new ArrayList<>();
+        PROTOCOL.numberedMessages((_, _, _) -> {}, () -> events.add("missed"), () -> events.add("evicted"))
+                .onEvicted();
+
+        assertThat(events).containsExactly("evicted");
+    }
+
+    @Test
     void onlyJsonNeedsJackson() throws Exception {
         URL[] withoutJackson = Stream.of(Protocol.class, ProtocolTest.class, StateMachine.class, DirectBuffer.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())

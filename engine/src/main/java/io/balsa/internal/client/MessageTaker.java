@@ -7,4 +7,9 @@ public interface MessageTaker {
 
     /** Messages were missed here. @return false when there is no room: then it is told again later */
     boolean missed();
+
+    /** The state machine has ended that session. A gap follows. @return as {@link #missed} */
+    default boolean evicted(long session) {
+        return true;
+    }
 }

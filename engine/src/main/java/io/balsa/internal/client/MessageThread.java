@@ -24,6 +24,7 @@ public final class MessageThread implements MessageTaker {
     private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.message.MessageThread");
     private static final int MESSAGE = 1;
     private static final int MISSED = 2;
+    private static final int EVICTED = 3;
     private static final int HEADER_LENGTH = 2 * Long.BYTES;
     private static final int LEAST_BYTES = 1024;
 
@@ -102,7 +103,16 @@ public final class MessageThread implements MessageTaker {
 
     @Override
     public boolean missed() {
-        int at = claim(MISSED, 0);
+        return signal(MISSED);
+    }
+
+    @Override
+    public boolean evicted(long session) {
+        return signal(EVICTED);
+    }
+
+    private boolean signal(int type) {
+        int at = claim(type, 0);
         if (at < 0) {
             return false;
         }
@@ -166,6 +176,8 @@ public final class MessageThread implements MessageTaker {
         try {
             if (what == MISSED) {
                 listener.onMissed();
+            } else if (what == EVICTED) {
+                listener.onEvicted();
             } else {
                 payload.wrap(buffer, offset + HEADER_LENGTH, length - HEADER_LENGTH);
                 listener.onMessage(

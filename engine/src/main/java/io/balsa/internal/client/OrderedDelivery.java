@@ -36,7 +36,10 @@ public final class OrderedDelivery implements MessageTaker {
         QUERY
     }
 
-    /** A result, a failure, a message or a gap. Pooled. */
+    /** In place of the number of a message, for an event without an index: an eviction instead of a gap. */
+    static final long EVICTION = -1;
+
+    /** A result, a failure, a message, a gap or an eviction. Pooled. */
     static final class Event implements Comparable<Event> {
         private final ExpandableArrayBuffer payload = new ExpandableArrayBuffer(OVERHEAD);
         private int length;
@@ -210,9 +213,17 @@ public final class OrderedDelivery implements MessageTaker {
 
     @Override
     public boolean missed() {
-        if (lastMessage == null || lastMessage.index != 0) {
+        if (lastMessage == null || lastMessage.index != 0 || lastMessage.id == EVICTION) {
             holdMessage(newEvent());
         }
+        return true;
+    }
+
+    @Override
+    public boolean evicted(long session) {
+        Event event = newEvent();
+        event.id = EVICTION;
+        holdMessage(event);
         return true;
     }
 
@@ -326,6 +337,7 @@ public final class OrderedDelivery implements MessageTaker {
         event.position = 0;
         event.rank = Rank.MESSAGE;
         event.index = 0;
+        event.id = 0;
         event.length = 0;
         event.hasWaited = false;
         event.caller = null;

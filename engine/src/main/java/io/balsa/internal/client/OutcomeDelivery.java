@@ -149,10 +149,12 @@ final class OutcomeDelivery {
         }
     }
 
-    /** @param index 0 for a gap */
+    /** @param index 0 for a gap or an eviction */
     void deliverMessage(MessageListener listener, long number, long index, DirectBuffer message, int length) {
         try {
-            if (index == 0) {
+            if (index == 0 && number == OrderedDelivery.EVICTION) {
+                listener.onEvicted();
+            } else if (index == 0) {
                 listener.onMissed();
             } else {
                 result.wrap(message, 0, length);

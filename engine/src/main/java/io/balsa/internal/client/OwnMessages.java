@@ -11,6 +11,10 @@ public final class OwnMessages {
     private long session;
     private long heard;
     private boolean isGapOwed;
+    private long former;
+
+    /** The session whose eviction is still to be told, before the gap; 0 for none. */
+    private long evicted;
 
     /** Somebody listens from now on. Before the first turn. */
     public void deliverTo(MessageTaker listener) {
@@ -35,6 +39,11 @@ public final class OwnMessages {
         return session;
     }
 
+    /** The session before this one, unless its eviction is known; 0 for none. A refused command can reveal the end before its reason arrives. */
+    public long former() {
+        return former;
+    }
+
     /** Number of the newest message that was passed on or told as missed. */
     public long heard() {
         return heard;
@@ -52,6 +61,7 @@ public final class OwnMessages {
         }
         if (own != session) {
             isGapOwed |= session != 0 || heardBefore < 0;
+            former = session == 0 ? former : session;
             session = own;
             heard = Math.max(0, heardBefore);
         }
@@ -78,7 +88,20 @@ public final class OwnMessages {
         }
     }
 
+    /** The state machine has ended a session, perhaps one of this process. It is told once, however many nodes report it. */
+    public void onEvicted(long of) {
+        if (taker == null || of == 0 || (of != session && of != former)) {
+            return;
+        }
+        session = of == session ? 0 : session;
+        former = 0;
+        evicted = of;
+        isGapOwed = true;
+        tellGap(taker);
+    }
+
     private void tellGap(MessageTaker to) {
-        isGapOwed = isGapOwed && !to.missed();
+        evicted = evicted != 0 && !to.evicted(evicted) ? evicted : 0;
+        isGapOwed = isGapOwed && (evicted != 0 || !to.missed());
     }
 }

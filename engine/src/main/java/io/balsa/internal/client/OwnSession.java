@@ -32,11 +32,17 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
 
     private static final int MOST_DOUBLINGS = 4;
 
+    /** From so many short sessions in a row on, the pause before the next is the longest. */
+    private static final int MOST_SHORT_SESSIONS = 9;
+
     private final PendingCalls calls;
     private @Nullable RequestWindow settlements;
 
     /** Of the timeout of requests about the session. */
     private byte doublings;
+
+    /** Sessions in a row that ended within {@link #LONG_PAUSE_NS} of their opening. */
+    private byte shortSessions;
 
     private @Nullable KeptSession kept;
     private @Nullable Closing closing;
@@ -75,7 +81,10 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
     private boolean wasDenied;
     private boolean isPolled;
     private long nowNs;
+
+    /** When the next session may be opened, or when the present one was. */
     private long openAtNs;
+
     private long settleAtNs;
 
     public OwnSession(PendingCalls calls) {
@@ -295,9 +304,19 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             calls.numbers().closeAll();
             calls.useGuards(false);
             isWanted = kept == null && !isClosing();
+            backOff();
             if (kept != null) {
                 kept.askAtOnce();
             }
+        }
+    }
+
+    /** A state machine that evicts every session of this process must not make it fill the log with new ones. */
+    private void backOff() {
+        boolean wasShort = nowNs - openAtNs < LONG_PAUSE_NS;
+        shortSessions = (byte) (wasShort ? Math.min(shortSessions + 1, MOST_SHORT_SESSIONS) : 0);
+        if (shortSessions > 1) {
+            openAtNs = nowNs + Math.min(PAUSE_NS << (shortSessions - 2), LONG_PAUSE_NS);
         }
     }
 
@@ -313,6 +332,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
     private void onOpened(long index, SessionCalls.Name name, OrderLevel level) {
         isWithout = false;
         isWanted = false;
+        openAtNs = nowNs;
         id = index;
         publicId = name.id();
         check = name.check();
@@ -681,7 +701,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
                 send(SessionChange.KEEP_ALIVE, last, 0, check);
             } else if (replaced != 0 && resumed != null) {
                 send(SessionChange.RESUME, resumed.id(), replaced, resumed.check());
-            } else {
+            } else if (nowNs - openAtNs >= 0) {
                 send(SessionChange.BEGIN, 0, calls.numbers().lowest(), calls.check());
             }
         }

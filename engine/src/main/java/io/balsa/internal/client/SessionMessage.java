@@ -8,6 +8,9 @@ public final class SessionMessage {
     /** Instead of a number of messages: the session is not open. */
     public static final long ENDED = -1;
 
+    /** Instead of {@link #ENDED}: the state machine has ended the session. */
+    public static final long EVICTED = -2;
+
     private long session;
     private long number;
     private long index;

@@ -29,6 +29,9 @@ final class MessageBatch {
     /** Whether the client merges messages with its results. */
     boolean isOrdered;
 
+    /** Whether the client's release can tell an eviction from another end of its session. */
+    boolean knowsEvictions;
+
     private ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessagesEncoder messages = new MessagesEncoder();
 

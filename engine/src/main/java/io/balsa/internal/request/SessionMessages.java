@@ -8,6 +8,7 @@ import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Outbox;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.wire.Features;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -116,7 +117,7 @@ public final class SessionMessages implements Outbox, LoopPart {
     }
 
     /** A client says hello. The block of an earlier release has fewer fields. */
-    public void onHello(long link, ClientHelloDecoder hello, int blockLength) {
+    public void onHello(long link, ClientHelloDecoder hello, int blockLength, int version) {
         long session = blockLength >= ClientHelloDecoder.orderedEncodingOffset() ? hello.session() : 0;
         MessageBatch batch = byLink.get(link);
         if (batch != null && batch.session != session) {
@@ -129,6 +130,7 @@ public final class SessionMessages implements Outbox, LoopPart {
             present.isOrdered = blockLength >= ClientHelloDecoder.subscribesEncodingOffset()
                     && hello.orderedRaw() == BooleanType.TRUE.value();
             hasOrderedClients |= present.isOrdered;
+            present.knowsEvictions = version >= Features.MANAGED_SESSIONS;
             compare(present);
         }
     }
@@ -170,7 +172,8 @@ public final class SessionMessages implements Outbox, LoopPart {
         catchUp(batch);
         long sent = mayListen(batch) ? messagesTo(batch.session) : ENDED;
         if (sent == ENDED || sent > batch.heard()) {
-            batch.tell(sent);
+            boolean isEviction = batch.knowsEvictions && mayListen(batch) && service.wasEvicted(batch.session);
+            batch.tell(isEviction ? SessionMessage.EVICTED : sent);
             list(batch);
         }
         if (batch.isOrdered && sent != ENDED && !service.isDiscarded()) {
@@ -252,11 +255,19 @@ public final class SessionMessages implements Outbox, LoopPart {
     }
 
     private void compareOwn() {
+        reportEviction(ownMessages.former());
+        reportEviction(ownMessages.session());
         long sent = own.isOpen() ? messagesTo(own.id()) : 0;
         if (sent == ENDED) {
             own.onEnded(own.id());
         } else {
             ownMessages.onNewest(own.id(), sent);
+        }
+    }
+
+    private void reportEviction(long session) {
+        if (session != 0 && service.wasEvicted(session)) {
+            ownMessages.onEvicted(session);
         }
     }
 

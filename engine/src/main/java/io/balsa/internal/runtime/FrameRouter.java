@@ -261,7 +261,7 @@ final class FrameRouter implements FrameReceiver {
     private void onHello(long clientLink, DirectBuffer frame) {
         hello.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
         if (clients.onHello(clientLink, hello, received.blockLength())) {
-            messages.onHello(clientLink, hello, received.blockLength());
+            messages.onHello(clientLink, hello, received.blockLength(), received.version());
         }
     }
 

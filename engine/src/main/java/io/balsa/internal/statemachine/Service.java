@@ -494,6 +494,12 @@ public final class Service {
         return known == null || !known.isOpen() ? Outbox.ENDED : known.messages();
     }
 
+    /** Whether the state machine has ended that session. An ended session is remembered for its timeout. */
+    public boolean wasEvicted(long session) {
+        Session known = sessions.find(session);
+        return known != null && known.wasEvicted;
+    }
+
     /** The id by which the state machine knows an open session; 0 when it is not open. */
     public long publicIdOf(long session) {
         Session known = sessions.find(session);

@@ -15,6 +15,7 @@ final class Session {
     // Flags in a snapshot.
     private static final int HAS_CHAIN = 1;
     private static final int IS_EVICTED = 2;
+    private static final int WAS_EVICTED = 4;
 
     final long id;
     final RetainedResults results;
@@ -47,6 +48,9 @@ final class Session {
 
     /** Whether the state machine has asked to end it, which the next entry does (Rule 78). */
     boolean isEvicted;
+
+    /** Whether it has ended that way, so that every replica can tell its client. */
+    boolean wasEvicted;
 
     /** How long it is remembered after its last command, or after its end. */
     final long timeoutMs;
@@ -210,7 +214,8 @@ final class Session {
 
     /** Follows {@link #writeTerms} once the order is on. */
     void writeOrder(ByteBuffer into) {
-        into.putLong(nextNumber).put((byte) ((hasChain ? HAS_CHAIN : 0) | (isEvicted ? IS_EVICTED : 0)));
+        int flags = (hasChain ? HAS_CHAIN : 0) | (isEvicted ? IS_EVICTED : 0) | (wasEvicted ? WAS_EVICTED : 0);
+        into.putLong(nextNumber).put((byte) flags);
     }
 
     void readOrder(ByteBuffer from) {
@@ -218,6 +223,7 @@ final class Session {
         int flags = from.get();
         hasChain = (flags & HAS_CHAIN) != 0;
         isEvicted = (flags & IS_EVICTED) != 0;
+        wasEvicted = (flags & WAS_EVICTED) != 0;
     }
 
     /** Only for the cache of the last session. */

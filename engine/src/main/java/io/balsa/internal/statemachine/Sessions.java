@@ -161,6 +161,7 @@ final class Sessions {
         Session session = Objects.requireNonNull(all.pollFirstEntry()).getValue();
         evicted = all.isEmpty() ? null : all;
         session.isEvicted = false;
+        session.wasEvicted = true;
         end(session, 0, nowMs);
         return session;
     }

@@ -100,7 +100,7 @@ public final class Features {
     /** A {@code SnapshotRequest} for no bytes asks a member to keep its log. */
     public static final int LOG_HOLDS = 15;
 
-    /** The state machine lists and ends sessions. */
+    /** The state machine lists and ends sessions, and {@code Messages} reports an eviction. */
     public static final int MANAGED_SESSIONS = 15;
 
     private Features() {}

@@ -9,6 +9,8 @@ public final class Heard implements MessageTaker {
     /** Instead of a number. */
     public static final long MISSED = -1;
 
+    public static final long EVICTED = -2;
+
     public final List<Long> numbers = new ArrayList<>();
     public final List<Long> indexes = new ArrayList<>();
     public boolean hasRoom = true;
@@ -28,5 +30,10 @@ public final class Heard implements MessageTaker {
             numbers.add(MISSED);
         }
         return hasRoom;
+    }
+
+    @Override
+    public boolean evicted(long session) {
+        return hasRoom && numbers.add(EVICTED);
     }
 }

@@ -51,6 +51,11 @@ class MessageThreadTest {
         public void onMissed() {
             heard.add(Heard.MISSED);
         }
+
+        @Override
+        public void onEvicted() {
+            heard.add(Heard.EVICTED);
+        }
     }
 
     private static void await(CountDownLatch latch) {
@@ -98,6 +103,8 @@ class MessageThreadTest {
         for (long index = 1; index <= last; index++) {
             assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo(index);
         }
+        assertThat(thread.evicted(1)).isTrue();
+        assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo(Heard.EVICTED);
         assertThat(thread.missed()).isTrue();
         assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo(Heard.MISSED);
     }

@@ -1,5 +1,6 @@
 package io.balsa.internal.client;
 
+import static io.balsa.internal.client.Heard.EVICTED;
 import static io.balsa.internal.client.Heard.MISSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -74,8 +75,28 @@ class OwnMessagesTest {
     }
 
     @Test
+    void anEvictionIsToldOnceAndBeforeItsGapWhenThereIsRoom() {
+        heard.hasRoom = false;
+        messages.onEvicted(SESSION);
+        heard.hasRoom = true;
+        messages.follow(0);
+        messages.onEvicted(SESSION);
+        assertThat(heard.numbers).containsExactly(EVICTED, MISSED);
+    }
+
+    @Test
+    void anEvictionIsToldAlsoIfTheEndWasKnownBefore() {
+        messages.follow(0);
+        messages.follow(9);
+        messages.onEvicted(SESSION);
+        message(9, 1);
+        assertThat(heard.numbers).containsExactly(MISSED, EVICTED, MISSED, 1L);
+    }
+
+    @Test
     void messagesToOthersAreNotHeard() {
         message(8, 1, 2);
+        messages.onEvicted(8);
         messages.onNewest(8, 5);
         assertThat(heard.numbers).isEmpty();
     }

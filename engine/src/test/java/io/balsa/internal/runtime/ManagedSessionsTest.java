@@ -1,5 +1,6 @@
 package io.balsa.internal.runtime;
 
+import static io.balsa.internal.client.Heard.EVICTED;
 import static io.balsa.internal.client.Heard.MISSED;
 import static io.balsa.internal.runtime.SessionCluster.SESSION_MS;
 import static io.balsa.internal.runtime.SessionRecorder.GREETING;
@@ -98,9 +99,71 @@ class ManagedSessionsTest {
         cluster.client().submit(broadcastAndEnd(7, session.id())).asLong();
 
         assertEvents(session, OPENED, "EVICTED");
-        assertThat(victim.heard.numbers).startsWith(GREETING, 7L, MISSED);
+        assertThat(victim.heard.numbers).startsWith(GREETING, 7L, EVICTED, MISSED);
         assertThat(victim.submit(Adder.add(1)).asLong()).isEqualTo(8);
         assertThat(victim.session()).isNotEqualTo(session);
+        assertThat(victim.heard.numbers).containsOnlyOnce(EVICTED);
+    }
+
+    @Test
+    void aNodeHearsOfItsEviction() {
+        Node node = nodes.follower();
+        Heard heard = new Heard();
+        node.loop.deliverTo(heard);
+        nodes.openSession(node);
+        cluster.pass(200);
+
+        cluster.client()
+                .submit(broadcastAndEnd(7, node.sessions.listed().getFirst()))
+                .asLong();
+        cluster.pass(200);
+
+        assertThat(heard.numbers).startsWith(GREETING, 7L, EVICTED, MISSED).containsOnlyOnce(EVICTED);
+    }
+
+    @Test
+    void aClientThatWasAwayHearsOfItsEvictionFromASnapshot() {
+        Remote victim = cluster.client();
+        Name session = victim.session();
+        cluster.pass(200);
+        victim.isPaused = true;
+        cluster.client().submit(broadcastAndEnd(7, session.id())).asLong();
+        cluster.snapshotAll();
+        cluster.restartAll();
+        nodes.leader();
+
+        victim.isPaused = false;
+        cluster.pass(1_000);
+
+        assertThat(victim.heard.numbers).containsSubsequence(GREETING, EVICTED, MISSED);
+    }
+
+    @Test
+    void anExpiryIsNoEviction() {
+        Remote client = cluster.keptAlive();
+        Name session = client.session();
+        client.isPaused = true;
+        cluster.pass(2 * SESSION_MS);
+        client.isPaused = false;
+
+        assertEvents(session, OPENED, "EXPIRED");
+        assertThat(client.heard.numbers).contains(MISSED).doesNotContain(EVICTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aClientWhoseEverySessionIsEvictedBacksOff(boolean isKeptAlive) {
+        nodes.nodes.values().forEach(node -> node.sessions.evictsEverySession = true);
+        Remote client = isKeptAlive ? cluster.keptAlive() : cluster.client();
+        client.calls.session().name(SessionCluster.TIMEOUT_NS);
+
+        cluster.pass(10_000);
+
+        assertThat(nodes.leader().sessions.events)
+                .filteredOn(event -> event.what().equals(OPENED))
+                .hasSizeBetween(10, 20);
+        nodes.nodes.values().forEach(node -> node.sessions.evictsEverySession = false);
+        assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(1);
     }
 
     @Test

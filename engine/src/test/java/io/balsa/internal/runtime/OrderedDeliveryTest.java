@@ -59,6 +59,7 @@ class OrderedDeliveryTest {
         final List<Long> early = new ArrayList<>();
 
         int gaps;
+        int evictions;
         boolean isInGap;
 
         @Override
@@ -71,6 +72,11 @@ class OrderedDeliveryTest {
         public void onMissed() {
             gaps++;
             isInGap = true;
+        }
+
+        @Override
+        public void onEvicted() {
+            evictions++;
         }
 
         Outcome onOutcome(Outcome outcome, int kind) {
@@ -145,6 +151,9 @@ class OrderedDeliveryTest {
         long index = ((Outcome.Applied) outcomes.getLast().join()).index();
         assertThat(recorder.places).isSorted().contains(10 * index + MESSAGE, 10 * index + COMMAND);
         assertThat(cluster.clock.nowNs() - startNs).as("simulated time").isLessThan(100_000_000);
+        turnsOfOneCommand(pending.forms());
+        assertThat(recorder.evictions).isOne();
+        assertThat(recorder.gaps).isPositive();
     }
 
     @Test

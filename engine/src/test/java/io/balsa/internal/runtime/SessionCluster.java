@@ -38,6 +38,7 @@ final class SessionCluster {
         final MemoryClientTransport transport = nodes.network.client();
         final Heard heard = new Heard();
         final CallForms calls;
+        boolean isPaused;
         private final PendingCalls pending;
         private final ClientLoop loop;
 
@@ -154,8 +155,10 @@ final class SessionCluster {
 
     private void turnClients() {
         for (Remote client : running) {
-            client.loop.turn();
-            client.pending.completions().drain();
+            if (!client.isPaused) {
+                client.loop.turn();
+                client.pending.completions().drain();
+            }
         }
     }
 }

@@ -25,6 +25,7 @@ final class SessionRecorder implements StateMachine {
     private static final int MANAGING_LENGTH = 2 * Long.BYTES + 1;
 
     final List<Event> events = new ArrayList<>();
+    boolean evictsEverySession;
     private final Adder adder;
     private @Nullable Effects effects;
 
@@ -67,6 +68,9 @@ final class SessionRecorder implements StateMachine {
     public void onSessionOpened(long session, @Nullable Identity owner, long index, long clusterTimeMs) {
         events.add(new Event(session, OPENED, index));
         Objects.requireNonNull(effects).send(session, new UnsafeBuffer(Adder.add(GREETING)), 0, Long.BYTES);
+        if (evictsEverySession) {
+            effects.endSession(session);
+        }
     }
 
     @Override

@@ -74,6 +74,9 @@ abstract class Checker {
     /** The state machine has evicted a session. */
     void onEviction(NodeView node, long session, long index) {}
 
+    /** A process was told that its session was evicted. {@code resumed}: the session that it has resumed, or 0. */
+    void onEvictionHeard(long session, long resumed) {}
+
     /** The state machine was told which session follows another; 0 for none. */
     void onNextSession(NodeView node, long after, long next, long index) {}
 

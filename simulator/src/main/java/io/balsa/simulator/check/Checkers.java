@@ -295,6 +295,12 @@ public final class Checkers implements StepObserver, NodeObserver {
 
     /** @hidden Internal, not part of the API. */
     @Override
+    public void onEvictionHeard(long session, long resumed) {
+        checkers.forEach(checker -> checker.onEvictionHeard(session, resumed));
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
     public void onNextSession(Node node, long after, long next, long index) {
         checkers.forEach(checker -> checker.onNextSession(cluster.node(node.id()), after, next, index));
     }

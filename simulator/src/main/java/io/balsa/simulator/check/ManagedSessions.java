@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * 58: a state machine lists exactly the open sessions, in order. One that it evicts ends as evicted, before the commands of the next entry.
- * Several calls can share an index, so a session may be listed or not at the index at which it opens or ends.
+ * No other end is reported to a client as an eviction. Several calls can share an index, so a session may be listed or not at the index at which it opens or ends.
  */
 final class ManagedSessions extends Checker {
     private static final long NEVER = Long.MAX_VALUE;
@@ -48,6 +48,14 @@ final class ManagedSessions extends Checker {
         if (!evicted.containsKey(session)) {
             evicted.put(session, index);
             ending.put(session, index);
+        }
+    }
+
+    @Override
+    void onEvictionHeard(long session, long resumed) {
+        if (!evicted.containsKey(session) && !evicted.containsKey(resumed)) {
+            throw cluster.violation(
+                    name(), "a process hears of an eviction of session " + session + ", which had none");
         }
     }
 

@@ -201,12 +201,16 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             ownMessages.onMessage(message.payload(frame, payload, next.payloadLength()));
             next.skipPayload();
         }
-        if (newest == SessionMessage.ENDED) {
+        if (newest == SessionMessage.EVICTED) {
+            ownMessages.onEvicted(of);
+        }
+        boolean hasEnded = newest == SessionMessage.ENDED || newest == SessionMessage.EVICTED;
+        if (hasEnded) {
             session.onEnded(of);
         } else if (Plausible.isCount(newest)) {
             ownMessages.onNewest(of, newest);
             deliverInOrder(of);
         }
-        return Plausible.isCount(newest) || newest == SessionMessage.ENDED;
+        return Plausible.isCount(newest) || hasEnded;
     }
 }
