@@ -146,10 +146,11 @@ public final class Sender {
     /** Sends what waits to another node, as far as the sink takes it. {@code epoch}: positive, and never lower than before. @return calls that left */
     public int sendTo(FrameSink sink, int nodeId, long epoch, long nowNs) {
         int sent = 0;
-        while (peek(nowNs) != null && sink.hasRoom()) {
+        // One peek for each frame: another could renew the list, and with it the meaning of a position.
+        for (Request request = peek(nowNs); request != null && sink.hasRoom(); request = peek(nowNs)) {
             int from = head;
             frame.begin(nodeId, sink.maxFrameLength());
-            for (Request request = peek(nowNs); request != null && frame.fits(request); request = peekOn(nowNs)) {
+            for (; request != null && frame.fits(request); request = peekOn(nowNs)) {
                 frame.add(request, sessionOf(request), sequenceOf(request), freshKinds, nowNs);
                 head++;
             }

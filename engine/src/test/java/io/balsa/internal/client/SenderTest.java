@@ -92,6 +92,25 @@ class SenderTest {
     }
 
     @Test
+    void aCommandBehindAnExpiredOneAndAWaitingOneIsSentOnce() {
+        CallForms stream = queue.calls.forms().in(new CallStream());
+        UnsafeBuffer command = new UnsafeBuffer(new byte[] {'s'});
+        stream.call(SUBMIT, command, 0, 1, TIMEOUT_NS, 1, queue.outcomes);
+        assertSends("ONCE 1 [s]");
+        queue.call(PLAIN, 2, "expires", 1);
+        queue.take().forEach(link.sender::add);
+        stream.call(SUBMIT, command, 0, 1, TIMEOUT_NS, 3, queue.outcomes);
+        queue.take().forEach(link.sender::add);
+        queue.call(PLAIN, 4, "once", TIMEOUT_NS);
+        queue.nowNs += 2;
+
+        link.applied(assertSends("SUBMIT [once]").getFirst(), 20, false, List.of("done"));
+
+        assertSends();
+        assertThat(outcomes).hasSize(2).endsWith("4 applied done");
+    }
+
+    @Test
     void aLostBatchWithoutASessionIsUnknown() {
         sendBatch(PLAIN);
         link.loseLink();
