@@ -71,6 +71,19 @@ final class WithinLimits extends Checker {
         }
     }
 
+    /** What lies before a conflict is no longer under way. The leader may probe right behind it. */
+    @Override
+    void onTaken(NodeView node, SentFrame frame) {
+        if (frame.isConflict()
+                && frame.rejectedIndex() > cluster.acknowledgements().of(frame.sender(), frame.term())) {
+            UnderWay sent = underWay.get((long) node.id() * MOST_NODES + frame.sender());
+            if (sent != null) {
+                sent.messages.removeIf(
+                        message -> message.term() == frame.term() && message.lastIndex() < frame.conflictIndex());
+            }
+        }
+    }
+
     private void requireLimits(NodeView node, SentFrame frame, UnderWay sent) {
         RaftConfig config = Objects.requireNonNull(node.node()).options().raft();
         int most = config.maxAppendBytes();
