@@ -21,7 +21,7 @@ public final class MemberVersions {
         hosts = versionsOfHosts;
     }
 
-    /** Whether a member's host was last heard with an earlier version than that. */
+    /** Whether a member's host may speak an earlier version than that. */
     boolean isAnyHostBefore(int version, Raft raft) {
         for (Member member : raft.membership().all()) {
             int ofHost = hosts.applyAsInt(member.id());

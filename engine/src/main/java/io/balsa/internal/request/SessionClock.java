@@ -193,7 +193,10 @@ public final class SessionClock implements ClockSteps {
     /** A member of an earlier release stops at the entry. One that no leader has heard is taken for new only if this release began the log. */
     private boolean mayRecord() {
         int version = Features.CLOCK_STEPS;
-        boolean isAssumed = hasRecorded || (service.reachedTerm() == term && service.lowestVersion() >= version);
+        boolean isAssumed = hasRecorded
+                || (service.reachedTerm() == term
+                        && service.lowestVersion() >= version
+                        && !versions.isAnyHostBefore(version, raft));
         return (service.sessionConfig().maxOpen() > 0 || service.sessions() > 0)
                 && (versions.areAllFrom(version, raft) || (isAssumed && !versions.isAnyBefore(version, raft)));
     }

@@ -269,7 +269,7 @@ public final class Replica extends RunQueue.Item {
             sleep.hosted.refuseCommandsWhile(shard.load::isOverloaded);
             loop.raft().members().allowReturns(this::mayLeave);
         }
-        sleep.hosted.useHostVersions(shard.hosts::versionOf);
+        sleep.hosted.useHostVersions(shard::versionOfHost);
         sleep.hosted.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         placeAtNs = nowNs;
         String name = isCatalogue() ? "balsa-catalogue" : "balsa-group-" + spec.name();

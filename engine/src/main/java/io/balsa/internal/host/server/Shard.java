@@ -1,6 +1,7 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.api.Member;
+import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.config.HostConfig;
@@ -19,6 +20,7 @@ import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeHandle;
+import io.balsa.internal.wire.Features;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
@@ -304,6 +306,18 @@ public final class Shard implements Loop {
     @Nullable
     LoopView catalogueLoop() {
         return catalogueReplica.loop();
+    }
+
+    /**
+     * The wire version of a host. One that this process has not heard counts as an older release, unless the catalogue's log shows that none
+     * is; the result is then 0.
+     */
+    int versionOfHost(int id) {
+        int heard = id == hosts.self() ? MessageHeaderEncoder.SCHEMA_VERSION : hosts.versionOf(id);
+        LoopView loop = catalogueLoop();
+        boolean areAllNew = loop != null
+                && (loop.service().hasManagedSessions() || loop.service().lowestVersion() >= Features.MANAGED_SESSIONS);
+        return heard != 0 || areAllNew ? heard : Features.MANAGED_SESSIONS - 1;
     }
 
     /** All replicas, the catalogue's too. */

@@ -10,27 +10,32 @@ import io.balsa.internal.wire.Features;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rule 78 in a group that is created while one of its hosts is down. */
 class HostManagedSessionsTest {
     private final TurnedHosts hosts = new TurnedHosts(3, "");
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void theGroupWaitsOnlyForAHostThatWasLastHeardWithAnEarlierRelease(boolean isOld) {
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void theGroupWaitsOnlyForAHostThatWasLastHeardWithAnEarlierRelease(boolean isOld, boolean doOthersRestart) {
         hosts.kill(3);
         hosts.aroundTransports = EarlierRelease.speaking(Features.MANAGED_SESSIONS - (isOld ? 1 : 0));
         hosts.start(3);
-        hosts.pass(3_000);
+        hosts.pass(6_000);
         hosts.kill(3);
+        hosts.aroundTransports = UnaryOperator.identity();
+        for (int host = 1; doOthersRestart && host <= 2; host++) {
+            hosts.kill(host);
+            hosts.start(host);
+            hosts.pass(3_000);
+        }
         hosts.await(hosts.host(1).catalogue().create("g1", "count", 1_000_000, 3, List.of(1, 2, 3)));
         hosts.pass(3_000);
         hosts.await(hosts.host(1).submit(1, ADD)).asLong();
         hosts.pass(3_000);
         assertThat(effectsOn(1).canManageSessions()).isEqualTo(!isOld);
 
-        hosts.aroundTransports = UnaryOperator.identity();
         hosts.start(3);
         hosts.pass(3_000);
         hosts.untilAsleep();
