@@ -50,6 +50,11 @@ final class RevisedInspector implements StateInspector {
     }
 
     @Override
+    public void enablePauses() {
+        plain.enablePauses();
+    }
+
+    @Override
     public void enableTestChecks() {
         plain.enableTestChecks();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.balsa.api.Command;
 import io.balsa.api.StateSnapshot;
 import io.balsa.typed.Scripted.Format;
 import java.io.ByteArrayInputStream;
@@ -170,6 +171,26 @@ class LargeSnapshotsTest {
         public T read(InputStream in) throws IOException {
             return type.cast(in.readAllBytes());
         }
+    }
+
+    @Test
+    void aConvertedStatePausesToo() {
+        Numbers large = new Numbers(new ArrayList<>(Collections.nCopies(1_000_000, 1L)));
+        var type = StateType.of(Long.class).convertedTo(Numbers.class, _ -> large);
+        var machine = new TypedStateMachine<>(Protocol.of(Long.class, Long.class, Long.class), type, large) {
+            @Override
+            protected Long apply(Long command, Command entry) {
+                return command;
+            }
+
+            @Override
+            protected Long query(Long query) {
+                return query;
+            }
+        };
+        machine.stateInspector().enablePauses();
+
+        assertThat(machine.snapshot().pausing()).isNotNull();
     }
 
     private static Scripted<Numbers> onNode(Format format, int count) {
