@@ -63,14 +63,19 @@ final class StatusCommand implements Callable<Integer> {
             return ExitCode.SOFTWARE;
         }
         PrintWriter out = options.spec().commandLine().getOut();
-        out.print(options.isJson() ? new JsonMapper().writeValueAsString(report) + "\n" : table(report));
+        out.print(
+                options.isJson()
+                        ? new JsonMapper().writeValueAsString(report) + "\n"
+                        : table(report, options.hasFiles()));
         out.flush();
         return report.isWell() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    static String table(ClusterReport report) {
-        boolean hasRedis =
-                report.members().stream().anyMatch(member -> !member.clients().isEmpty());
+    /** @param hasFiles false with {@code --address}, whose table has never had the column of Redis ports */
+    static String table(ClusterReport report, boolean hasFiles) {
+        boolean hasRedis = hasFiles
+                && report.members().stream()
+                        .anyMatch(member -> !member.clients().isEmpty());
         Table table = hasRedis
                 ? new Table("id", "role", "address", "clients", "applied", "lag", "heard", "note")
                 : new Table("id", "role", "address", "applied", "lag", "heard", "note");

@@ -113,6 +113,10 @@ final class SurveyOptions implements AutoCloseable {
         spec.commandLine().getErr().flush();
     }
 
+    boolean hasFiles() {
+        return !address.isGiven();
+    }
+
     boolean isJson() {
         return output == ClusterCall.Output.JSON;
     }

@@ -117,6 +117,12 @@ public final class Survey {
         NodeInfo leader = early.leader();
         // Who was asked first may be cut off, and know other members than the leader does.
         List<Place> members = leader == null ? known : Place.of(leader, places);
+        if (leader != null) {
+            // A file may still name a member that was replaced. Later looks need not wait for it.
+            entries.entrySet()
+                    .removeIf(entry -> answerAt(entry.getKey()) == null
+                            && members.stream().noneMatch(member -> member.id() == entry.getValue()));
+        }
         if (members.equals(known) && !early.hasLag() && !early.hasSuspect()) {
             return early.report();
         }
