@@ -38,7 +38,7 @@ final class UpgradeCommand {
     @Command(
             description = {
                 "Keeps the present schema and version in force, so that members can be rolled back.",
-                "Prints what is in force; no rollback goes past that.",
+                "Prints what is in force, and how that limits a rollback.",
                 "On hosts without --group: for every group that exists now."
             },
             mixinStandardHelpOptions = true)

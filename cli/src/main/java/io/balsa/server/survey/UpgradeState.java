@@ -67,9 +67,16 @@ public record UpgradeState(List<NodeInfo> members) {
                 + (schemas.isEmpty() ? "" : " and " + named("schema", schemas))
                 + (isOne ? " is in force" : " are in force")
                 + (versions.size() > 1 || schemas.size() > 1 ? " in different groups" : "")
-                + (isHeld && !(isOne && versions.contains("0"))
-                        ? "; a rollback past " + (isOne ? "it" : "them") + " is impossible"
-                        : "");
+                + (isHeld ? limitOfRollbacks(versions, !schemas.isEmpty()) : "");
+    }
+
+    private static String limitOfRollbacks(List<String> versions, boolean hasSchema) {
+        if (!versions.equals(List.of("0"))) {
+            return "; a rollback past " + (versions.size() == 1 ? "that version" : "those versions") + " is impossible";
+        }
+        return hasSchema
+                ? "; an earlier release can run, unless a new type of state is in force or a new command was applied"
+                : "";
     }
 
     private static String named(String noun, List<String> values) {
@@ -78,7 +85,9 @@ public record UpgradeState(List<NodeInfo> members) {
 
     private boolean isPending() {
         return members.stream()
-                .anyMatch(member -> UpgradeNotes.differs(member, "version") || UpgradeNotes.differs(member, "schema"));
+                .anyMatch(member -> member.number(CodeGauges.PENDING) > 0
+                        || UpgradeNotes.differs(member, "version")
+                        || UpgradeNotes.differs(member, "schema"));
     }
 
     private List<String> behind() {

@@ -31,7 +31,24 @@ class UpgradeStateTest {
     @Test
     void aLateHoldSaysThatThereIsNoWayBack() {
         assertThat(state(member("version=1", "version_in_force=1")).describe(true))
-                .startsWith("version 1 is in force; a rollback past it is impossible");
+                .startsWith("version 1 is in force; a rollback past that version is impossible");
+    }
+
+    @Test
+    void aSchemaInForceDoesNotRuleOutARollback() {
+        assertThat(state(member("schema=0a", "schema_in_force=0a"))
+                        .describe(true)
+                        .getFirst())
+                .startsWith("version 0 and schema 0a are in force")
+                .contains("unless a new type of state is in force or a new command was applied")
+                .doesNotContain("impossible");
+    }
+
+    @Test
+    void aHeldGroupIsNotHiddenByOthersWithTheSameVersions() {
+        NodeInfo host = member("kind=host", "version=0,1", "version_in_force=0,1", "upgrade_pending=1");
+
+        assertThat(state(host).describe(true)).endsWith("the newer release is held back until balsa upgrade release");
     }
 
     @Test

@@ -33,6 +33,9 @@ public final class CodeGauges {
     /** Counts the replicas that have applied no entry of their term, and so may not know of a hold. */
     public static final String REPLAYING = "upgrade_replaying";
 
+    /** Counts the replicas whose own version or schema is not the one in force. Absent before 0.5.0. */
+    public static final String PENDING = "upgrade_pending";
+
     private static final String RELEASE =
             Objects.requireNonNullElse(CodeGauges.class.getPackage().getImplementationVersion(), "unknown");
 
@@ -52,6 +55,7 @@ public final class CodeGauges {
     private int deferred;
     private int deferredAndHeld;
     private int replaying;
+    private int pending;
     private int outdated;
 
     public void add(LoopView loop) {
@@ -64,6 +68,7 @@ public final class CodeGauges {
                 Integer.toString(service.version().committed()),
                 nameOf(service.schemas().committed()));
         replicas.put(code, replicas.getOrDefault(code, 0) + 1);
+        pending += code.subList(1, 3).equals(code.subList(3, 5)) ? 0 : 1;
         held += service.version().isHeld() ? 1 : 0;
         outdated += service.isOutdated() ? 1 : 0;
         for (int member : loop.membersBehind()) {
@@ -114,6 +119,7 @@ public final class CodeGauges {
         values.put(INTERIM_SCHEMAS, String.join(",", interim));
         values.put(SCHEMAS_WITHOUT_COMMANDS, String.join(",", withoutCommands));
         values.put(REPLAYING, Integer.toString(replaying));
+        values.put(PENDING, Integer.toString(pending));
     }
 
     List<Metric> metrics() {

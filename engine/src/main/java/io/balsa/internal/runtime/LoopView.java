@@ -43,6 +43,9 @@ public interface LoopView {
     /** The named values of a {@code StatusReply}, in a new map. Between two turns. */
     Map<String, Object> statusValues();
 
+    /** Renews the free space in {@link #statusValues}. @return whether it is still being measured, so that a status should wait */
+    boolean waitsForDisk();
+
     /** The running members that are known to hold up an upgrade of the state machine. Loop thread. */
     List<Integer> membersBehind();
 }

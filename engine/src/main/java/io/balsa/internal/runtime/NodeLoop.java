@@ -339,6 +339,11 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         return parts.router.status.values();
     }
 
+    @Override
+    public boolean waitsForDisk() {
+        return parts.router.status.waitsForDisk();
+    }
+
     /** Whether no call, request or leadership transfer is in flight. */
     @Override
     public boolean isQuiet() {

@@ -73,7 +73,8 @@ final class StatusAnswers {
         return refusals.refusedBy() != null;
     }
 
-    private boolean waitsForDisk() {
+    /** Measures the free space unless that is fresh. @return whether a request is to be left unanswered meanwhile */
+    boolean waitsForDisk() {
         SnapshotSetup setup = disk;
         long nowNs = context.clock().nowNs();
         if (setup != null && !isMeasuring && (!hasMeasured || nowNs - measuredAtNs >= DISK_FRESH_NS)) {

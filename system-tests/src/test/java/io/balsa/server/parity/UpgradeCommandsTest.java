@@ -118,7 +118,7 @@ class UpgradeCommandsTest {
 
         assertThat(balsa(0, "upgrade hold" + target))
                 .startsWith("upgrades are held\n")
-                .containsPattern("version 1 and schema \\w{8} are in force; a rollback past them is impossible")
+                .containsPattern("version 1 and schema \\w{8} are in force; a rollback past that version is impossible")
                 .contains("no member is known to run a newer release");
         assertThat(balsa(0, "upgrade hold" + target)).contains("held already", "nothing was changed");
         eventually(() -> assertThat(balsa(0, "upgrade hold" + file)).contains("held already", "version 1"));

@@ -42,7 +42,9 @@ final class HostStatusAnswers {
     /** A {@code StatusRequest}. Every role may ask, but not a removed host. */
     void onRequest(long link, long nonce, int groupId) {
         LoopView loop = shard.catalogueLoop();
-        if (loop != null) {
+        if (loop != null && groupId == 0 && shard.security.mayRead(link) && loop.waitsForDisk()) {
+            recent = null;
+        } else if (loop != null) {
             Map<String, String> values = shard.security.mayRead(link)
                     ? (groupId == 0 ? HostValues.of(recentReport(loop)) : valuesOf(shard.find(groupId)))
                     : Map.of(StatusFrames.REFUSED, "removed_member");
