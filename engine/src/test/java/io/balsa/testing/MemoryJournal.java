@@ -33,7 +33,6 @@ public final class MemoryJournal implements Journal {
     private long reported;
     private boolean holdDurability;
     private boolean holdReads;
-    private boolean failWrites;
     private boolean failSync;
     private long spareBytes = UNLIMITED;
     private boolean ignoresPurges;
@@ -82,11 +81,6 @@ public final class MemoryJournal implements Journal {
     /** While held, reads stay under way. */
     public void holdReads(boolean hold) {
         holdReads = hold;
-    }
-
-    /** The next write fails. */
-    public void failNextWrite() {
-        failWrites = true;
     }
 
     /** The next sync fails. */
@@ -258,9 +252,6 @@ public final class MemoryJournal implements Journal {
 
     private void beforeWrite() {
         throwIfFailed();
-        if (failWrites) {
-            throw fail("write to the memory journal failed (injected)");
-        }
     }
 
     private void throwIfFailed() {

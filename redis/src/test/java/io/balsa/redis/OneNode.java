@@ -7,23 +7,21 @@ import io.balsa.api.Membership;
 import io.balsa.api.NodeStatus;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
-import io.balsa.api.ResultWriter;
 import io.balsa.api.RoleName;
 import io.balsa.internal.security.Credentials;
+import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.redis.store.Draft;
 import io.balsa.redis.store.KeyValueStore;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.Subscribers;
 import io.balsa.redis.store.Users;
-import java.nio.ByteOrder;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +36,7 @@ final class OneNode implements Replicated, AutoCloseable {
     private final ArrayBlockingQueue<Submitted> commands = new ArrayBlockingQueue<>(QUEUE_LENGTH);
     private final ArrayBlockingQueue<Submitted> queries = new ArrayBlockingQueue<>(QUEUE_LENGTH);
     private final Thread loop = Thread.ofPlatform().daemon().name("one-node").unstarted(this::run);
-    private final Result result = new Result();
+    private final ResultBuffer result = new ResultBuffer(Integer.MAX_VALUE);
     private final Service service = Service.of(store);
     private long index;
 
@@ -165,9 +163,9 @@ final class OneNode implements Replicated, AutoCloseable {
             } else if (query != null) {
                 staleUsers = null;
                 fireDueTimers();
-                result.length = 0;
+                result.reset();
                 store.query(new UnsafeBuffer(query.request), 0, query.request.length, result);
-                query.handler.onApplied(query.correlationId, index, result.buffer, 0, result.length);
+                query.handler.onApplied(query.correlationId, index, result.bytes(), 0, result.length());
             } else if (command != null) {
                 apply(command);
             } else if (paused || !fireDueTimers()) {
@@ -191,11 +189,11 @@ final class OneNode implements Replicated, AutoCloseable {
                 // Behind the operation and the node's id, which are a byte each.
                 command.request[2] = (byte) version;
             }
-            result.length = 0;
+            result.reset();
             Entry entry = new Entry(++index, timeMs, new UnsafeBuffer(command.request));
             service.reach(index, entry.clusterTimeMs);
             service.apply(entry, result);
-            command.handler.onApplied(command.correlationId, index, result.buffer, 0, result.length);
+            command.handler.onApplied(command.correlationId, index, result.bytes(), 0, result.length());
         } else if (instead.unknown) {
             command.handler.onUnknown(command.correlationId, instead.reason);
         } else {
@@ -227,43 +225,6 @@ final class OneNode implements Replicated, AutoCloseable {
         @Override
         public int length() {
             return buffer.capacity();
-        }
-    }
-
-    private static final class Result implements ResultWriter {
-        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        int length;
-
-        @Override
-        public ResultWriter putLong(long value) {
-            buffer.putLong(length, value, ByteOrder.LITTLE_ENDIAN);
-            length += Long.BYTES;
-            return this;
-        }
-
-        @Override
-        public ResultWriter putByte(byte value) {
-            buffer.putByte(length++, value);
-            return this;
-        }
-
-        @Override
-        public ResultWriter putBytes(DirectBuffer source, int offset, int count) {
-            buffer.putBytes(length, source, offset, count);
-            length += count;
-            return this;
-        }
-
-        @Override
-        public ResultWriter putBytes(byte[] source, int offset, int count) {
-            buffer.putBytes(length, source, offset, count);
-            length += count;
-            return this;
-        }
-
-        @Override
-        public int length() {
-            return length;
         }
     }
 }

@@ -8,8 +8,8 @@ import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.codec.WelcomeEncoder;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
+import io.balsa.testing.SilentClientTransport;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -33,7 +33,7 @@ class StatusProbeTest {
     }
 
     /** Drops a status request, and answers a hello. */
-    private static final class ReleasedNode implements ClientTransport {
+    private static final class ReleasedNode extends SilentClientTransport {
         private final Envelope envelope = new Envelope(new NodeIdentity("app", 3, 2), 1);
         private final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
         private int replyLength;
@@ -69,26 +69,5 @@ class StatusProbeTest {
             replyLength = 0;
             return 1;
         }
-
-        @Override
-        public void connect(String address) {}
-
-        @Override
-        public boolean isConnected() {
-            return true;
-        }
-
-        @Override
-        public int flush() {
-            return 0;
-        }
-
-        @Override
-        public int maxFrameLength() {
-            return Integer.MAX_VALUE;
-        }
-
-        @Override
-        public void close() {}
     }
 }

@@ -1,10 +1,8 @@
 package io.balsa.internal.restore;
 
 import io.balsa.api.Command;
-import io.balsa.api.Membership;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
-import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.NameSource;
 import io.balsa.internal.statemachine.OfflineApplier;
 import io.balsa.internal.statemachine.Service;
@@ -21,7 +19,6 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A committed point of a source, with the verified snapshot and log that lead to it. {@link KeptLog} writes them. */
@@ -259,11 +256,6 @@ public final class RestorePoint {
             hash = new NameSource(hash ^ part).getAsLong();
         }
         return hash;
-    }
-
-    /** The members of the old cluster at this point, which must not be index 0. */
-    public Membership oldMembers() {
-        return MembershipCodec.decode(new UnsafeBuffer(configuration), 0);
     }
 
     /** Has the state at this point. */

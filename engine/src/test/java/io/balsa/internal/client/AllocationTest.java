@@ -12,7 +12,7 @@ import io.balsa.internal.client.NodeFrames.Reply;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.spi.ClientTransport;
+import io.balsa.testing.SilentClientTransport;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -25,7 +25,7 @@ class AllocationTest {
     private static final int CALLS = 20_000;
 
     /** A leader that answers every request at once, out of one buffer. */
-    private static final class Echo implements ClientTransport {
+    private static final class Echo extends SilentClientTransport {
         private static final int FIRST_CORRELATION = Envelope.LENGTH + 4;
         private static final int REPLY_CORRELATION = Envelope.LENGTH + 4 + 4;
 
@@ -34,14 +34,6 @@ class AllocationTest {
                 new UnsafeBuffer(node.replies(1, new Reply(0, ReplyStatus.APPLIED, 0, "result")));
         private final UnsafeBuffer welcome = new UnsafeBuffer(0, 0);
         private boolean replies;
-
-        @Override
-        public void connect(String address) {}
-
-        @Override
-        public boolean isConnected() {
-            return true;
-        }
 
         @Override
         public int poll(FrameHandler handler, int limit) {
@@ -70,19 +62,6 @@ class AllocationTest {
             }
             return true;
         }
-
-        @Override
-        public int flush() {
-            return 0;
-        }
-
-        @Override
-        public int maxFrameLength() {
-            return 1 << 16;
-        }
-
-        @Override
-        public void close() {}
     }
 
     private static final class Count implements OutcomeHandler {

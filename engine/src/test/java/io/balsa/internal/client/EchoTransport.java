@@ -4,15 +4,15 @@ import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.internal.client.NodeFrames.Reply;
 import io.balsa.internal.client.NodeFrames.Request;
-import io.balsa.spi.ClientTransport;
 import io.balsa.testing.Bell;
+import io.balsa.testing.SilentClientTransport;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Node 1, which leads, and answers every request with its own payload; {@code never} it does not, and
  * {@code later} when it is told to. */
-public final class EchoTransport implements ClientTransport {
+public final class EchoTransport extends SilentClientTransport {
     /** Name of the cluster. */
     public static final String CLUSTER = NodeFrames.CLUSTER;
 
@@ -24,14 +24,6 @@ public final class EchoTransport implements ClientTransport {
     private final ArrayDeque<byte[]> later = new ArrayDeque<>();
     private volatile boolean isLater;
     private volatile boolean isClosed;
-
-    @Override
-    public void connect(String address) {}
-
-    @Override
-    public boolean isConnected() {
-        return true;
-    }
 
     @Override
     public int poll(FrameHandler handler, int limit) {
@@ -85,16 +77,6 @@ public final class EchoTransport implements ClientTransport {
     @Override
     public void wake() {
         bell.wake();
-    }
-
-    @Override
-    public int flush() {
-        return 0;
-    }
-
-    @Override
-    public int maxFrameLength() {
-        return 1 << 24;
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.balsa.internal.client;
 
-import io.balsa.spi.ClientTransport;
+import io.balsa.testing.SilentClientTransport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A link whose other end is the test: frames that were sent are kept, frames to receive are given. */
-final class FakeTransport implements ClientTransport {
+final class FakeTransport extends SilentClientTransport {
     final List<String> connects = new ArrayList<>();
     final Set<String> reachable = new HashSet<>();
     final List<byte[]> sent = new ArrayList<>();
@@ -86,11 +86,6 @@ final class FakeTransport implements ClientTransport {
         frame.getBytes(offset, copy);
         sent.add(copy);
         return true;
-    }
-
-    @Override
-    public int flush() {
-        return 0;
     }
 
     @Override

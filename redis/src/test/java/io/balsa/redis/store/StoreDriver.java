@@ -5,13 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.Identity;
-import io.balsa.api.ResultWriter;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -104,13 +102,13 @@ final class StoreDriver implements Effects {
         fire();
         store.apply(new Bytes(index, nowMs(), request, caller), gathered);
         isExcluded = gathered.isExcluded;
-        return gathered.toArray();
+        return gathered.toByteArray();
     }
 
     byte[] queried(byte[] request) {
         Gathered gathered = new Gathered();
         store.query(new UnsafeBuffer(request), 0, request.length, gathered);
-        return gathered.toArray();
+        return gathered.toByteArray();
     }
 
     /** Applies a command: a Byte is an u8, an Integer a varint, a Long an i64, and a String a blob. */
@@ -344,52 +342,12 @@ final class StoreDriver implements Effects {
         }
     }
 
-    private static final class Gathered implements ResultWriter {
-        private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        private int length;
+    private static final class Gathered extends AnswerBytes {
         private boolean isExcluded;
 
         @Override
         public void excludeFromComparison() {
             isExcluded = true;
-        }
-
-        byte[] toArray() {
-            byte[] copy = new byte[length];
-            buffer.getBytes(0, copy);
-            return copy;
-        }
-
-        @Override
-        public ResultWriter putLong(long value) {
-            buffer.putLong(length, value, ByteOrder.LITTLE_ENDIAN);
-            length += Long.BYTES;
-            return this;
-        }
-
-        @Override
-        public ResultWriter putByte(byte value) {
-            buffer.putByte(length++, value);
-            return this;
-        }
-
-        @Override
-        public ResultWriter putBytes(DirectBuffer source, int offset, int count) {
-            buffer.putBytes(length, source, offset, count);
-            length += count;
-            return this;
-        }
-
-        @Override
-        public ResultWriter putBytes(byte[] source, int offset, int count) {
-            buffer.putBytes(length, source, offset, count);
-            length += count;
-            return this;
-        }
-
-        @Override
-        public int length() {
-            return length;
         }
     }
 }

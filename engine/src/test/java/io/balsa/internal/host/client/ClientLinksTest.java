@@ -3,9 +3,8 @@ package io.balsa.internal.host.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.internal.client.remote.ClientSettings.Times;
-import io.balsa.spi.ClientTransport;
+import io.balsa.testing.SilentClientTransport;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +56,7 @@ class ClientLinksTest {
         }
     }
 
-    private final class SlowHost implements ClientTransport {
+    private final class SlowHost extends SilentClientTransport {
         long handshakeNs;
         int attempts;
         private long beganNs;
@@ -72,28 +71,5 @@ class ClientLinksTest {
         public boolean isConnected() {
             return attempts > 0 && nowNs - beganNs >= handshakeNs;
         }
-
-        @Override
-        public int poll(FrameHandler handler, int limit) {
-            return 0;
-        }
-
-        @Override
-        public boolean send(DirectBuffer frame, int offset, int length) {
-            return false;
-        }
-
-        @Override
-        public int flush() {
-            return 0;
-        }
-
-        @Override
-        public int maxFrameLength() {
-            return 1024;
-        }
-
-        @Override
-        public void close() {}
     }
 }
