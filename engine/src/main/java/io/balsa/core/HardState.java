@@ -10,6 +10,9 @@ final class HardState {
     private int votedFor;
     private long position;
     private boolean isSyncing;
+    /** Whether term or vote were written since the last poll. */
+    private boolean isWritten;
+
     private long writtenAtNs;
     private long syncedAtNs;
     private long syncNs;
@@ -37,6 +40,9 @@ final class HardState {
 
     /** Times the sync of term and vote, at the end of each turn. @return whether one has just ended */
     boolean poll(long nowNs) {
+        // A fast disk can finish a sync between two polls. A campaign must still count from then.
+        syncedAtNs = isWritten && isDurable() ? nowNs : syncedAtNs;
+        isWritten = false;
         if (isSyncing != isDurable()) {
             return false;
         }
@@ -66,6 +72,7 @@ final class HardState {
         term = newTerm;
         votedFor = newVote;
         position = log.storeVote(newTerm, newVote);
+        isWritten = true;
     }
 
     /** Casts the vote of the present term. */
@@ -74,6 +81,7 @@ final class HardState {
         if (votedFor == 0) {
             votedFor = candidate;
             position = log.storeVote(term, candidate);
+            isWritten = true;
         }
     }
 }

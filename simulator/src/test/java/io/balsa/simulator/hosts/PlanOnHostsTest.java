@@ -81,6 +81,11 @@ class PlanOnHostsTest {
     }
 
     @Test
+    void aCandidateWithAFastDiskWaitsForVotersWithSlowOnes() {
+        play(HostPlans.applicable(Nemesis.draw(911_000_069)));
+    }
+
+    @Test
     void aHostWhoseCatalogueKeepsNoMoreSnapshotsIsRestarted() {
         play(HostPlans.applicable(Nemesis.draw(697_002_126)));
     }
