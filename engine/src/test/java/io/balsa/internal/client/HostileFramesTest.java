@@ -71,7 +71,7 @@ class HostileFramesTest {
     void messagesOfNumbersThatCannotBeAreDropped() {
         deliver(new NodeFrames(1).messages(5, 1, Long.MAX_VALUE));
         deliver(new NodeFrames(1).messages(5, Long.MAX_VALUE, 1));
-        deliver(new NodeFrames(1).messages(5, -2, 1));
+        deliver(new NodeFrames(1).messages(5, -3, 1));
         assertThat(client.loop.framesDropped()).isEqualTo(3);
     }
 
