@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param firstIndex first index held; if the log is empty, the next index: 1, or the one after the snapshot at which the log restarted
  * @param lastIndex last index held; {@code firstIndex - 1} when empty
  * @param position the position in the stream from which later writes count
- * @param clusterTimeMs at least the highest cluster time of any entry it held; 0 for none. Time never decreases along the log
+ * @param clusterTimeMs cluster time of the last entry, or a higher one if a truncation came last; 0 for none. Time never decreases along the log
  * @param runs terms of the entries, and of the one before {@code firstIndex} unless that is 1: one run for each stretch of equal term, in
  *     order
  * @param configurations entries of type CONFIGURATION that were not truncated, in order; the first may precede {@code firstIndex}, and is

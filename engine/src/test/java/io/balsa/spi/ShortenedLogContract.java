@@ -30,6 +30,16 @@ abstract class ShortenedLogContract extends ReopenedJournal {
     }
 
     @Test
+    void theTimeOfReplacedEntriesIsForgotten() {
+        EntryBatch.from(1).commands(1, "a", "b", "c", "d").appendTo(journal);
+        journal.truncateFrom(2);
+        EntryBatch.from(2).commands(2, "e").appendTo(journal);
+        reopen();
+
+        assertThat(journal.recovered().clusterTimeMs()).isEqualTo(EntryBatch.timeMsOf(2));
+    }
+
+    @Test
     void theTermBeforeWhatWasPurgedIsRemembered() {
         for (int index = 1; index <= 40; index++) {
             EntryBatch.from(index).commands(index, "x".repeat(200)).appendTo(journal);

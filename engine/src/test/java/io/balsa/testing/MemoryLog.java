@@ -22,7 +22,7 @@ final class MemoryLog {
         for (byte[] bytes : added) {
             frame.wrap(new UnsafeBuffer(bytes), 0);
             runs.append(frame.index(), frame.term());
-            timeMs = Math.max(timeMs, frame.clusterTimeMs());
+            timeMs = frame.clusterTimeMs();
             if (frame.type() == EntryType.CONFIGURATION) {
                 byte[] payload = new byte[frame.length()];
                 frame.buffer().getBytes(frame.offset(), payload);

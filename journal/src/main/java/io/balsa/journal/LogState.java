@@ -100,7 +100,8 @@ final class LogState {
         if (forgottenTerm > term && frame.term() > term) {
             vote(Math.max(forgottenTerm, frame.term()), 0);
         }
-        reachTime(frame.clusterTimeMs());
+        // Not the maximum: a leader would open its term with the time of a truncated entry, which may be far ahead.
+        clusterTimeMs = TimeStamps.isPlausible(frame.clusterTimeMs()) ? frame.clusterTimeMs() : clusterTimeMs;
         runs.append(frame.index(), frame.term());
         if (frame.type() == EntryType.CONFIGURATION) {
             byte[] payload = new byte[frame.length()];
@@ -109,7 +110,7 @@ final class LogState {
         }
     }
 
-    /** An entry of that time is, or was, in the log. Truncation does not turn time back. */
+    /** An entry of that time is, or was, in the log. Only the next entry after a truncation turns the time back. */
     void reachTime(long timeMs) {
         if (timeMs > clusterTimeMs && TimeStamps.isPlausible(timeMs)) {
             clusterTimeMs = timeMs;

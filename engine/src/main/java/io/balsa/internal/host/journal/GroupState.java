@@ -243,7 +243,8 @@ final class GroupState {
     void append(EntryFrame frame, DirectBuffer frames, int offset, int length, long location) {
         for (int at = offset; at < offset + length; at += frame.frameLength()) {
             frame.wrap(frames, at);
-            reachTime(frame.clusterTimeMs());
+            // Not the maximum: a leader would open its term with the time of a truncated entry, which may be far ahead.
+            clusterTimeMs = TimeStamps.isPlausible(frame.clusterTimeMs()) ? frame.clusterTimeMs() : clusterTimeMs;
             if (runs.length == 0 || frame.term() != lastTerm()) {
                 runs = Arrays.copyOf(runs, runs.length + 2);
                 runs[runs.length - 2] = frame.index();
