@@ -105,13 +105,18 @@ final class Leader extends Role {
             return true;
         }
         state.log.origin(0, passedMs, timeMs);
-        long index = opensTerm
-                ? appendUnlessBusy(EntryType.CLOCK_STEP, nothing, 0, 0)
-                : append(EntryType.CLOCK_STEP, nothing, 0, 0);
+        long index = opensTerm ? appendOpeningStep() : append(EntryType.CLOCK_STEP, nothing, 0, 0);
         if (index > 0) {
             steps.onRecorded();
         }
         return index > 0;
+    }
+
+    /** Like the opening entry, it is exempt from the limits on uncommitted entries: after a restart, the whole log counts as uncommitted. */
+    private long appendOpeningStep() {
+        return state.log.takes(2 * EntryFrame.frameLength(0))
+                ? state.log.append(EntryType.CLOCK_STEP, state.term(), nothing, 0, 0)
+                : Raft.BUSY;
     }
 
     /** Ends a leadership: nothing that it had begun stays behind. */
