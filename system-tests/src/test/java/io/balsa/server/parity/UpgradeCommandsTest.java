@@ -147,17 +147,14 @@ class UpgradeCommandsTest {
         Files.writeString(cluster.file(1), "balsa.snapshots.min-free-space = 1000TiB\n", StandardOpenOption.APPEND);
         restart(New::new, 1, 2, 3);
 
-        // Only a node reports that its disk is nearly full.
-        int exitCode = cluster.kind == Kind.NODES ? 1 : 0;
-        assertThat(balsa(exitCode, "status" + file))
-                .containsPattern((cluster.kind == Kind.NODES ? "(?m)^1 .*" : "member 1: ")
-                        + "a hold keeps its log from being compacted: run balsa upgrade release")
+        assertThat(balsa(1, "status" + file))
+                .containsPattern("(?m)^1 .*a hold keeps its log from being compacted: run balsa upgrade release")
                 .containsPattern("schema \\w{8} is an interim schema: .* without the commands");
         assertThat(deferredOn(2)).isOne();
 
         balsa(0, "upgrade release" + target);
 
-        eventually(() -> assertThat(balsa(exitCode, "status" + file)).doesNotContain("hold", "interim", "compacted"));
+        eventually(() -> assertThat(balsa(1, "status" + file)).doesNotContain("hold", "interim", "compacted"));
         eventually(() -> assertThat(deferredOn(2)).isZero());
     }
 
