@@ -97,7 +97,11 @@ class FullHostDiskTest {
 
         write(client.group("idle").join(), 1);
         await().atMost(TIMEOUT).until(() -> metrics().contains("balsa_disk_full 0"));
-        assertThat(balsa("status")).contains("all are healthy");
+        // Even an empty disk of this size is below the default limit.
+        assertThat(balsa("status"))
+                .containsPattern(
+                        "(?m)\\d  +its disk has \\d+ MiB left, less than balsa.snapshots.min-free-space: make room"
+                                + " there$");
     }
 
     private RaftClient create(String name) {
