@@ -21,6 +21,7 @@ import java.nio.file.Path;
  * @param lockNs how long open waits for another process to release the directory
  * @param reserveSize bytes that are set aside, so that the node keeps running when its disk is full
  * @param maxSyncDelayNs how long a leader may hold entries for one sync under a steady stream; 0 for never
+ * @param cacheSize bytes of full segments that stay in the page cache under heavy writes
  */
 public record JournalConfig(
         Path directory,
@@ -37,7 +38,8 @@ public record JournalConfig(
         long closeNs,
         long lockNs,
         long reserveSize,
-        long maxSyncDelayNs) {
+        long maxSyncDelayNs,
+        long cacheSize) {
     /** The minimum segment size, in bytes. */
     public static final int MIN_SEGMENT_SIZE = 256 * 1024;
     /** The maximum segment size, in bytes. */
@@ -55,6 +57,7 @@ public record JournalConfig(
     static final long MIN_RESERVE_SIZE = 4L << 20;
     private static final long USUAL_SYNC_DELAY_NS = 1_000_000;
     static final long LONGEST_SYNC_DELAY_NS = 20_000_000;
+    private static final long USUAL_CACHE_SIZE = 64L << 20;
 
     /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public JournalConfig {
@@ -77,6 +80,7 @@ public record JournalConfig(
                 .require(prepareBelow > 0, "must be positive", "prepare-below")
                 .require(prepareLimit > 0, "must be positive", "prepare-limit")
                 .require(poolSize >= 0, "must not be negative", "pool-size")
+                .require(cacheSize >= 0, "must not be negative", "cache-size")
                 .require(
                         reserveSize >= MIN_RESERVE_SIZE,
                         "must be " + MIN_RESERVE_SIZE + " bytes or more",
@@ -87,6 +91,42 @@ public record JournalConfig(
                         "must be 0 to 20 ms",
                         "max-sync-delay")
                 .enforce();
+    }
+
+    /** With the default {@code cacheSize}. */
+    public JournalConfig(
+            Path directory,
+            Durability durability,
+            WriteMode writeMode,
+            int segmentSize,
+            int maxRecordLength,
+            int prepareAhead,
+            int prepareBelow,
+            long prepareLimit,
+            long poolSize,
+            int indexEntries,
+            long stallNs,
+            long closeNs,
+            long lockNs,
+            long reserveSize,
+            long maxSyncDelayNs) {
+        this(
+                directory,
+                durability,
+                writeMode,
+                segmentSize,
+                maxRecordLength,
+                prepareAhead,
+                prepareBelow,
+                prepareLimit,
+                poolSize,
+                indexEntries,
+                stallNs,
+                closeNs,
+                lockNs,
+                reserveSize,
+                maxSyncDelayNs,
+                USUAL_CACHE_SIZE);
     }
 
     /** With the default {@code maxSyncDelayNs}. */
@@ -239,7 +279,8 @@ public record JournalConfig(
                 .closeNs(closeNs)
                 .lockNs(lockNs)
                 .reserveSize(reserveSize)
-                .maxSyncDelayNs(maxSyncDelayNs);
+                .maxSyncDelayNs(maxSyncDelayNs)
+                .cacheSize(cacheSize);
     }
 
     /** A copy with another directory. */
@@ -298,6 +339,7 @@ public record JournalConfig(
         private long lockNs = 2 * SECOND_NS;
         private long reserveSize = USUAL_RESERVE_SIZE;
         private long maxSyncDelayNs = USUAL_SYNC_DELAY_NS;
+        private long cacheSize = USUAL_CACHE_SIZE;
 
         private Builder(Path directory) {
             this.directory = directory;
@@ -378,6 +420,11 @@ public record JournalConfig(
             return this;
         }
 
+        public Builder cacheSize(long value) {
+            cacheSize = value;
+            return this;
+        }
+
         /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
         public JournalConfig build() {
             return new JournalConfig(
@@ -395,7 +442,8 @@ public record JournalConfig(
                     closeNs,
                     lockNs,
                     reserveSize,
-                    maxSyncDelayNs);
+                    maxSyncDelayNs,
+                    cacheSize);
         }
     }
 }

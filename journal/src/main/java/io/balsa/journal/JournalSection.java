@@ -41,6 +41,7 @@ public final class JournalSection implements ConfigSection<JournalConfig> {
                 in.durationNs("close-wait", 10 * MS, LONGEST_WAIT),
                 in.durationNs("lock-wait", 0, LONGEST_WAIT),
                 in.bytes("reserve-size", JournalConfig.MIN_RESERVE_SIZE, 1L << 40),
-                in.durationNs("max-sync-delay", 0, JournalConfig.LONGEST_SYNC_DELAY_NS));
+                in.durationNs("max-sync-delay", 0, JournalConfig.LONGEST_SYNC_DELAY_NS),
+                in.bytes("cache-size", 0, 1L << 40));
     }
 }

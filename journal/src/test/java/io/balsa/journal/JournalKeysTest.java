@@ -50,7 +50,7 @@ class JournalKeysTest extends ReferenceKeys {
             balsa.journal {
               directory = elsewhere, durability = page-cache, write-mode = channel, segment-size = 1MiB
               max-record-length = 65KiB, prepare-ahead = 66KiB, prepare-below = 67KiB, prepare-limit = 68KiB
-              pool-size = 73KiB, max-sync-delay = 74us
+              pool-size = 73KiB, max-sync-delay = 74us, cache-size = 75KiB
               index-entries = 69, stall-wait = 70ms, close-wait = 71ms, lock-wait = 72ms
             }
             """, "n.conf").section(JournalConfig.class);

@@ -80,6 +80,11 @@ final class FilePool {
         return recent.take(taken);
     }
 
+    /** That file is not written again through a mapping, even if it is in memory when it is taken. */
+    void forget(Path file) {
+        recent.forget(file);
+    }
+
     /** Releases all mappings. */
     void forgetAll() {
         recent.clear();

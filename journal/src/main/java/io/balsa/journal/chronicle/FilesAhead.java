@@ -184,6 +184,29 @@ final class FilesAhead {
                 // It is read and synced through channels of their own.
                 notReleased.report(failure);
             }
+            if (maps
+                    && config.durability() == Durability.FSYNC
+                    && !stopping
+                    && full.load().isHeavy()) {
+                evict(full.segment() - Math.ceilDiv(config.cacheSize(), segmentSize));
+            }
+        }
+    }
+
+    /**
+     * Frees the memory of a synced segment for the next one. Otherwise the log would take new pages until its first purge, and a hypervisor
+     * that provides them on first use takes longer for that than the loop for its commands.
+     */
+    private void evict(long segment) {
+        Path path = files.find(segment);
+        try {
+            // Where the page cache is the only copy, as with tmpfs, the file stays and can be reused.
+            if (path != null && Folios.evict(path) && !isCached(path, segmentSize / 2)) {
+                // A reader may bring it back, in folios that are far too large for a sync.
+                pool.forget(path);
+            }
+        } catch (IOException purged) {
+            // Whether it is cached is asked again before it is reused.
         }
     }
 

@@ -64,6 +64,20 @@ final class Folios {
         }
     }
 
+    /** Has Linux evict a whole file, except for dirty and mapped pages. Returns false if it could not be asked to. */
+    static boolean evict(Path file) {
+        MethodHandle fadvise = Fadvise.HANDLE;
+        if (fadvise == null) {
+            return false;
+        }
+        try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "r")) {
+            return (int) fadvise.invokeExact(LinuxCalls.descriptorOf(opened), 0L, 0L, Fadvise.DONTNEED) == 0;
+        } catch (Throwable stays) {
+            // It may have been purged meanwhile.
+            return false;
+        }
+    }
+
     /** A class of its own, so that the call is linked on first use, by a helper. */
     private static final class Fadvise {
         static final int WILLNEED = 3;

@@ -38,6 +38,7 @@ final class PreparedFile {
     private final ByteBuffer zeros = ZEROS.duplicate();
     private final ReentrantLock filling = new ReentrantLock();
     private final Object syncing = new Object();
+    private final WriteLoad load = new WriteLoad();
     private volatile long filled;
     private volatile Folios folios = new Folios();
     private volatile @Nullable IOException failure;
@@ -200,6 +201,11 @@ final class PreparedFile {
             present.detach(syncedTo & -SLICE, (end | SLICE - 1) + 1);
         }
         syncedTo = end;
+    }
+
+    /** For the thread that syncs, and after the last sync for the thread that closes the file. */
+    WriteLoad load() {
+        return load;
     }
 
     /** Hands out space that is not allocated yet: the records' own writes do that. Any thread; waits for a slice that is being filled. */

@@ -184,6 +184,7 @@ final class SpaceAhead {
         int end = used;
         syncSize.syncs(end);
         if (file != null && forces) {
+            file.load().syncs(end, System.nanoTime());
             file.beforeSync(end);
         }
     }
