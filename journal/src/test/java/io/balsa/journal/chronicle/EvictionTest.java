@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Under heavy writes, old segments leave the page cache. */
+@SuppressWarnings("NullAway.Init") // each test begins with write
 class EvictionTest {
     private static final int SEGMENT = 256 * 1024;
     private static final int SEGMENTS = 4;
