@@ -52,21 +52,28 @@ class EvictionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "MAPPED, FSYNC, 65536, 1, 0, 4",
-        "MAPPED, FSYNC, 65536, 1, 262144, 3",
-        "MAPPED, FSYNC, 65536, 1, 300000, 2",
-        "MAPPED, FSYNC, 65536, 1, 1048576, 0",
-        "MAPPED, FSYNC, 32768, 1, 0, 0",
-        "MAPPED, FSYNC, 65536, 50, 0, 0",
-        "MAPPED, PAGE_CACHE, 65536, 1, 0, 0",
-        "CHANNEL, FSYNC, 65536, 1, 0, 0"
-    })
-    void onlyTheNewestSegmentsStay(
-            WriteMode mode, Durability durability, int syncBytes, long syncMs, long cacheSize, int evicted)
-            throws IOException {
-        write(mode, durability, syncBytes, syncMs, cacheSize);
+    @CsvSource({"0, 4", "262144, 3", "300000, 2", "1048576, 0"})
+    void onlyTheNewestSegmentsStay(long cacheSize, int evicted) throws IOException {
+        write(WriteMode.MAPPED, Durability.FSYNC, PreparedFile.SLICE, 1, cacheSize);
 
+        assertOldestAreEvicted(evicted);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MAPPED, FSYNC, 32768, 1",
+        "MAPPED, FSYNC, 65536, 50",
+        "MAPPED, PAGE_CACHE, 65536, 1",
+        "CHANNEL, FSYNC, 65536, 1"
+    })
+    void lighterLoadsAndOtherModesEvictNothing(WriteMode mode, Durability durability, int syncBytes, long syncMs)
+            throws IOException {
+        write(mode, durability, syncBytes, syncMs, 0);
+
+        assertOldestAreEvicted(0);
+    }
+
+    private void assertOldestAreEvicted(int evicted) throws IOException {
         for (int i = 0; i < SEGMENTS; i++) {
             assertThat(isCached(written.get(i).path())).as("segment %d", i + 1).isEqualTo(i >= evicted);
         }
