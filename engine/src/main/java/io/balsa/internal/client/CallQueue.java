@@ -8,7 +8,6 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.spi.ReplicationThreads;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.BooleanSupplier;
@@ -35,7 +34,6 @@ final class CallQueue {
     private final int maxQueuedBytes;
     private final long maxBytes;
     private final int commandsPerTurn;
-    private final Runnable wake = this::wake;
 
     // Written under the lock.
     private @Nullable Request first;
@@ -50,17 +48,8 @@ final class CallQueue {
     private final AtomicLong endedCalls = new AtomicLong();
     private final AtomicLong endedBytes = new AtomicLong();
 
-    /** A stack, so that the memory in use stays in the cache. It is popped only under the lock, which rules out the ABA problem. */
-    private final AtomicReference<@Nullable Request> pool = new AtomicReference<>();
-
-    /** Requests with room for a long command. Apart from the others, or short calls that wait for long could each hold such a buffer. */
-    private final AtomicReference<@Nullable Request> longPool = new AtomicReference<>();
-
-    /** Requests that were no commands. Their buffers are short, and reads may wait for long. */
-    private final AtomicReference<@Nullable Request> otherPool = new AtomicReference<>();
-
-    private final AtomicLong pooledBytes = new AtomicLong();
     private final MutableLong heldBytes = new MutableLong();
+    private final RequestPool pool;
 
     private Wakeup wakeup = () -> {};
     private volatile int maxBatchLength;
@@ -75,6 +64,7 @@ final class CallQueue {
         maxBytes = (long) maxQueuedBytes + limits.backlogs().maxHeldBytes();
         commandsPerTurn = limits.commandsPerTurn();
         maxBatchLength = batchLimit(limits);
+        pool = new RequestPool(maxQueuedBytes, this::wake, heldBytes);
     }
 
     /** Longest batch with these limits. It is no longer than the longest command, so it fits wherever that does. */
@@ -179,7 +169,7 @@ final class CallQueue {
             batch.onJoined(deadlineNs);
             return batch;
         }
-        return fromPool(poolFor(kind, length > USUAL_BATCH_LENGTH)).onBegun(kind, segment, nowNs, deadlineNs);
+        return pool.take(kind, length).onBegun(kind, segment, nowNs, deadlineNs);
     }
 
     /** Whether a request from {@link #requestFor} also takes a call of this length. Under the lock. */
@@ -285,41 +275,15 @@ final class CallQueue {
     Request spare() {
         long stamp = lock();
         try {
-            return fromPool(pool);
+            return pool.take(CallKinds.SUBMIT, 0);
         } finally {
             lock.unlockWrite(stamp);
         }
     }
 
-    private AtomicReference<@Nullable Request> poolFor(int kind, boolean isLong) {
-        if (isLong) {
-            return longPool;
-        }
-        return kind == CallKinds.SUBMIT || kind == CallKinds.PLAIN ? pool : otherPool;
-    }
-
-    private Request fromPool(AtomicReference<@Nullable Request> stack) {
-        Request request;
-        do {
-            request = stack.get();
-        } while (request != null && !stack.compareAndSet(request, request.next));
-        if (request == null) {
-            return new Request(wake, heldBytes);
-        }
-        request.next = null;
-        pooledBytes.addAndGet(-request.retainedBytes());
-        return request;
-    }
-
-    /** Returns a request to the pool. The pool keeps buffers of as many bytes as may be queued. Loop thread, or under the lock. */
+    /** Returns a request to the pool. Loop thread, or under the lock. */
     void recycle(Request request) {
-        request.onEnded(pooledBytes.get() + request.retainedBytes() <= maxQueuedBytes);
-        pooledBytes.addAndGet(request.retainedBytes());
-        AtomicReference<@Nullable Request> stack =
-                poolFor(request.kind(), request.bytes().capacity() > 2 * USUAL_BATCH_LENGTH);
-        do {
-            request.next = stack.get();
-        } while (!stack.compareAndSet(request.next, request));
+        pool.recycle(request);
     }
 
     /**
@@ -329,10 +293,7 @@ final class CallQueue {
     void releaseBuffers() {
         long stamp = lock.tryWriteLock();
         if (stamp != 0) {
-            pool.set(null);
-            longPool.set(null);
-            otherPool.set(null);
-            pooledBytes.set(0);
+            pool.clear();
             lock.unlockWrite(stamp);
         }
     }
