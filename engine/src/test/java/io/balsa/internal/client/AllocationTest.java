@@ -88,6 +88,7 @@ class AllocationTest {
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[256]);
     private final PendingCalls pendingCalls;
     private final ClientLoop loop;
+    private long nowNs;
 
     AllocationTest() {
         var limits = TurnedClient.limits(1024, 1 << 16, 16);
@@ -95,12 +96,13 @@ class AllocationTest {
         // A keep-alive beyond the test: the frames of this fake node cost memory.
         var times = new ClientSettings.Times(1L << 60, 1L << 60, 1L << 61);
         var settings = new ClientSettings(NodeFrames.CLUSTER, 0, List.of("n1:1"), limits, loopConfig, times);
-        pendingCalls = new PendingCalls(limits, System::nanoTime, 1, CallEvents.logged());
-        loop = new ClientLoop(settings, new Echo(), pendingCalls, System::nanoTime, 1);
+        pendingCalls = new PendingCalls(limits, () -> nowNs, 1, CallEvents.logged());
+        loop = new ClientLoop(settings, new Echo(), pendingCalls, () -> nowNs, 1);
     }
 
     private void call(int times) {
         for (int i = 0; i < times; i++) {
+            nowNs += 10_000;
             if (!pendingCalls.forms().call(CallForms.SUBMIT, command, 0, command.capacity(), i, count)) {
                 throw new AssertionError("refused");
             }

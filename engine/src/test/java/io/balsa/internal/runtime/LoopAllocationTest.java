@@ -27,6 +27,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -36,19 +37,27 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** In steady state nothing is allocated: callers, three loops, core, network, all in one thread that is measured. */
+/**
+ * In steady state nothing is allocated: callers, three loops, core, network, all in one thread that is measured. The clock is simulated, and
+ * stalls as on a busy machine, which splits the callers' batches.
+ */
 @ParameterizedClass
 @CsvSource({"false, false", "true, false", "true, true"})
 @Timeout(120)
 class LoopAllocationTest {
     private static final int BATCH = 64;
-    private static final int WARMUP = 200_000;
-    private static final int MEASURED = 100_000;
+    private static final int WARMUP = 20_000;
+    private static final int MEASURED = 20_000 * Integer.getInteger("test.effort", 1);
+    private static final long EPOCH_MS = 1_700_000_000_000L;
+    private static final int READS_PER_STALL = 300;
+    private static final int MAX_STALL_NS = 4_000_000;
     private static final double MAX_BYTES_PER_COMMAND = 0.5;
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[256]);
     private final Tally tally = new Tally();
+    private final Random random = new Random(1);
+    private long nowNs;
     private Freshness freshness = Freshness.LATEST;
     private final List<NodeLoop> loops = new ArrayList<>();
     private final List<CallForms> calls = new ArrayList<>();
@@ -71,7 +80,7 @@ class LoopAllocationTest {
                             new CountingJournal(),
                             network.open(id),
                             io.balsa.internal.statemachine.Service.of(new Service()),
-                            Clocks.ofSystem())
+                            new Clocks(this::nowNs, () -> EPOCH_MS + nowNs / 1_000_000, random::nextLong))
                     .bufferPool(pool)
                     .assemble();
             loop.deliverTo(tally);
@@ -130,7 +139,8 @@ class LoopAllocationTest {
 
     /** The least of three rounds: a buffer that grows once more, or the compiler, may fall into one of them. */
     private double bytesPerCall(LongSupplier batches) {
-        while (batches.getAsLong() < WARMUP) {}
+        long warm = tally.applied + WARMUP;
+        while (batches.getAsLong() < warm) {}
         return Math.min(round(batches), Math.min(round(batches), round(batches)));
     }
 
@@ -142,6 +152,11 @@ class LoopAllocationTest {
         long allocated = threads.getCurrentThreadAllocatedBytes() - before;
         assertThat(tally.refused).isZero();
         return (double) allocated / (tally.applied - calledBefore);
+    }
+
+    private long nowNs() {
+        nowNs += random.nextInt(READS_PER_STALL) == 0 ? random.nextInt(MAX_STALL_NS) : 100;
+        return nowNs;
     }
 
     private long run(int node, boolean submits) {

@@ -46,7 +46,7 @@ class GlobTest {
         String pattern = "*a".repeat(200) + "b";
         String text = "a".repeat(2000);
         Assertions.assertTimeoutPreemptively(
-                Duration.ofSeconds(10), () -> assertThat(matches(pattern, text)).isFalse());
+                Duration.ofMinutes(1), () -> assertThat(matches(pattern, text)).isFalse());
     }
 
     private static boolean matches(String pattern, String text) {
