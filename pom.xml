@@ -64,6 +64,8 @@
     <balsa.test.forks>2</balsa.test.forks>
     <!-- How many times as long as usual tests of threads, of crashes and of seeds look. -->
     <test.effort>1</test.effort>
+    <!-- Where the output of tests goes. With -Dtest.logs= it goes to the console. -->
+    <test.logs>target/surefire-reports</test.logs>
     <!-- The second tier, which only -Pthorough runs: see docs/testing.md. -->
     <balsa.test.excluded>thorough</balsa.test.excluded>
     <!-- Tests and the nodes that they start live for seconds: the first compiler and the simplest collector cost least. -->
@@ -524,10 +526,18 @@
             <excludedGroups>${balsa.test.excluded}</excludedGroups>
             <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
+            <!-- A passing test prints nothing. TestLog, which every module gets from here, prints a failure with its log. -->
+            <statelessTestsetInfoReporter>
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
+            <additionalClasspathElements>
+              <element>${maven.multiModuleProjectDirectory}/engine/target/test-classes</element>
+            </additionalClasspathElements>
             <systemPropertyVariables>
               <!-- Not balsa.*: that prefix is configuration. -->
               <repository.root>${maven.multiModuleProjectDirectory}</repository.root>
               <test.effort>${test.effort}</test.effort>
+              <test.logs>${test.logs}</test.logs>
             </systemPropertyVariables>
           </configuration>
         </plugin>
