@@ -39,11 +39,25 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>balsa-engine</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- Not for ./balsa, which compiles no tests. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.balsa</groupId>
+          <artifactId>balsa-engine</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -29,11 +29,6 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-journal</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>balsa-engine</artifactId>
-      <type>test-jar</type>
-    </dependency>
     <!-- Writes protocol traces. Has no dependencies of its own. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -63,6 +58,22 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Not for ./balsa, which compiles no tests. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.balsa</groupId>
+          <artifactId>balsa-engine</artifactId>
+          <type>test-jar</type>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- Thousands of seeds repay the second compiler. Mutants load all classes anew, so they run in JVMs without it. -->
       <id>thorough</id>
