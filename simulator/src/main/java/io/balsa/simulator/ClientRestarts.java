@@ -128,6 +128,11 @@ public final class ClientRestarts {
         all.forEach(RemoteProcess::kill);
     }
 
+    /** Whether a replaced process has kept a session alive. */
+    public boolean hasKeptSessions() {
+        return !keptAlive.isEmpty();
+    }
+
     /** Whether every session that a replaced process kept alive has ended. */
     public boolean haveSessionsEnded() {
         return ended.containsAll(keptAlive);

@@ -47,6 +47,11 @@ public final class Hearing {
         }
     }
 
+    /** Whether any node has sent a message. */
+    public boolean hasMessages() {
+        return !newest.isEmpty();
+    }
+
     /** Whether every member and every remote client heard the newest message to its session, or that it missed some. */
     public boolean isEveryGapTold(Predicate<Node> isMember) {
         List<SimClient> clients = simulation.clients();

@@ -3,6 +3,7 @@ package io.balsa.simulator;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.SimNetwork;
+import io.balsa.simulator.trace.Judgements;
 
 /**
  * Presents one group of simulated hosts as a {@link Simulation} whose nodes are its replicas. Checkers, clients and faults that are written for
@@ -25,6 +26,8 @@ public final class HostedGroup {
         EventQueue time();
 
         SimNetwork network();
+
+        Judgements judgements();
 
         HostedReplica.Machine host(int id);
 

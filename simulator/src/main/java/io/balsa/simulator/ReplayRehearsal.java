@@ -7,6 +7,7 @@ import io.balsa.journal.JournalSource;
 import io.balsa.journal.snapshot.SnapshotSource;
 import io.balsa.node.StateMachineException;
 import io.balsa.simulator.machine.SimStore;
+import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.LogSource;
@@ -22,9 +23,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReplayRehearsal {
     private final Node node;
     private final boolean isFromNewest;
+    private final Judgements.Count count;
 
     /** @param isFromNewest whether to start from the newest snapshot, and not as early as possible */
-    public ReplayRehearsal(Node node, boolean isFromNewest) {
+    public ReplayRehearsal(Node node, boolean isFromNewest, Judgements.Count count) {
+        this.count = count;
         this.node = node;
         this.isFromNewest = isFromNewest;
     }
@@ -48,17 +51,23 @@ public final class ReplayRehearsal {
                     : disk;
             if (log == null) {
                 // A host erases the log of a replica that it has given up.
+                count.exempt();
                 return null;
             }
             long end = node.storage().isJournalDamaged() ? intactEnd(log, lastIndex) : lastIndex;
-            return end == 0 || end < log.commitIndex() ? null : compare(live, log, end);
+            boolean isCutShort = end == 0 || end < log.commitIndex();
+            String problem = isCutShort ? null : compare(live, log, end);
+            count.judgeUnless(isCutShort);
+            return problem;
         } catch (IOException | JournalException refused) {
             if (copy.segmentsWithAbandonedPages() < atRisk) {
                 // The pages of a failed sync left the cache between two reads. The refusal is right, and the next
                 // attempt must succeed.
+                count.exempt();
                 return run(copy, live, lastIndex);
             }
             boolean isHarmed = node.storage().isDamaged() || node.storage().wasSnapshotHarmed();
+            count.judgeUnless(isHarmed);
             return isHarmed ? null : "is refused: " + refused.getMessage();
         } catch (StateMachineException thrown) {
             return "makes the state machine throw at index " + thrown.index() + ": " + thrown.getCause();

@@ -8,6 +8,7 @@ import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.SimNetwork;
+import io.balsa.simulator.trace.Judgements;
 import io.balsa.simulator.trace.Story;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,6 +91,13 @@ public final class Simulation implements AutoCloseable {
      */
     public final Divergences divergences = new Divergences(this);
 
+    /**
+     * What its checkers have judged. The groups of hosts share it.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public final Judgements judgements;
+
     final SnapshotReleases snapshotReleases = new SnapshotReleases();
 
     /** Set by {@link UpgradeAudit}. */
@@ -116,6 +124,7 @@ public final class Simulation implements AutoCloseable {
         this.group = group;
         this.chance = group == null ? new Chance(seed) : new Chance(seed).branch(-group.id);
         time = group == null ? new EventQueue() : group.cluster.time();
+        judgements = group == null ? new Judgements() : group.cluster.judgements();
         restarts = new ClientRestarts(this, time);
         this.options = options;
         hasSessions = options.testsStateMachine();

@@ -30,6 +30,7 @@ final class AckTruth extends Checker {
         if (since != null) {
             since.add(node.id(), frame.term(), index);
         }
+        count.judge();
         Terms durable = node.journal().durable().log();
         require(index <= durable.last(), node, "acknowledges %d, durable is %d", index, durable.last());
         Leaderships.Leadership leadership = cluster.leaderships().find(frame.term());
@@ -43,6 +44,9 @@ final class AckTruth extends Checker {
                 .getOrDefault(node.id(), cluster.acknowledgements())
                 .of(node.id(), node.journal().written().term());
 
+        if (promised > 0) {
+            count.judge();
+        }
         require(fromIndex > promised, node, "truncates from %d, %d was acknowledged in this term", fromIndex, promised);
     }
 }

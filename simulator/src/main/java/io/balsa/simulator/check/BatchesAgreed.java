@@ -19,6 +19,9 @@ final class BatchesAgreed extends Checker {
             return;
         }
         hasBatches = true;
+        if (node.membership().all().size() > 1) {
+            count.judge();
+        }
         for (Member member : node.membership().all()) {
             Node peer = cluster.has(member.id()) ? cluster.node(member.id()).node() : null;
             boolean stores = peer == null || peer.storage().storesBatches();

@@ -79,6 +79,7 @@ final class ChangesKeepMajority extends Checker {
         if (!next.isJoint() && next.all().stream().mapToInt(Member::id).noneMatch(isReadmitted)) {
             return;
         }
+        count.judge();
         Quorum quorum = new Quorum(next);
         IntPredicate counts = id -> !isReadmitted.test(id)
                 && (quorum.voters().length == 1 || !moves(view, id))

@@ -7,6 +7,7 @@ import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.Hearer;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
@@ -21,8 +22,12 @@ import org.jspecify.annotations.Nullable;
 abstract class Checker {
     final ClusterView cluster;
 
+    /** A checker counts an event where it could fail on it, or excuses it. One that judges nothing fails a long run of seeds. */
+    final Judgements.Count count;
+
     Checker(ClusterView cluster) {
         this.cluster = cluster;
+        this.count = cluster.judgements.of(name());
     }
 
     /** For reports and for mutants, which say who must catch them. */

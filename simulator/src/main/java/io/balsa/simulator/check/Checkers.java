@@ -125,7 +125,7 @@ public final class Checkers implements StepObserver, NodeObserver {
     }
 
     private Checkers(Simulation simulation, Predicate<String> wanted) {
-        cluster = new ClusterView(simulation::where);
+        cluster = new ClusterView(simulation::where, simulation.judgements);
         cluster.certificates = simulation.certificates;
         simulation.nodes().forEach(cluster::add);
         checkers = make(cluster).filter(checker -> wanted.test(checker.name())).toList();

@@ -31,7 +31,14 @@ final class ChosenStateStays extends Checker {
         }
         DisputeOperator operator = Divergences.operatorOf(node);
         Node chosen = operator.chosen();
-        if (chosen == null || node.isMissingState()) {
+        if (chosen == null) {
+            return;
+        }
+        if (chosen.id() == node.id() || (waiting.contains(view.id()) && !Divergences.isFenced(node))) {
+            count.judgeUnless(node.isMissingState()
+                    || (chosen.id() == node.id() && node.storage().wasSnapshotHarmed()));
+        }
+        if (node.isMissingState()) {
             return;
         }
         if (chosen.id() == node.id() && !node.storage().wasSnapshotHarmed()) {

@@ -4,6 +4,7 @@ import io.balsa.api.Membership;
 import io.balsa.simulator.Certificates;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What the checkers share: every node as it is now, and what the whole cluster ever wrote, led and committed. */
 final class ClusterView {
+    final Judgements judgements;
+
     private final Int2ObjectHashMap<NodeView> byId = new Int2ObjectHashMap<>();
     private final List<NodeView> nodes = new ArrayList<>();
     private final Ledger ledger = new Ledger();
@@ -28,6 +31,11 @@ final class ClusterView {
 
     /** {@code where}: seed, step and time, for messages. */
     ClusterView(Supplier<String> where) {
+        this(where, new Judgements());
+    }
+
+    ClusterView(Supplier<String> where, Judgements judgements) {
+        this.judgements = judgements;
         this.where = where;
     }
 

@@ -31,6 +31,7 @@ final class CommitInBounds extends Checker {
         boolean isCovered = now.firstIndex() - 1 <= now.applied()
                 || node.isMissingState()
                 || hasSkipped(node, now.firstIndex() - 1);
+        count.judgeUnless(now.firstIndex() - 1 > now.applied() && isCovered);
         require(isCovered, node, "purged to %d beyond %d", now.firstIndex(), now.applied());
     }
 
@@ -54,6 +55,9 @@ final class CommitInBounds extends Checker {
         // What a node has purged was committed, also if the snapshot of it is lost.
         long verified = Math.max(node.warranted(), node.isMissingState() ? now.firstIndex() - 1 : 0);
         boolean isVerified = now.commit() == node.before().commit() || now.commit() <= verified || now.isLeader();
+        if (now.commit() != node.before().commit() && !now.isLeader()) {
+            count.judgeUnless(!isVerified && hasSkipped(node, now.commit()));
+        }
         require(
                 isVerified || hasSkipped(node, now.commit()),
                 node,

@@ -5,6 +5,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** 9: once any node reported an index committed with a term, there is no other term at that index; what was acknowledged to a client is there. */
 final class CommittedStays extends Checker {
+    private long reported;
+
     CommittedStays(ClusterView cluster) {
         super(cluster);
     }
@@ -12,7 +14,13 @@ final class CommittedStays extends Checker {
     @Override
     void onTurn(NodeView node) {
         Committed committed = cluster.committed();
+        // The first report of an index is the record itself.
+        long known = reported;
+        reported = committed.last();
         for (long index = node.before().commit() + 1; index <= node.now().commit(); index++) {
+            if (index <= known) {
+                count.judge();
+            }
             boolean isSame = node.termAt(index) == committed.termAt(index);
             require(isSame, node, "commits %d, which was committed with term %d", index, committed.termAt(index));
         }
@@ -23,6 +31,7 @@ final class CommittedStays extends Checker {
         if (operation.kind() != Operation.Kind.COMMAND || !operation.isApplied()) {
             return;
         }
+        count.judge();
         long index = FreshReads.indexOf(operation);
         Ledger.Entry entry = cluster.ledger().find(index, cluster.committed().termAt(index));
         UnsafeBuffer payload = new UnsafeBuffer(operation.payload());

@@ -45,6 +45,9 @@ final class DivergedFenced extends Checker {
     void onApply(NodeView view, Command command) {
         Node node = view.node();
         boolean isStopped = node != null && Divergences.isFenced(node) && stopped.contains(view.id());
+        if (stopped.contains(view.id())) {
+            count.judge();
+        }
         require(!isStopped, view, "applies a command while it is fenced");
     }
 
@@ -52,6 +55,9 @@ final class DivergedFenced extends Checker {
     void onSent(NodeView view, SentFrame frame) {
         Node node = view.node();
         if (node != null && frame.kind() == SentFrame.Kind.SNAPSHOT_OFFER) {
+            if (fenced.contains(view.id())) {
+                count.judge();
+            }
             require(
                     !Divergences.isFenced(node) || !fenced.contains(view.id()),
                     view,
@@ -70,6 +76,7 @@ final class DivergedFenced extends Checker {
             stopped.remove(view.id());
             return;
         }
+        count.judge();
         if (state == State.DISPUTED) {
             require(isAnyFaulty(), view, "reports a divergence, and no node has diverged");
             return;
@@ -94,6 +101,9 @@ final class DivergedFenced extends Checker {
         var raft = node.raft();
         require(raft == null || !raft.takesCommands(), view, "takes commands while it is fenced");
         if (fenced.add(view.id()) && !fencedAtStart.remove(view.id())) {
+            if (!Divergences.hasDiverged(node) && (wereAllFaulty() || isOverruled(node))) {
+                count.exempt();
+            }
             require(
                     Divergences.hasDiverged(node) || wereAllFaulty() || isOverruled(node),
                     view,

@@ -12,6 +12,9 @@ final class DurableBeforeTold extends Checker {
     void onSent(NodeView node, SentFrame frame) {
         WrittenLog.State durable = node.journal().durable();
         long term = termOfSender(frame);
+        if (term > 0) {
+            count.judge();
+        }
         require(term <= durable.term(), node, "speaks in term %d, durable is term %d", term, durable.term());
         if (frame.grantsVote()) {
             requireVote(node, term, frame.receiver());

@@ -27,6 +27,7 @@ final class DurableQuorum extends Checker {
     private void requireMajority(NodeView leader, List<Member> voters, long index) {
         long term = leader.termAt(index);
         int have = 0;
+        int intact = 0;
         for (int i = 0; i < voters.size(); i++) {
             int id = voters.get(i).id();
             Terms durable = cluster.node(id).journal().durable().log();
@@ -35,7 +36,9 @@ final class DurableQuorum extends Checker {
             // A leader cannot know that a directory was lost after its acknowledgement.
             boolean wasStored = cluster.node(id).heldBeforeWipe(index, term);
             have += (isStored || wasStored) && hasToldOf(leader, id, index) ? 1 : 0;
+            intact += durable.termAt(index) == term && hasToldOf(leader, id, index) ? 1 : 0;
         }
+        count.judgeUnless(2 * intact <= voters.size() && 2 * have > voters.size());
         require(2 * have > voters.size(), leader, "commits %d, which is durable on %d voters only", index, have);
     }
 

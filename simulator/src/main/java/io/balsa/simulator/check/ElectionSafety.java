@@ -23,6 +23,7 @@ final class ElectionSafety extends Checker {
     }
 
     private void requireAlone(NodeView node, long term) {
+        count.judge();
         int leader = cluster.leaderships().leaderIn(term);
         require(leader == node.id(), node, "leads in term %d, which is the term of node %d", term, leader);
     }

@@ -31,6 +31,7 @@ final class ExactlyOnce extends Checker {
         Ledger.Entry entry = cluster.ledger().find(index, command.term());
         if (entry != null && entry.isOnce) {
             long key = keyOf(entry.session, CommandNumber.number(entry.sequence));
+            count.judge();
             long before = applied.put(key, index);
             boolean isOnce = before == 0 || before == index;
             require(isOnce, node, "applies at %d the command that was applied at %d", index, before);
@@ -46,10 +47,12 @@ final class ExactlyOnce extends Checker {
             looked++;
             Ledger.Entry entry = cluster.ledger().find(looked, committed.termAt(looked));
             if (entry != null && entry.isCommand && entry.session != 0) {
+                count.judge();
                 long before = indexes.put(keyOf(entry.session, entry.sequence), looked);
                 require(before == 0, node, "commits at %d the command that was committed at %d", looked, before);
             } else if (entry != null && entry.settled != null) {
                 long key = keyOf(entry.settled.session(), entry.settled.number());
+                count.judge();
                 settled.putIfAbsent(key, looked);
                 // A node applies in the turn in which it commits, before this is told.
                 require(applied.get(key) < looked, node, TOO_LATE, applied.get(key), looked);
@@ -59,6 +62,7 @@ final class ExactlyOnce extends Checker {
 
     @Override
     void onLookup(CommandId id, Outcome outcome) {
+        count.judge();
         long index = applied.get(keyOf(id.session(), id.number()));
         long answered = outcome instanceof Outcome.Applied known ? known.index() : 0;
         if (outcome instanceof Outcome.Unknown || answered != index) {

@@ -2,6 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
+import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.frame.SentFrame;
 
@@ -11,9 +12,18 @@ final class FailStop extends Checker {
         super(cluster);
     }
 
+    /** A node that ends without a word after the failure has passed. */
+    @Override
+    void onEnd(NodeView view) {
+        if (view.node() instanceof Node node && view.failsBy(node.storage().failedWrites())) {
+            count.judge();
+        }
+    }
+
     @Override
     void onSent(NodeView node, SentFrame frame) {
         if (node.hasFailedWrite()) {
+            count.judge();
             boolean isPromise = frame.isAcknowledgement() || frame.grantsVote() || frame.requestsVote();
             require(!isPromise, node, "promises something after its disk has failed");
             require(!frame.reportsApplied(), node, "tells another process of a command after its disk has failed");
@@ -31,6 +41,9 @@ final class FailStop extends Checker {
             // A turn answers stale reads before it writes.
             boolean hasFailed =
                     operation.freshness().equals(Freshness.LATEST) ? node.hasFailedWrite() : node.hadFailedWrite();
+            if (node.hasFailedWrite()) {
+                count.judgeUnless(!isOwnWord || !hasFailed);
+            }
             require(!isOwnWord || !hasFailed, node, "tells a client of a command after its disk has failed");
         }
     }

@@ -40,6 +40,9 @@ final class FreshReads extends Checker {
         long floor = floors.remove(operation.id());
         if (operation.isApplied()) {
             long index = indexOf(operation);
+            if (floor > 0) {
+                count.judge();
+            }
             if (index < floor) {
                 throw cluster.violation(
                         name(), operation + " reflects index " + index + ", before it began " + floor + " was known");

@@ -47,6 +47,9 @@ final class JointChanges extends Checker {
         if (SentFrame.isConfiguration(entry)) {
             Membership next = MembershipCodec.decode(entry.buffer(), entry.offset());
             Membership before = latest.put(node.id(), next);
+            if (before != null) {
+                count.judge();
+            }
             require(
                     before == null || follows(next, before),
                     node,
@@ -74,6 +77,9 @@ final class JointChanges extends Checker {
         if (index <= raft.commitIndex()) {
             RaftConfig config = node.options().raft();
             long forNs = joint.last(view, index, node.monotonicNs());
+            if (forNs > 0) {
+                count.judge();
+            }
             boolean ends = forNs <= config.journalStallNs() + MOST_TIMEOUTS * config.electionTimeoutNs();
             require(ends, view, "leads with the joint configuration of index %d, committed for %d ns", index, forNs);
         }

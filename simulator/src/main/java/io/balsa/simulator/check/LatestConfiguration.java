@@ -45,6 +45,7 @@ final class LatestConfiguration extends Checker {
     private void requireCommitted(NodeView view, EntryFrame next, @Nullable Long before) {
         Node node = view.node();
         if (before != null && node != null && node.isLeader() && node.term() == next.term()) {
+            count.judge();
             boolean isCommitted = before <= node.commitIndex();
             require(isCommitted, view, "changes members at index %d, and %d is not committed", next.index(), before);
         }
@@ -66,6 +67,9 @@ final class LatestConfiguration extends Checker {
         Node own = node.node();
         Raft raft = own == null ? null : own.raft();
         boolean isWritten = node.journal().written().log().last() == node.now().lastIndex();
+        if (latest != null && raft != null) {
+            count.judgeUnless(!isWritten);
+        }
         if (latest != null && raft != null && isWritten) {
             long inForce = raft.members().configurationIndex();
             require(

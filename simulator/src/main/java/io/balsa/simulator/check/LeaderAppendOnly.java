@@ -17,8 +17,10 @@ final class LeaderAppendOnly extends Checker {
     void onTruncate(NodeView node, long fromIndex) {
         Truncation truncation = new Truncation(node.journal().written().term(), fromIndex);
         if (isCorrectingRepair(node, fromIndex, truncation.term())) {
+            count.exempt();
             return;
         }
+        count.judge();
         latest.put(node.id(), truncation);
         if (cluster.leaderships().leaderIn(truncation.term()) == node.id()) {
             requireNot(node, truncation);

@@ -16,6 +16,9 @@ final class LeaderCompleteness extends Checker {
         while (index > 0 && committed.seenIn(index) >= node.now().term()) {
             index--;
         }
+        if (index > 0) {
+            count.judge();
+        }
         long own = node.termAt(index);
         boolean hasIt = own == committed.termAt(index);
         require(hasIt, node, "is elected without the committed entry %d of term %d", index, committed.termAt(index));

@@ -46,6 +46,7 @@ final class LivesApart extends Checker {
     }
 
     private void requireBegun(NodeView node, Raft raft) {
+        count.judge();
         int generation = node.generation();
         long since = committedIn.getOrDefault(new Life(node.id(), generation, 0), Long.MAX_VALUE);
         require(
@@ -60,6 +61,9 @@ final class LivesApart extends Checker {
         boolean mayVote = raft.candidacy().mayVote() && raft.repair().floor() == null;
         // A configuration names no generation of a member that it removed, and counts no vote of it.
         boolean isRemoved = raft.membership().find(node.id()) == null;
+        if (logged != generation && raft.candidacy().mayVote() && (!mayVote || isRemoved)) {
+            count.exempt();
+        }
         require(
                 !mayVote || logged == generation || isRemoved,
                 node,
@@ -70,6 +74,9 @@ final class LivesApart extends Checker {
 
     private void requireOwnWord(NodeView leader, PeerStatus peer) {
         int generation = leader.generationOf(peer.nodeId());
+        if (generation > 0) {
+            count.judge();
+        }
         long told = acknowledged.getOrDefault(
                 new Life(peer.nodeId(), generation, leader.now().term()), 0L);
         require(

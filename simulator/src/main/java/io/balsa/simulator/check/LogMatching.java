@@ -35,6 +35,7 @@ final class LogMatching extends Checker {
     }
 
     private void requirePrefix(NodeView node, Ledger.Entry known, long previousTerm) {
+        count.judge();
         require(
                 known.previousTerm == previousTerm,
                 node,

@@ -34,6 +34,7 @@ final class MajorityElects extends Checker {
     }
 
     private void requireMajority(NodeView leader, List<Member> voters) {
+        count.judge();
         int votes = 0;
         for (Member voter : voters) {
             boolean isOwn = voter.id() == leader.id() && leader.now().votedFor() == leader.id();

@@ -47,13 +47,17 @@ final class MajorityTime extends Checker {
     @Override
     void onAppend(NodeView view, EntryFrame entry) {
         Node node = view.node();
-        if (node == null || isUnlimited) {
+        if (node == null) {
             return;
         }
-        look(node);
+        if (!isUnlimited) {
+            look(node);
+        }
         if (isUnlimited || (wrongClocks > 0 && 2 * wrongClocks >= fewestVoters)) {
+            count.exempt();
             return;
         }
+        count.judge();
         long elapsedMs = node.virtualTimeNs() / NS_PER_MS;
         long aheadMs = TimeStamps.millis(entry.clusterTimeMs()) - (VirtualClock.EPOCH_MS + elapsedMs);
         // No report was delayed for longer than the simulation has run.

@@ -34,6 +34,9 @@ final class ManagedSessions extends Checker {
         }
         ended.putIfAbsent(session, index);
         ending.remove(session);
+        if (evicted.containsKey(session)) {
+            count.judge();
+        }
         require(
                 reason == SessionEnd.EVICTED || !evicted.containsKey(session),
                 node,
@@ -44,6 +47,7 @@ final class ManagedSessions extends Checker {
 
     @Override
     void onEviction(NodeView node, long session, long index) {
+        count.judge();
         require(mayBeOpen(session, index), node, "evicts session %d at %d, where it is not open", session, index);
         if (!evicted.containsKey(session)) {
             evicted.put(session, index);
@@ -53,6 +57,7 @@ final class ManagedSessions extends Checker {
 
     @Override
     void onEvictionHeard(long session, long resumed) {
+        count.judge();
         if (!evicted.containsKey(session) && !evicted.containsKey(resumed)) {
             throw cluster.violation(
                     name(), "a process hears of an eviction of session " + session + ", which had none");
@@ -61,6 +66,7 @@ final class ManagedSessions extends Checker {
 
     @Override
     void onNextSession(NodeView node, long after, long next, long index) {
+        count.judge();
         require(
                 next == 0 || (next > after && mayBeOpen(next, index)),
                 node,

@@ -50,6 +50,9 @@ final class MatchTruth extends Checker {
         }
         // One that was given up while it learned the log, and learns it again, begins anew.
         boolean isLearner = leader.membership().learners().stream().anyMatch(learner -> learner.id() == peer);
+        if (match != before) {
+            count.judgeUnless(match < before);
+        }
         if (match < before && !(match == 0 && isLearner)) {
             long used = usedStarts.getValue(life);
             require(used < damagedStarts, leader, "takes %d for acknowledged after %d", match, before);

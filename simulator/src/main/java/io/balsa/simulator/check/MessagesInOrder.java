@@ -10,6 +10,7 @@ final class MessagesInOrder extends Checker {
 
     @Override
     void onMessage(Hearer hearer, long session, long number) {
+        count.judge();
         boolean isSame = session == hearer.session();
         long before = isSame ? hearer.number() : 0;
         boolean isNext = number == before + 1 && (isSame || hearer.session() == 0);

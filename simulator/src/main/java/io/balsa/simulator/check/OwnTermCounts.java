@@ -12,6 +12,7 @@ final class OwnTermCounts extends Checker {
         NodeView.Seen now = node.now();
         if (now.isLeader()
                 && now.commit() > Math.max(node.warranted(), node.before().commit())) {
+            count.judge();
             long term = node.termAt(now.commit());
             require(term == now.term(), node, "commits an entry of term %d by counting in term %d", term, now.term());
         }

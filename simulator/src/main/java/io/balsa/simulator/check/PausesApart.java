@@ -65,6 +65,9 @@ final class PausesApart extends Checker {
                     .filter(id -> id != view.id())
                     .toList();
         }
+        if (node.membership().all().size() > 1) {
+            count.judgeUnless(pause.excluded.isEmpty());
+        }
         for (int id : pause.excluded) {
             boolean overlaps = pauses.get(id) instanceof Pause other && other.excluded.contains(view.id());
             require(!overlaps, view, "pauses together with node %d, after a wait of %d ns", id, waitedNs);

@@ -41,6 +41,7 @@ final class ReadyInTime extends Checker {
             return;
         }
         heard.wasReady = true;
+        count.judge();
         long applied = view.now().applied();
         long term = view.now().term();
         boolean hasLed = view.now().isLeader() || view.before().isLeader();

@@ -23,7 +23,9 @@ final class RecoveryTruth extends Checker {
                 && (recovered.lastIndex() < recovered.firstIndex() || continuesRebuild(node, recovered))
                 && node.node() != null
                 && node.node().storage().isJournalDamaged();
-        if (!isRebuilt && !hasReturned(node, recovered)) {
+        if (isRebuilt || hasReturned(node, recovered)) {
+            count.exempt();
+        } else {
             requireTrue(node, recovered, "");
         }
     }
@@ -49,6 +51,9 @@ final class RecoveryTruth extends Checker {
     @Override
     void onEnd(NodeView node) {
         Node ended = node.node();
+        if (ended != null && ended.storage().isDamaged()) {
+            count.exempt();
+        }
         if (ended == null || ended.storage().isDamaged() || ends++ % ENDS_BETWEEN_REHEARSALS != 0) {
             return;
         }
@@ -65,7 +70,9 @@ final class RecoveryTruth extends Checker {
 
     private void requireTrue(NodeView node, Recovered recovered, String would) {
         WrittenLog journal = node.journal();
-        boolean isTrue = journal.mayBecome(recovered) || hasFailed(node) && journal.mayExceed(recovered);
+        boolean isWritten = journal.mayBecome(recovered);
+        boolean isTrue = isWritten || (hasFailed(node) && journal.mayExceed(recovered));
+        count.judgeUnless(isTrue && !isWritten);
         if (!isTrue) {
             throw cluster.violation(
                     name(), "node " + node.id() + " " + would + "recovers " + recovered + ", wrote " + journal);

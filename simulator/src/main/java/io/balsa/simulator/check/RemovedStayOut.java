@@ -69,6 +69,9 @@ final class RemovedStayOut extends Checker {
         boolean campaigns =
                 view.now().role() == RoleName.CANDIDATE && view.before().role() != RoleName.CANDIDATE;
         boolean isOut = removed.contains(view.id()) && raft.membership().find(view.id()) == null;
+        if (isOut) {
+            count.judge();
+        }
         require(!campaigns || !isOut, view, "campaigns although it knows that it was removed");
     }
 
@@ -96,7 +99,10 @@ final class RemovedStayOut extends Checker {
             long index = raft.members().configurationIndex();
             long forNs = before != null && before.configurationIndex() == index ? before.forNs() : 0;
             boolean mayListen = forNs <= LISTENING * node.options().raft().electionTimeoutNs();
+            count.judge();
             require(mayListen, view, "answers node %d, removed for %d ns", frame.receiver(), forNs);
+        } else if (raft != null && isCommitted && raft.membership().find(frame.receiver()) == null) {
+            count.exempt();
         }
     }
 

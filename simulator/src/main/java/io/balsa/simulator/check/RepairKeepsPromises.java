@@ -83,6 +83,9 @@ final class RepairKeepsPromises extends Checker {
     }
 
     private void requireReached(NodeView node, LogEnd promised, LogEnd end, String what) {
+        if (promised.index() > 0) {
+            count.judge();
+        }
         if (end.compareTo(promised) < 0) {
             require(false, node, what + end + ", and had stored " + promised);
         }

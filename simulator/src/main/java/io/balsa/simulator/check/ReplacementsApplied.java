@@ -47,6 +47,7 @@ final class ReplacementsApplied extends Checker {
         for (int voter : voters) {
             Long index = required.remove(new Learning(entry.term(), voter));
             if (index != null && removesVoter && next.outgoing().stream().noneMatch(old -> old.id() == voter)) {
+                count.judge();
                 require(
                         applied.get(voter) >= index,
                         node,

@@ -28,6 +28,7 @@ final class ReservesKept extends Checker {
         }
         SimReserve reserve = node.storage().reserve();
         if (view.stayedLeader() && usedUpAt.get(view.id()) == reserve.changes()) {
+            count.judge();
             for (long index = view.before().lastIndex() + 1; index <= view.now().lastIndex(); index++) {
                 boolean isCommand = raft.entryAt(index, entry) && (entry.isCommand() || entry.isOnce());
                 require(!isCommand, view, "appends command %d in term %d without room for it", index, raft.term());

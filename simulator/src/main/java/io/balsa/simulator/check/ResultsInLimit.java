@@ -28,6 +28,11 @@ final class ResultsInLimit extends Checker {
     void onEnded(Operation operation) {
         if (highest > 0
                 && operation.outcome() instanceof Outcome.Applied applied
+                && (applied.isResultTooLong() || applied.resultLength() > lowest)) {
+            count.judge();
+        }
+        if (highest > 0
+                && operation.outcome() instanceof Outcome.Applied applied
                 && (applied.isResultTooLong() ? applied.resultLength() <= lowest : applied.resultLength() > highest)) {
             throw cluster.violation(
                     name(), operation + " ends as " + applied + ", with limits from " + lowest + " to " + highest);

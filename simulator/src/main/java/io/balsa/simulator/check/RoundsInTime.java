@@ -18,6 +18,9 @@ final class RoundsInTime extends Checker {
     void onTurnEnd(NodeView view) {
         Node node = view.node();
         long next = view.journal().written().log().last() + 1;
+        if (view.stayedLeader() && next <= view.now().lastIndex() && view.mayJournalRefuse()) {
+            count.exempt();
+        }
         if (node == null || !view.stayedLeader() || next > view.now().lastIndex() || view.mayJournalRefuse()) {
             held.remove(view.id());
             return;
@@ -32,6 +35,7 @@ final class RoundsInTime extends Checker {
                             node.monotonicNs(),
                             view.before().commit() == next - 1));
         } else {
+            count.judge();
             require(!known.isAlone, view, "holds a lone entry");
             long heldNs = node.monotonicNs() - known.sinceNs;
             require(heldNs < node.storage().maxSyncDelayNs(), view, "has held entry %d for %d ns", next, heldNs);

@@ -30,9 +30,13 @@ final class SessionEvents extends Checker {
     void onSessionEvent(NodeView node, long session, @Nullable SessionEnd reason, long index) {
         if (reason == null) {
             long before = opened.put(session, index);
+            if (before != 0) {
+                count.judge();
+            }
             require(before == 0 || before == index, node, "sees a session open at %d, and not at %d", index, before);
             return;
         }
+        count.judge();
         End end = new End(reason, index);
         End before = ended.putIfAbsent(session, end);
         require(before == null || before.equals(end), node, "sees " + end + " of a session, and not " + before);
@@ -48,6 +52,9 @@ final class SessionEvents extends Checker {
         }
         End end = ended.get(command.session());
         long endIndex = end == null ? Long.MAX_VALUE : end.index();
+        if (end != null || index > lastCommand) {
+            count.judge();
+        }
         require(index < endIndex, node, "applies at %d a command of a session that ended at %d", index, endIndex);
         if (index > lastCommand) {
             lastCommand = index;

@@ -40,6 +40,9 @@ final class SessionOrder extends Checker {
         TreeMap<Long, Long> others = indexes.computeIfAbsent(source.calls(), calls -> new TreeMap<>());
         Map.Entry<Long, Long> earlier = others.lowerEntry(command.id());
         Map.Entry<Long, Long> later = others.higherEntry(command.id());
+        if (earlier != null || later != null) {
+            count.judge();
+        }
         if (earlier != null && earlier.getValue() > index) {
             throw cluster.violation(
                     name(), command + " was applied at " + index + ", before operation " + earlier.getKey());

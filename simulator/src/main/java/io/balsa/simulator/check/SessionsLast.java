@@ -155,8 +155,10 @@ final class SessionsLast extends Checker {
         Moment from = madeAt(view, renewal);
         Moment to = madeAt(view, end);
         if (timeoutMs == null || from == null || to == null || from.unprotectedTurns() != to.unprotectedTurns()) {
+            count.exempt();
             return;
         }
+        count.judge();
         long noiseMs = (1 + end.term() - renewal.term()) * (NOISE_MS + timeoutMs / 100);
         require(
                 to.ms() - from.ms() >= timeoutMs - noiseMs,

@@ -55,6 +55,7 @@ final class SnapshotTruth extends Checker {
         Node real = node.node();
         if (real != null && real.storage().hasLostSnapshots() && node.before().lastIndex() == 0) {
             // It has just started. The purge was judged when it happened, and the snapshots that justified it are gone.
+            count.exempt();
             return;
         }
         if (real != null && purged <= real.holesUpTo()) {
@@ -66,6 +67,7 @@ final class SnapshotTruth extends Checker {
         long forRepair = Math.min(newest, holesPurged.get(node.id()));
         long kept = Math.max(Math.max(oldest, forRepair), beganAfter.get(node.id()));
         kept = Math.max(kept, coveredAtStart.get(node.id()));
+        count.judgeUnless(purged <= kept && purged > Math.max(oldest, beganAfter.get(node.id())));
         require(purged <= kept, node, "purged its log up to %d, its older snapshot is of %d", purged, kept);
         if (purged <= forRepair) {
             coveredHoles.put(node.id(), purged);
@@ -75,6 +77,7 @@ final class SnapshotTruth extends Checker {
     private void requireTrue(NodeView node, SnapshotHead head) {
         long index = head.index();
         long committed = cluster.committed().last();
+        count.judge();
         require(index <= committed, node, "has a snapshot of %d, committed is %d", index, committed);
         long term = cluster.committed().termAt(index);
         require(head.term() == term, node, "has a snapshot of %d, which was committed with term %d", index, term);
@@ -133,12 +136,16 @@ final class SnapshotTruth extends Checker {
     void onBeginAfter(NodeView node, SnapshotHead head) {
         long commit = node.now().commit();
         beganAfter.put(node.id(), head.index());
+        count.judge();
         require(head.index() >= commit, node, "begins anew behind %d, and had committed %d", head.index(), commit);
     }
 
     @Override
     void onRestore(NodeView node, long index) {
         long applied = node.appliedByMachine();
+        if (applied > 0) {
+            count.judge();
+        }
         require(index >= applied, node, "takes the state of %d after it had applied %d", index, applied);
     }
 }

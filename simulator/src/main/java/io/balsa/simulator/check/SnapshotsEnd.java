@@ -26,6 +26,7 @@ final class SnapshotsEnd extends Checker {
         long clockOffsetNs;
         long requestedIndex;
         long fetchedIndex;
+        long excusedIndex;
         int count;
         /** What the cluster had committed when the node reached {@link #fetchedIndex}. */
         long goal = Long.MAX_VALUE;
@@ -64,6 +65,10 @@ final class SnapshotsEnd extends Checker {
         Node member = node.node();
         Node source = cluster.node(sender).node();
         if (member == null || source == null || isExcused(member) || isExcused(source)) {
+            if (fetches.excusedIndex != fetches.requestedIndex) {
+                fetches.excusedIndex = fetches.requestedIndex;
+                count.exempt();
+            }
             return;
         }
         long faults = member.storage().faultsInjected() + source.storage().faultsInjected();
@@ -73,6 +78,7 @@ final class SnapshotsEnd extends Checker {
                 && source.term() == fetches.term
                 && faults == fetches.faults
                 && clockOffsetNs - fetches.clockOffsetNs < LEAP_NS;
+        count.judgeUnless(!isUndisturbed && fetches.count > 0);
         fetches.count = isUndisturbed ? fetches.count + 1 : 1;
         fetches.source = sender;
         fetches.term = source.term();

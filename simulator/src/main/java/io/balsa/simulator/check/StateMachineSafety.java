@@ -12,6 +12,7 @@ final class StateMachineSafety extends Checker {
     @Override
     void onApply(NodeView node, Command command) {
         long index = command.index();
+        count.judge();
         requireNoGap(node, index - 1);
         require(index > node.appliedByMachine(), node, "applies %d after %d", index, node.appliedByMachine());
         require(

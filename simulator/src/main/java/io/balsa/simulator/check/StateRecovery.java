@@ -28,6 +28,9 @@ final class StateRecovery extends Checker {
     @Override
     void onRestore(NodeView node, long index) {
         long least = missing.remove(node.id());
+        if (least > 0) {
+            count.judge();
+        }
         require(index >= least, node, "restores a snapshot of %d, its log was purged up to %d", index, least);
     }
 
@@ -37,6 +40,7 @@ final class StateRecovery extends Checker {
         long least = missing.get(view.id());
         if (least > 0) {
             long applied = view.now().applied();
+            count.judge();
             require(applied == 0, view, "has applied %d without a snapshot of %d", applied, least);
             boolean isExplained = node == null
                     || node.storage().hasLostSnapshots()
@@ -44,6 +48,7 @@ final class StateRecovery extends Checker {
             require(isExplained, view, "has no snapshot of what it purged, although its disk is well");
         }
         if (node != null && node.damagedSnapshotCount() > 0) {
+            count.judge();
             boolean isExplained =
                     node.storage().wasSnapshotHarmed() || node.storage().isDamaged();
             require(isExplained, view, "reports a damaged snapshot, although none ever was");

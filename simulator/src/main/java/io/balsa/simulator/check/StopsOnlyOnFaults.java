@@ -55,10 +55,13 @@ final class StopsOnlyOnFaults extends Checker {
             return;
         }
         Storage storage = node.storage();
-        boolean hadFault = RepairLimits.isBeyondRepair(node)
-                || RepairLimits.hasStoppedAtHole(node)
-                || storage.faultsInjected() > Math.max(0, known.get(view.id()));
+        boolean wasInjected = storage.faultsInjected() > Math.max(0, known.get(view.id()));
+        boolean hadFault = RepairLimits.isBeyondRepair(node) || RepairLimits.hasStoppedAtHole(node) || wasInjected;
         known.put(view.id(), storage.faultsInjected());
+        if (node.failure() instanceof JournalException failure) {
+            // An injected fault is what the rule asks for. The other reasons are exceptions to it.
+            count.judgeUnless(!wasInjected && (hadFault || isOfOtherRelease(node, failure)));
+        }
         if (node.failure() instanceof JournalException failure && !hadFault && !isOfOtherRelease(node, failure)) {
             String why = storage.isDamaged() ? " although it must repair its damage: " : " although its disk is well: ";
             require(false, view, what + why + failure.getMessage());

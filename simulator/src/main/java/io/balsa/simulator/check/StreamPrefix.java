@@ -87,6 +87,9 @@ final class StreamPrefix extends Checker {
 
     private void onApplied(Operation operation, long index) {
         Operation previous = previousCommands.get(operation.id());
+        if (previous != null) {
+            count.judgeUnless(previous.isLost());
+        }
         require(
                 previous == null || previous.isLost() || indexes.getOrDefault(previous.id(), Long.MAX_VALUE) <= index,
                 operation,

@@ -10,6 +10,9 @@ final class TermNeverFalls extends Checker {
 
     @Override
     void onTurn(NodeView node) {
+        if (node.now().term() != node.before().term()) {
+            count.judge();
+        }
         require(
                 node.now().term() >= node.before().term(),
                 node,
@@ -28,12 +31,16 @@ final class TermNeverFalls extends Checker {
     @Override
     void onVote(NodeView node, long term, int votedFor) {
         long written = node.journal().written().term();
+        count.judge();
         require(term >= written, node, "writes term %d after term %d", term, written);
     }
 
     @Override
     void onStart(NodeView node, Recovered recovered) {
         long durable = node.journal().durable().term();
+        if (durable > 0) {
+            count.judge();
+        }
         require(recovered.term() >= durable, node, "recovers term %d after term %d", recovered.term(), durable);
     }
 }

@@ -35,6 +35,9 @@ final class TransferEnds extends Checker {
         }
         // The node's claim counts only if the log bears it out.
         boolean isOutdated = node.isOutdated() && appended.mayExceed(node);
+        if (!view.now().takesCommands()) {
+            count.judgeUnless(Divergences.isFenced(node) || isOutdated);
+        }
         if (view.now().takesCommands() || Divergences.isFenced(node) || isOutdated) {
             transfers.end(view);
             return;

@@ -63,6 +63,7 @@ final class TrueCallers extends Checker {
         if (inUse() == null) {
             return;
         }
+        count.judge();
         Identity caller = command.caller();
         long index = command.index();
         Optional<Identity> before = byIndex.putIfAbsent(index, Optional.ofNullable(caller));
@@ -86,6 +87,8 @@ final class TrueCallers extends Checker {
         // A leader that removes itself serves its own process until it has handed over.
         if (removal != null && cluster.leaderships().leaderIn(command.term()) != removal.id()) {
             require(index < removal.index(), node, "applies at %d a command of removed node %d", index, removal.id());
+        } else if (removal != null) {
+            count.exempt();
         }
         Ledger.Entry entry = cluster.ledger().find(index, command.term());
         if (entry != null && entry.isOnce) {
@@ -143,6 +146,9 @@ final class TrueCallers extends Checker {
         Certificates certificates = inUse();
         Identity listener = certificates == null ? null : certificates.listeningAs(hearer);
         Identity owner = firstCallers.getOrDefault(session, Optional.empty()).orElse(null);
+        if (listener != null && owner != null) {
+            count.judge();
+        }
         if (listener != null && owner != null && !owner.name().equals(listener.name())) {
             throw cluster.violation(name(), listener + " hears message " + number + " to the session of " + owner);
         }

@@ -25,6 +25,9 @@ final class UniqueEntry extends Checker {
 
     private void requireUnique(NodeView node, EntryFrame present) {
         Ledger.Entry known = cluster.ledger().find(present.index(), present.term());
+        if (known != null) {
+            count.judge();
+        }
         boolean isSame = known == null || cluster.ledger().isSame(known, present);
         require(isSame, node, "has another entry at index %d of term %d", present.index(), present.term());
     }

@@ -33,6 +33,7 @@ final class UpToDateVotes extends Checker {
     }
 
     private void requireUpToDate(NodeView voter, Campaign campaign) {
+        count.judge();
         Terms log = voter.journal().written().log();
         long lastTerm = log.termAt(log.last());
         boolean isUpToDate =

@@ -17,6 +17,9 @@ final class VoteOnce extends Checker {
     @Override
     void onVote(NodeView node, long term, int votedFor) {
         WrittenLog.State written = node.journal().written();
+        if (term == written.term() && written.vote() != NOBODY) {
+            count.judge();
+        }
         boolean isSame = term != written.term() || written.vote() == NOBODY || written.vote() == votedFor;
         require(isSame, node, "votes for node %d, and did for node %d in that term", votedFor, written.vote());
     }
@@ -44,6 +47,7 @@ final class VoteOnce extends Checker {
     }
 
     private void tell(NodeView node, long term, int grantee) {
+        count.judge();
         long before = told.put(new Life(node.id(), node.generation(), term), grantee);
         require(
                 before == NOBODY || before == grantee,

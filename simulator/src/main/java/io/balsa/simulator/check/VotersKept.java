@@ -45,6 +45,7 @@ final class VotersKept extends Checker {
                 .map(Configuration::index)
                 .max(Comparator.naturalOrder())
                 .orElse(0L);
+        count.judge();
         require(newest > 0, node, "is erased before any configuration is committed");
         written.stream()
                 .filter(configuration -> configuration.index() >= newest && configuration.hasVoter(node.id()))

@@ -34,6 +34,9 @@ final class WholeBatches extends Checker {
     @Override
     void onAppend(NodeView node, EntryFrame entry) {
         Ledger.Entry known = cluster.ledger().find(entry.index(), entry.term());
+        if (known != null && known.batch != null) {
+            count.judge();
+        }
         boolean isSame = known == null || Objects.equals(known.batch, cluster.openBatch());
         require(isSame, node, "writes index %d of term %d in another batch than others", entry.index(), entry.term());
     }
@@ -55,6 +58,9 @@ final class WholeBatches extends Checker {
         long index = command.index();
         long next = expected.remove(node.id());
         boolean mayEnd = rejecting.remove(node.id());
+        if (next != NONE && next != index && mayEnd) {
+            count.exempt();
+        }
         require(
                 next == NONE || next == index || mayEnd,
                 node,
@@ -63,6 +69,7 @@ final class WholeBatches extends Checker {
                 next);
         Ledger.Batch batch = cluster.ledger().batchAt(index, command.term());
         if (batch != null) {
+            count.judge();
             long first = batch.firstIndex();
             require(next == index || first == index, node, "begins at %d with the batch from %d", index, first);
             if (index < batch.lastIndex()) {
@@ -95,6 +102,7 @@ final class WholeBatches extends Checker {
     private void requireEdge(NodeView node, long index, long term, String format) {
         Ledger.Batch batch = cluster.ledger().batchAt(index, term);
         if (batch != null) {
+            count.judge();
             require(batch.lastIndex() == index, node, format, index, batch.lastIndex());
         }
     }

@@ -86,6 +86,7 @@ final class WithinLimits extends Checker {
 
     private void requireLimits(NodeView node, SentFrame frame, UnderWay sent) {
         RaftConfig config = Objects.requireNonNull(node.node()).options().raft();
+        count.judge();
         int most = config.maxAppendBytes();
         int length = frame.entriesLength();
         require(frame.entryCount() == 1 || length <= most, node, "sends %d bytes of entries, limit %d", length, most);
@@ -114,6 +115,7 @@ final class WithinLimits extends Checker {
         boolean appended = node.now().lastIndex() > node.before().lastIndex();
         if (appended && node.stayedLeader() && node.node() != null) {
             RaftConfig config = node.node().options().raft();
+            count.judge();
             long waiting = bytesWaiting(node);
             long most = config.maxUncommittedBytes();
             require(waiting <= most, node, "holds %d uncommitted bytes, limit %d", waiting, most);

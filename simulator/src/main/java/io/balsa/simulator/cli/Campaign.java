@@ -9,6 +9,8 @@ import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
 import io.balsa.simulator.run.Tally;
+import io.balsa.simulator.trace.Judgements;
+import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -119,6 +121,17 @@ final class Campaign {
 
     HostReport hosts() {
         return hosts;
+    }
+
+    /** Prints what the checkers have judged on nodes and hosts together. @return false if that fails the run */
+    boolean reportCheckers(PrintStream out) {
+        Judgements all = new Judgements();
+        all.add(tally().judgements());
+        all.add(hosts.judgements());
+        return isHostsOnly
+                ? CheckerTable.print(all, CheckerTable.Kind.HOSTS, hosts.runs(), out)
+                : CheckerTable.print(
+                        all, nodes == 0 ? CheckerTable.Kind.NODES : CheckerTable.Kind.ONE_SIZE, done(), out);
     }
 
     private boolean mayBegin() {

@@ -3,6 +3,7 @@ package io.balsa.simulator.cli;
 import io.balsa.simulator.hosts.HostRun;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Tally;
+import io.balsa.simulator.trace.Judgements;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
@@ -36,6 +37,7 @@ final class HostReport {
     synchronized void add(HostRun.Result result) {
         runs++;
         simulatedNs += result.simulatedNs();
+        plans.judgements().add(result.judgements());
         result.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
         if (result.failure() != null) {
             failures.put(result.seed(), result.failure());
@@ -55,6 +57,15 @@ final class HostReport {
     /** The one with the lowest seed; null for none. */
     synchronized @Nullable Result failedPlan() {
         return failedPlan;
+    }
+
+    /** Of all runs, once they have ended. */
+    synchronized Judgements judgements() {
+        return plans.judgements();
+    }
+
+    synchronized long runs() {
+        return runs;
     }
 
     synchronized boolean hasPassed() {

@@ -154,8 +154,9 @@ public final class Simulate {
         Campaign campaign = newCampaign();
         var unused = campaign.run(() -> showProgress(campaign, false));
         endProgress();
+        boolean haveAllJudged = campaign.reportCheckers(out);
         reportHosts(campaign.hosts());
-        if (!campaign.hosts().hasPassed()) {
+        if (!haveAllJudged || !campaign.hosts().hasPassed()) {
             return FAILED;
         }
         out.println("no failure");
@@ -286,12 +287,13 @@ public final class Simulate {
         endProgress();
         out.println("mix: " + mixOf(campaign));
         out.println("faults: " + counts(campaign.tally().faults(), count -> String.format(Locale.ROOT, "%,d", count)));
+        boolean haveAllJudged = campaign.reportCheckers(out);
         reportHosts(campaign.hosts());
         if (!campaign.undecided().isEmpty()) {
             out.println("UNDECIDED, neither good nor bad: the histories of seeds " + campaign.undecided()
                     + "; the search for a linearization took more steps than it may");
         }
-        if (failed == null && !campaign.hosts().hasPassed()) {
+        if (failed == null && !(haveAllJudged && campaign.hosts().hasPassed())) {
             return FAILED;
         }
         if (failed == null) {

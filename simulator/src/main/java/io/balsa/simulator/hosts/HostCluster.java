@@ -17,6 +17,7 @@ import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.Message;
 import io.balsa.simulator.machine.SimNetwork;
 import io.balsa.simulator.machine.Wire;
+import io.balsa.simulator.trace.Judgements;
 import io.balsa.simulator.trace.RollingHash;
 import io.balsa.simulator.trace.Story;
 import java.util.ArrayList;
@@ -53,6 +54,9 @@ final class HostCluster {
 
     /** Hosts that lose the frames of every group but the catalogue, as with full inboxes. */
     final Set<Integer> deafToGroups = new TreeSet<>();
+
+    /** Of the hosts as a whole, and of all groups. */
+    final Judgements judgements = new Judgements();
 
     final SimulationOptions options;
     final SimGroup catalogue;
@@ -206,6 +210,7 @@ final class HostCluster {
 
     /** Runs until there is no complaint, which must be within the limit. */
     void await(Check check, long limitNs, Supplier<@Nullable String> complaint) {
+
         long endNs = time.nowNs() + limitNs;
         for (String text = complaint.get(); text != null; text = complaint.get()) {
             if (time.nowNs() >= endNs) {
@@ -234,6 +239,10 @@ final class HostCluster {
 
     void count(String what) {
         counts.merge(what, 1L, Long::sum);
+    }
+
+    Judgements.Count countOf(Check check) {
+        return judgements.of(check.name());
     }
 
     private Violation violation(Check check, String message) {
@@ -271,6 +280,11 @@ final class HostCluster {
         @Override
         public SimNetwork network() {
             return network;
+        }
+
+        @Override
+        public Judgements judgements() {
+            return judgements;
         }
 
         @Override

@@ -41,6 +41,9 @@ final class HostLiveness {
                 return group + " has no leader: " + describe(group.spec.id());
             }
         }
+        cluster.groups.values().stream()
+                .filter(group -> !operator.mayBeDeleted(group))
+                .forEach(group -> cluster.countOf(Check.LIVE_LEADER).judgeUnless(!hasWorkingMajority(group)));
         return null;
     }
 
@@ -157,6 +160,10 @@ final class HostLiveness {
                 return group + " " + complaint + ": " + describe(group.spec.id());
             }
         }
+        listed.stream()
+                .map(entry ->
+                        Objects.requireNonNull(cluster.groups.get(entry.spec().id())))
+                .forEach(group -> cluster.countOf(Check.SETTLES).judgeUnless(!hasWorkingMajority(group)));
         return null;
     }
 

@@ -210,11 +210,14 @@ final class HostOperator {
                 insist("list the groups", host -> catalogue(host).list(), groups -> true);
         List<Integer> ids = all.stream().map(entry -> entry.spec().id()).toList();
         for (Catalogue.Entry entry : created) {
+            cluster.countOf(Check.CATALOGUE)
+                    .judgeUnless(doubtful.contains(entry.spec().name()));
             if (!ids.contains(entry.spec().id())
                     && !doubtful.contains(entry.spec().name())) {
                 cluster.fail(Check.CATALOGUE, "the catalogue has lost " + entry.spec(), null);
             }
         }
+        deleted.forEach(id -> cluster.countOf(Check.CATALOGUE).judge());
         if (ids.stream().anyMatch(deleted::contains)) {
             cluster.fail(Check.CATALOGUE, "the catalogue lists " + ids + " after it deleted " + deleted, null);
         }

@@ -13,6 +13,7 @@ import io.balsa.simulator.nemesis.Parameter;
 import io.balsa.simulator.nemesis.Parameters;
 import io.balsa.simulator.run.Result.Failure;
 import io.balsa.simulator.run.Run;
+import io.balsa.simulator.trace.Judgements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,9 +51,15 @@ public final class HostRun {
      * @param failure null if all checks passed
      * @param traceHash equal for equal runs
      * @param counts how often each fault and feature occurred
+     * @param judgements what the checkers have judged
      */
     public record Result(
-            long seed, @Nullable Failure failure, long traceHash, long simulatedNs, Map<String, Long> counts) {}
+            long seed,
+            @Nullable Failure failure,
+            long traceHash,
+            long simulatedNs,
+            Map<String, Long> counts,
+            Judgements judgements) {}
 
     private HostRun(long seed, @Nullable Consumer<String> log) {
         chance = new Chance(Chance.mix(seed));
@@ -106,7 +113,13 @@ public final class HostRun {
         } catch (RuntimeException | AssertionError e) {
             failure = Run.failureOf(e);
         }
-        return new Result(seed, failure, run.cluster.traceHash(), run.cluster.time.nowNs(), run.cluster.counts);
+        return new Result(
+                seed,
+                failure,
+                run.cluster.traceHash(),
+                run.cluster.time.nowNs(),
+                run.cluster.counts,
+                run.cluster.judgements);
     }
 
     private void play() {
@@ -191,6 +204,7 @@ public final class HostRun {
             cluster.pass(SECOND);
         }
         settle();
+        before.keySet().forEach(group -> cluster.countOf(Check.STABLE_LEADER).judge());
         if (!liveness.terms().equals(before)) {
             cluster.fail(
                     Check.STABLE_LEADER, "overload changed the terms from " + before + " to " + liveness.terms(), null);

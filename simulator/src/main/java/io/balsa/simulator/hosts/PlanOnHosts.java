@@ -92,15 +92,16 @@ public final class PlanOnHosts {
             Run.onGroups(
                     plan, judge, groups.stream().map(group -> group.simulation).toList(), tally, this::awaitReplicas);
             if (plan.parameters().get(Parameter.RECOVERY) != 0) {
-                recoveryHash = RecoveryOnHosts.play(plan, log);
+                recoveryHash = RecoveryOnHosts.play(plan, log, tally.judgements());
             }
             if (plan.parameters().get(Parameter.SLOWNESS) != 0
                     && (judge.isEmpty() || judge.equals(SlowMembers.JUDGE))) {
-                recoveryHash ^= SlowHosts.play(plan, log);
+                recoveryHash ^= SlowHosts.play(plan, log, tally.judgements());
             }
         } catch (RuntimeException | AssertionError e) {
             failure = Run.failureOf(e);
         }
+        tally.judgements().add(cluster.judgements);
         return new Result(plan, failure, cluster.traceHash() ^ recoveryHash, cluster.time.nowNs(), tally);
     }
 
@@ -122,8 +123,10 @@ public final class PlanOnHosts {
     /** Returns false if a majority lost its data before the groups were created, which the catalogue then cannot do. */
     private boolean awaitReplicas(Stage stage) {
         if (created < groups.size() && 2 * stage.lost().size() >= cluster.hosts.size()) {
+            cluster.countOf(Check.SETTLES).exempt();
             return false;
         }
+        cluster.countOf(Check.SETTLES).judge();
         cluster.await(Check.SETTLES, START_LIMIT_NS, () -> {
             for (SimGroup group : groups) {
                 for (Node node : group.simulation.nodes()) {

@@ -9,6 +9,7 @@ import io.balsa.simulator.Provisioning;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.run.LostMajority;
+import io.balsa.simulator.trace.Judgements;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +31,7 @@ final class RecoveryOnHosts implements LostMajority.Tool {
     }
 
     /** @return the trace hash */
-    static long play(Plan plan, @Nullable Consumer<String> log) {
+    static long play(Plan plan, @Nullable Consumer<String> log, Judgements judgements) {
         String settings = HostSettings.ofHosts(new Chance(plan.seed()));
         HostCluster cluster =
                 new HostCluster(plan.seed(), LostMajority.parameters(plan).options(), settings, log);
@@ -49,6 +50,7 @@ final class RecoveryOnHosts implements LostMajority.Tool {
         cluster.hosts.forEach(SimHost::start);
         groups.forEach(group -> create(cluster, group.spec));
         loss.play();
+        judgements.add(cluster.judgements);
         return cluster.traceHash();
     }
 

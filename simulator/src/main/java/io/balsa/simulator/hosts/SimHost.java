@@ -23,6 +23,7 @@ import io.balsa.simulator.machine.Hardware;
 import io.balsa.simulator.machine.HostProcess;
 import io.balsa.simulator.machine.PageCache;
 import io.balsa.simulator.machine.Process;
+import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.Recovered;
@@ -67,6 +68,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     private final Chance chance;
     private final Hardware hardware;
     private final Round round = new Round();
+    private final Judgements.Count rounds;
     /** Groups whose tombstone is durable here. */
     private final Set<Integer> deleted = new TreeSet<>();
 
@@ -90,6 +92,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     SimHost(HostCluster cluster, BalsaConfig config, Chance chance) {
         this.cluster = cluster;
         this.config = config;
+        rounds = cluster.countOf(Check.NO_CRASH);
         this.chance = chance;
         id = config.cluster().nodeId();
         options = cluster.options.node();
@@ -465,7 +468,9 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
             } else if (process != null) {
                 try {
                     turn(process);
+                    rounds.judge();
                 } catch (JournalException | RemovedException e) {
+                    rounds.exempt();
                     kill(e);
                 } catch (BrokenNodeException e) {
                     throw e;

@@ -4,6 +4,7 @@ import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.run.SlowMembers;
+import io.balsa.simulator.trace.Judgements;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ final class SlowHosts {
     private SlowHosts() {}
 
     /** @return the trace hash */
-    static long play(Plan plan, @Nullable Consumer<String> log) {
+    static long play(Plan plan, @Nullable Consumer<String> log, Judgements judgements) {
         // A snapshot would spare the replay.
         String settings = HostSettings.ofHosts(new Chance(plan.seed()))
                 + "balsa.host { retained-bytes = 64MiB, snapshot-bytes = 64MiB }";
@@ -26,6 +27,7 @@ final class SlowHosts {
         cluster.hosts.forEach(SimHost::start);
         RecoveryOnHosts.create(cluster, group.spec);
         slowness.play();
+        judgements.add(cluster.judgements);
         return cluster.traceHash();
     }
 }

@@ -1,5 +1,7 @@
 package io.balsa.simulator.nemesis;
 
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.trace.Judgements;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -50,6 +52,11 @@ public enum Demand {
     /** {@code equal-logs}, for each. */
     public static List<String> words() {
         return Arrays.stream(values()).map(Demand::word).toList();
+    }
+
+    /** How often it was demanded in that simulation, and how often waived. */
+    public Judgements.Count in(Simulation simulation) {
+        return simulation.judgements.of(word());
     }
 
     /** {@code equal-logs}. */

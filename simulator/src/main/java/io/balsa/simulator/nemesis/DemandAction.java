@@ -28,6 +28,7 @@ public sealed interface DemandAction extends Action {
             }
             long term = leader.term();
             stage.simulation().in(Duration.ofMillis(ms), () -> {
+                Demand.A_LEADER_STAYS.in(stage.simulation()).judge();
                 if (!leader.isLeader() || leader.term() != term) {
                     throw new LivenessException(
                             Demand.A_LEADER_STAYS,

@@ -282,6 +282,7 @@ public final class Stage {
 
     boolean electWithin(long ms) {
         simulation.in(Duration.ofMillis(ms), () -> {
+            Demand.A_LEADER_ELECTED.in(simulation).judge();
             if (leader() == null) {
                 throw new LivenessException(
                         Demand.A_LEADER_ELECTED, "there is no leader after " + ms + " ms; " + simulation.where());
@@ -411,6 +412,9 @@ public final class Stage {
     public void requireAllUp() {
         for (Node node : simulation.nodes()) {
             boolean mayBeDown = isLost(node) || node.storage().isInTrouble() || node.isRemoved();
+            if (!node.isRemoved()) {
+                Demand.EVERY_NODE_UP.in(simulation).judgeUnless(mayBeDown);
+            }
             if (!node.isUp() && !mayBeDown) {
                 RuntimeException failure = node.failure();
                 throw new LivenessException(

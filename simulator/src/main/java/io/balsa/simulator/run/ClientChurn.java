@@ -92,6 +92,9 @@ final class ClientChurn {
 
     /** Once the cluster is healthy. A cluster time that is ahead of the clocks stands still, and ends no session. */
     void awaitEndOfSessions() {
+        if (simulation.restarts.hasKeptSessions()) {
+            Demand.EVERY_SESSION_ENDS.in(simulation).judgeUnless(!areClocksRight);
+        }
         long untilNs = simulation.nowNs()
                 + Duration.ofMillis(Liveness.LEADER_WITHIN * electionMs).toNanos();
         while (areClocksRight && !simulation.restarts.haveSessionsEnded()) {

@@ -5,6 +5,7 @@ import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.nemesis.Stage;
+import io.balsa.simulator.trace.Judgements;
 import java.util.Comparator;
 import java.util.List;
 
@@ -77,6 +78,13 @@ final class Electorate {
     boolean hasLeavers() {
         return simulation.nodes().stream()
                 .anyMatch(node -> node.isUp() && !has(node) && wasMember(node) && knowsMember(node));
+    }
+
+    /** Counts the former members. One that runs and knows no member is exempt. */
+    void countLeavers(Judgements.Count count) {
+        simulation.nodes().stream()
+                .filter(node -> !has(node) && wasMember(node))
+                .forEach(node -> count.judgeUnless(node.isUp() && !knowsMember(node)));
     }
 
     private boolean wasMember(Node node) {

@@ -62,6 +62,7 @@ final class EventTruth implements NodeObserver {
 
     /** A reader that had come so far is given an event. */
     void onDelivered(Position from, SimEvent event) {
+        truth.count.judge();
         SimEvent next = next(from);
         truth.require(event.equals(next), "delivers " + event + " at " + from + ", where the next event is " + next);
         truth.onPassed(from.index(), event.index());

@@ -9,9 +9,11 @@ import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
 import io.balsa.simulator.check.Violation;
+import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FeedTruth implements NodeObserver, StepObserver {
     static final String NAME = "FeedTruth";
+
+    final Judgements.Count count;
 
     private final Simulation simulation;
     private final boolean isJudging;
@@ -63,6 +67,7 @@ final class FeedTruth implements NodeObserver, StepObserver {
 
     FeedTruth(Simulation simulation, Jury jury) {
         this.simulation = simulation;
+        this.count = simulation.judgements.of(NAME);
         this.isJudging = jury.includes(NAME);
     }
 
@@ -95,6 +100,7 @@ final class FeedTruth implements NodeObserver, StepObserver {
     /** A reader that had come to {@code position} is given a command. */
     void onDelivered(long position, Command command) {
         long index = command.index();
+        count.judge();
         require(index >= position, "delivers index " + index + " again, at position " + position);
         onPassed(position, index);
         Seen seen = applied.get(index);
@@ -112,7 +118,8 @@ final class FeedTruth implements NodeObserver, StepObserver {
     }
 
     /** A reader was told of a gap while all was healed, and these members could be asked. */
-    void onGap(long position, Iterable<Node> members) {
+    void onGap(long position, List<Node> members) {
+        count.judgeUnless(members.isEmpty());
         for (Node node : members) {
             boolean canServe = node.isUp() && node.firstIndex() <= position && log(node).restoredIndex < position;
             require(!canServe, "reports a gap at index " + position + ", from which " + node + " has applied the log");
@@ -135,6 +142,7 @@ final class FeedTruth implements NodeObserver, StepObserver {
 
     /** @param confirmed the highest commit that had succeeded before the cursor was opened */
     void onResumed(long position, long confirmed) {
+        count.judge();
         require(
                 position >= confirmed && position <= cursorAtMost,
                 "resumes at index " + position + ", and its cursor is from " + confirmed + " to " + cursorAtMost);
@@ -173,6 +181,9 @@ final class FeedTruth implements NodeObserver, StepObserver {
     public void onBeginAfter(Node node, SnapshotHead head, long position) {
         log(node).firstIndex = head.index() + 1;
         boolean skipsHeldLog = head.index() >= cursorAtMost && head.index() > cursorKnownAt;
+        if (skipsHeldLog) {
+            count.judgeUnless(node.storage().reserve().wasEverFull());
+        }
         if (skipsHeldLog && !node.storage().reserve().wasEverFull()) {
             require(
                     !couldCopy(node, head),
@@ -214,6 +225,10 @@ final class FeedTruth implements NodeObserver, StepObserver {
         recordSnapshots(node);
         if (log.restoredIndex == 0) {
             log.unservableIndex = 0;
+        }
+        if (firstIndex > log.firstIndex && log.appliedIndex >= cursorKnownAt) {
+            count.judgeUnless(
+                    firstIndex > cursorAtMost && firstIndex <= Math.max(node.holesUpTo(), log.unservableIndex) + 1);
         }
         if (firstIndex > Math.max(log.firstIndex, Math.max(node.holesUpTo(), log.unservableIndex) + 1)
                 && firstIndex > cursorAtMost

@@ -77,7 +77,9 @@ final class FormerMembers implements NodeObserver {
         simulation.advance(REPORTED_WITHIN);
         Node leader = stage.leading();
         SimClient client = clients.getFirst();
-        if (leader == null || client.dialedNode() != leader.id()) {
+        boolean isWithLeader = leader != null && client.dialedNode() == leader.id();
+        Demand.A_FAILOVER_AMONG_MEMBERS.in(simulation).judgeUnless(!isWithLeader);
+        if (leader == null || !isWithLeader) {
             return;
         }
         simulation.tell(() -> "--- the leader dies once more");

@@ -58,6 +58,9 @@ final class FullDiskDrill {
         List<Node> members = electorate.members();
         Node leader = stage.leading();
         if (leader == null || !members.stream().allMatch(Node::isUp)) {
+            Demand.A_FULL_MINORITY_STOPS_NOBODY.in(simulation).exempt();
+            Demand.A_FULL_MAJORITY_REFUSES.in(simulation).exempt();
+            Demand.A_FULL_MAJORITY_SERVES.in(simulation).exempt();
             return;
         }
         List<SimClient> clients = new ArrayList<>();
@@ -155,6 +158,7 @@ final class FullDiskDrill {
     }
 
     private void within(Demand demand, long moreNs, BooleanSupplier condition) {
+        demand.in(simulation).judge();
         long ns = WITHIN * electionNs + Liveness.REMOTE_NS + moreNs;
         long deadlineNs = simulation.nowNs() + ns;
         while (!condition.getAsBoolean()) {

@@ -104,6 +104,8 @@ final class JournalRepairs {
                     .filter(node -> !isRepaired(node) && !isHeldByCursor(node))
                     .toList();
             if (unrepaired.isEmpty()) {
+                damaged()
+                        .forEach(node -> Demand.REPAIRED_JOURNALS.in(simulation).judgeUnless(!isRepaired(node)));
                 return true;
             }
             patienceNs = Math.max(patienceNs, patienceNs());
@@ -113,6 +115,7 @@ final class JournalRepairs {
                     first,
                     "has not repaired its journal within " + Seconds.limit(patienceNs));
         }
+        damaged().forEach(node -> Demand.REPAIRED_JOURNALS.in(simulation).exempt());
         simulation.tell(() -> "--- the damage is beyond repair, and the nodes report it");
         return false;
     }

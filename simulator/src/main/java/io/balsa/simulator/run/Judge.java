@@ -16,6 +16,7 @@ import io.balsa.simulator.history.Linearizability;
 import io.balsa.simulator.history.Oracle;
 import io.balsa.simulator.history.RegisterModel;
 import io.balsa.simulator.history.Verdict;
+import io.balsa.simulator.trace.Judgements;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -31,6 +32,7 @@ final class Judge implements StepObserver, NodeObserver {
     private final Jury jury;
     private final int maxLength;
     private final Oracle oracle;
+    private final Judgements.Count answers;
     private final History history = new History();
     private final Long2ObjectHashMap<Call> open = new Long2ObjectHashMap<>();
     /** By what they write. */
@@ -43,6 +45,7 @@ final class Judge implements StepObserver, NodeObserver {
     Judge(Simulation simulation, Jury jury) {
         this.simulation = simulation;
         this.jury = jury;
+        this.answers = simulation.judgements.of(Jury.ORACLE);
         this.maxLength = simulation.options().node().limits().maxCommandLength();
         this.oracle = new Oracle(anomaly -> {
             if (jury.includes(Jury.ORACLE)) {
@@ -153,11 +156,13 @@ final class Judge implements StepObserver, NodeObserver {
     private void end(Operation operation, Call call) {
         requireRefusedIfTooLong(operation, call);
         if (operation.outcome() instanceof Outcome.Applied applied) {
+            answers.judge();
             complete(call, applied, operation.endedNs());
         } else if (operation.outcome() instanceof Outcome.NotAppended) {
             history.refuse(call.number(), operation.endedNs());
             Oracle.Write write = call.write();
             if (write != null) {
+                answers.judge();
                 write.refused();
             }
         }
@@ -206,6 +211,10 @@ final class Judge implements StepObserver, NodeObserver {
             return true;
         }
         Verdict verdict = new Linearizability(MOST_STEPS, () -> false).check(new RegisterModel(), history);
+        if (applied > 0) {
+            boolean isDecided = verdict instanceof Verdict.Linearizable || verdict instanceof Verdict.Violated;
+            simulation.judgements.of(Jury.LINEARIZABILITY).judgeUnless(!isDecided);
+        }
         if (verdict instanceof Verdict.Violated violated) {
             throw impossible("not linearizable", violated.toString());
         }

@@ -115,10 +115,14 @@ final class Liveness {
         // Before others: a call that a lost message keeps open holds its node's place until the patience ends, and
         // others are refused.
         long patientUntilNs = simulation.nowNs() + submitNs;
+        judged(Demand.AN_OUTCOME_FOR_EACH_CALL);
         within(submitNs + CALLS_WITHIN * electionNs, Demand.AN_OUTCOME_FOR_EACH_CALL, () -> load.open() == null);
         if (isCancelling) {
             // So does one that was cancelled, and nobody learns when it ends.
             passUntil(patientUntilNs);
+        }
+        if (simulation.hearing.hasMessages()) {
+            judged(Demand.EVERY_GAP_TOLD);
         }
         // Before new messages show the gap.
         within(
@@ -151,6 +155,7 @@ final class Liveness {
                 + submitNs
                 + REPAIRED_WITHIN * checkNs
                 + backlog.repairNs();
+        judged(Demand.A_DIVERGED_NODE_REPAIRED);
         Disputes disputes = new Disputes(simulation, 2 * electionNs + 4 * checkNs);
         within(() -> (1 + disputes.interventions()) * patienceNs.getAsLong(), () -> {
             disputes.interveneIfUndecidable();
@@ -166,6 +171,7 @@ final class Liveness {
     private void replaceSnapshots() {
         if (simulation.nodes().stream().anyMatch(node -> node.storage().hasLostSnapshots())) {
             up().forEach(Node::scrub);
+            judged(Demand.INTACT_SNAPSHOTS);
             within(REPLACED_WITHIN_NS, Demand.INTACT_SNAPSHOTS, () -> isEverywhere(Liveness::hasIntactSnapshots));
         }
     }
@@ -198,6 +204,7 @@ final class Liveness {
             passUntil(simulation.nowNs() + electionNs / 2);
         }
         simulation.network().drop(InFlight::isHeld);
+        judged(Demand.A_LOST_CALL_RECOVERED);
         within(
                 WRITE_WITHIN * electionNs + REMOTE_NS,
                 Demand.A_LOST_CALL_RECOVERED,
@@ -222,6 +229,7 @@ final class Liveness {
 
     /** The operator asks again until it is done: the leader may not have heard every member yet, or may hand over. */
     private void readmit(Node lost, Node asked) {
+        judged(Demand.NO_CHANGE_UNDER_WAY);
         Duration patience = Duration.ofNanos(stage.changesNs());
         ClusterCall[] last = {asked.readmit(lost.id(), patience)};
         within(() -> LEADER_WITHIN * electionNs + patienceWithLogsNs(stage.leading()), () -> {
@@ -244,15 +252,25 @@ final class Liveness {
 
     /** Changes that were begun come about or are given up, and whoever was removed ends. */
     private void endChanges() {
+        if (!stage.isQuiet()
+                || !electorate.isSettled()
+                || !electorate.inForce().equals(simulation.options().members())) {
+            judged(Demand.NO_CHANGE_UNDER_WAY);
+        }
         within(
                 CHANGES_WITHIN * electionNs + stage.changesNs(),
                 Demand.NO_CHANGE_UNDER_WAY,
                 () -> stage.isQuiet() && electorate.isSettled());
+        electorate.countLeavers(Demand.NO_REMOVED_NODE_RUNS.in(simulation));
         within(LEAVERS_WITHIN * electionNs, Demand.NO_REMOVED_NODE_RUNS, () -> !electorate.hasLeavers());
     }
 
     /** First of all: a node answers reads only when it has caught up. */
     private void becomeEqual() {
+        judged(Demand.ONE_LEADER_THAT_ALL_FOLLOW, Demand.EQUAL_COMMIT_INDEXES, Demand.EVERYTHING_APPLIED);
+        if (up().size() > 1) {
+            judged(Demand.EQUAL_LOGS, Demand.EQUAL_STATES);
+        }
         within(LEADER_WITHIN * electionNs, Demand.ONE_LEADER_THAT_ALL_FOLLOW, () -> leader() != null);
         within(() -> patienceWithLogsNs(leader()), this::inequality);
     }
@@ -263,10 +281,12 @@ final class Liveness {
     }
 
     private void callThrough(SimClient client, long wayNs) {
+        judged(Demand.A_WRITE_ACKNOWLEDGED);
         long ns = WRITE_WITHIN * electionNs + wayNs;
         within(ns, Demand.A_WRITE_ACKNOWLEDGED, succeeds(() -> judge.write(client, OWN_KEY)));
         for (int key = OWN_KEY; key <= keys; key++) {
             int read = key;
+            judged(Demand.A_READ_ANSWERED);
             within(WRITE_WITHIN * electionNs, Demand.A_READ_ANSWERED, succeeds(() -> judge.read(client, read)));
         }
     }
@@ -321,6 +341,12 @@ final class Liveness {
             }
         }
         return true;
+    }
+
+    private void judged(Demand... demands) {
+        for (Demand demand : demands) {
+            demand.in(simulation).judge();
+        }
     }
 
     private void within(long ns, Demand demand, BooleanSupplier condition) {

@@ -207,6 +207,7 @@ public final class LostMajority {
     }
 
     private void start(Node node) {
+        Demand.EVERY_NODE_UP.in(machines).judge();
         if (!node.start()) {
             throw new LivenessException(
                     Demand.EVERY_NODE_UP, node + " does not start: " + node.failure() + "; " + machines.where());
@@ -263,6 +264,7 @@ public final class LostMajority {
     }
 
     private void demand(Demand demand, Group group, BooleanSupplier condition) {
+        demand.in(machines).judge();
         long deadlineNs = machines.nowNs() + LIMIT_NS;
         while (!condition.getAsBoolean()) {
             if (machines.nowNs() > deadlineNs) {

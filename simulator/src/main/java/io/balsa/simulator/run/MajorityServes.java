@@ -64,6 +64,10 @@ final class MajorityServes implements StepObserver, NodeObserver {
     @Override
     public void afterStep(Simulation simulation, Step step) {
         long nowNs = simulation.nowNs();
+        if (isDemanding && step.ended().stream().anyMatch(Operation::isApplied)) {
+            // The wait that ends here.
+            simulation.judgements.of(NAME).judgeUnless(!canServe(simulation));
+        }
         if (!isDemanding || step.ended().stream().anyMatch(Operation::isApplied) || !canServe(simulation)) {
             servedAtNs = nowNs;
         } else if (nowNs - servedAtNs > limitNs) {

@@ -6,6 +6,7 @@ import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
 import io.balsa.simulator.check.Violation;
+import io.balsa.simulator.trace.Judgements;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -19,12 +20,14 @@ final class OneHistory implements StepObserver, NodeObserver {
     static final String NAME = "OneHistory";
 
     private final Simulation simulation;
+    private final Judgements.Count count;
     private final Map<Integer, String> origins = new TreeMap<>();
     private boolean isFoundingForbidden;
 
     /** Begins to watch. */
     OneHistory(Simulation simulation) {
         this.simulation = simulation;
+        this.count = simulation.judgements.of(NAME);
         simulation.observe((StepObserver) this);
         simulation.observe((NodeObserver) this);
     }
@@ -52,10 +55,16 @@ final class OneHistory implements StepObserver, NodeObserver {
         }
         boolean hasFounded =
                 node.isLeader() && !origins.containsKey(node.id()) && node.firstIndex() == 1 && node.lastIndex() == 1;
+        if (isFoundingForbidden && !origins.containsKey(node.id())) {
+            count.judge();
+        }
         require(!hasFounded || !isFoundingForbidden, node, "founds a second cluster");
         String own = origins.get(node.id());
         String leaders = origins.get(node.leaderId());
         if (own != null && leaders != null) {
+            if (node.leaderId() != node.id()) {
+                count.judge();
+            }
             require(own.equals(leaders), node, "has the log of " + own + ", and follows a leader of " + leaders);
         }
     }
@@ -64,6 +73,9 @@ final class OneHistory implements StepObserver, NodeObserver {
     void requireStateOf(Node leader) {
         for (Node node : simulation.nodes()) {
             boolean follows = node.isUp() && node.leaderId() == leader.id() && node.term() == leader.term();
+            if (follows && node.id() != leader.id()) {
+                count.judge();
+            }
             require(
                     !follows || node.stateHash() == leader.stateHash(),
                     node,
@@ -73,6 +85,7 @@ final class OneHistory implements StepObserver, NodeObserver {
 
     /** A restored cluster begins with the state that its backup was taken of, and without its sessions (Rule 67). */
     void requireRestored(Node leader, long stateHash, int openSessions) {
+        count.judge();
         require(openSessions == 0, leader, "has kept a session of the old cluster");
         require(leader.stateHash() == stateHash, leader, "has another state than its backup");
     }

@@ -287,6 +287,7 @@ final class ProvisioningMistakes {
     }
 
     private void demand(Demand demand, BooleanSupplier condition) {
+        demand.in(simulation).judge();
         long deadlineNs = simulation.nowNs() + PATIENCE * electionNs;
         while (!condition.getAsBoolean()) {
             if (simulation.nowNs() > deadlineNs || !simulation.step()) {

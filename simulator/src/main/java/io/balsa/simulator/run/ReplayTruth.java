@@ -46,7 +46,7 @@ public final class ReplayTruth implements NodeObserver {
     }
 
     private void check(Node node) {
-        String problem = new ReplayRehearsal(node, ++replays % 2 == 0).run();
+        String problem = new ReplayRehearsal(node, ++replays % 2 == 0, simulation.judgements.of(NAME)).run();
         if (problem != null) {
             throw new Violation(NAME, "the replay of node " + node.id() + " " + problem, simulation.where());
         }

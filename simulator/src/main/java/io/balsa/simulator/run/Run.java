@@ -53,6 +53,7 @@ public final class Run {
             return first;
         }
         Result second = of(plan);
+        second.tally().judgements().of(Jury.DETERMINISM).judge();
         return first.traceHash() == second.traceHash() ? second : second.failed(failureOf(differing(first, second)));
     }
 
@@ -100,22 +101,25 @@ public final class Run {
     private Result play() {
         try (Simulation simulation =
                 new Simulation(plan.seed(), plan.parameters().options())) {
+            List<Simulation> all = new ArrayList<>(List.of(simulation));
+            Consumer<Simulation> onAnother = tell.andThen(all::add);
             Result.Failure failure = null;
             long mistakeHash = 0;
             try {
                 play(List.of(simulation), stage -> true);
                 if (plan.parameters().get(Parameter.PROVISIONING) != 0) {
-                    mistakeHash = ProvisioningMistakes.play(plan.seed(), plan.parameters(), tell);
+                    mistakeHash = ProvisioningMistakes.play(plan.seed(), plan.parameters(), onAnother);
                 }
                 if (plan.parameters().get(Parameter.RECOVERY) != 0) {
-                    mistakeHash ^= NodeRecovery.play(plan, tell);
+                    mistakeHash ^= NodeRecovery.play(plan, onAnother);
                 }
                 if (plan.parameters().get(Parameter.SLOWNESS) != 0 && jury.includes(MajorityServes.NAME)) {
-                    mistakeHash ^= SlowMembers.playOnNodes(plan, tell);
+                    mistakeHash ^= SlowMembers.playOnNodes(plan, onAnother);
                 }
             } catch (RuntimeException | AssertionError e) {
                 failure = failureOf(e);
             }
+            all.forEach(played -> tally.judgements().add(played.judgements));
             return new Result(plan, failure, simulation.traceHash() ^ mistakeHash, simulation.nowNs(), tally);
         }
     }

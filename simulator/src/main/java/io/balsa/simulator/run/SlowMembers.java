@@ -154,6 +154,7 @@ public final class SlowMembers {
         }
         service.demand(true);
         serve(6 * syncNs);
+        Demand.A_LEADER_STAYS.in(simulation).judge();
         if (!leader.isLeader() || leader.term() != term) {
             throw new LivenessException(
                     Demand.A_LEADER_STAYS,

@@ -76,21 +76,24 @@ final class Standing {
         stage.startAll();
         stage.requireAllUp();
         if (!isFit()) {
+            Demand.A_MAJORITY_COMMITS.in(simulation).exempt();
             return;
         }
         if (slowest.get(Parameter.STANDING_LOAD) == 0) {
             load.end();
         }
         if (isUndisputed) {
-            stay(Objects.requireNonNull(leader));
+            Demand.A_LEADER_STAYS.in(simulation).judgeUnless(!stay(Objects.requireNonNull(leader)));
         } else if (slowest.get(Parameter.STANDING_LOAD) == 1) {
             simulation.advance(Duration.ofNanos(STANDS_FOR * electionNs));
         }
         load.end();
         within(commitNs(), Demand.A_MAJORITY_COMMITS, () -> isWritten() || isOvertaken());
+        Demand.A_MAJORITY_COMMITS.in(simulation).judgeUnless(isOvertaken());
         if (isOvertaken()) {
             return;
         }
+        Demand.A_LEADER_STANDS.in(simulation).judge();
         standsSinceNs = simulation.nowNs();
         within(STANDS_WITHIN * electionNs + stallNs(), Demand.A_LEADER_STANDS, this::stands);
         call(Objects.requireNonNull(stage.leading()));
@@ -145,8 +148,8 @@ final class Standing {
         return 2 * seen > voters.size();
     }
 
-    /** Others who hear nothing of it cannot depose it, even if nothing is written, so that they are not behind. */
-    private void stay(Node leader) {
+    /** Others who hear nothing of it cannot depose it, even if nothing is written, so that they are not behind. @return false if it may hand over, and did */
+    private boolean stay(Node leader) {
         long term = leader.term();
         long endNs = simulation.nowNs() + STANDS_FOR * electionNs;
         while (simulation.nowNs() < endNs && simulation.step()) {
@@ -154,17 +157,18 @@ final class Standing {
                 if (leader.storage().isStalled() && (leader.isHosted() || leader.commitIndex() < leader.lastIndex())) {
                     // With page-cache a stalled disk takes writes, but members may have been waiting for its reads
                     // (Rule 16). A host also notices the stall by itself, and hands over.
-                    return;
+                    return false;
                 }
                 if (leader.storage().isStalled() && slowest.get(Parameter.SNAPSHOT_PAUSES) != 0) {
                     // A snapshot syncs with page-cache too, so its pause would never end (Rule 74).
-                    return;
+                    return false;
                 }
                 throw new LivenessException(
                         Demand.A_LEADER_STAYS,
                         leader + " led in term " + term + ", and a majority saw it, but it was deposed; " + describe());
             }
         }
+        return true;
     }
 
     /** Whoever comes to lead. */
@@ -225,6 +229,7 @@ final class Standing {
         for (Node node : simulation.nodes()) {
             if (!members.contains(node)) {
                 SimClient client = simulation.client(node.id());
+                Demand.AN_OUTCOME_IN_A_MINORITY.in(simulation).judge();
                 others.add(judge.write(client, OWN_KEY));
                 others.add(judge.read(client, OWN_KEY));
             }
@@ -235,6 +240,8 @@ final class Standing {
                 () -> load.open() == null && others.stream().noneMatch(Operation::isOpen));
         for (Node member : members) {
             SimClient client = simulation.client(member.id());
+            Demand.A_WRITE_THROUGH_A_MEMBER.in(simulation).judge();
+            Demand.A_READ_THROUGH_A_MEMBER.in(simulation).judge();
             within(
                     commitNs() + lossNs(),
                     Demand.A_WRITE_THROUGH_A_MEMBER,

@@ -6,6 +6,7 @@ import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.Violation;
+import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
@@ -32,6 +33,7 @@ final class SurvivorTruth implements NodeObserver {
             Comparator.comparingLong(Position::term).thenComparingLong(Position::index);
 
     private final Simulation simulation;
+    private final Judgements.Count count;
     /** By node: the term at each index. */
     private final Map<Integer, TreeMap<Long, Long>> logs = new TreeMap<>();
     /** All that any node appended before the recovery. */
@@ -50,6 +52,7 @@ final class SurvivorTruth implements NodeObserver {
     /** Before the first entry. */
     SurvivorTruth(Simulation simulation) {
         this.simulation = simulation;
+        this.count = simulation.judgements.of(NAME);
         simulation.observe(this);
     }
 
@@ -97,6 +100,7 @@ final class SurvivorTruth implements NodeObserver {
         ByteBuffer payload = copy(command.buffer(), command.offset(), command.length());
         appliedAt.putIfAbsent(payload, at);
         if (isRecovered()) {
+            count.judge();
             require(
                     chosen.contains(at) || !entries.containsKey(at),
                     node + " applies " + at + ", which the best log lacks");
@@ -122,14 +126,17 @@ final class SurvivorTruth implements NodeObserver {
     /** @param hasEffect whether a read from the recovered group shows that write, whose command is unique */
     void checkWrite(Operation write, boolean hasEffect, boolean hasSession) {
         if (write.invokedNs() > recoveredAtNs) {
+            count.judge();
             require(
                     hasEffect ? write.isApplied() || write.isUnknown() : !write.isApplied(),
                     "the state contradicts " + write);
         } else if (chosenPayloads.contains(ByteBuffer.wrap(write.payload()))) {
             // A session skips a command whose predecessor is missing, and its repetition may be lost.
             boolean mayBeSkipped = hasSession && !chosen.contains(appliedAt.get(ByteBuffer.wrap(write.payload())));
+            count.judgeUnless(mayBeSkipped);
             require(hasEffect || mayBeSkipped, "the best log has " + write + ", and the state lacks it");
         } else {
+            count.judge();
             require(!hasEffect, "the state has " + write + ", and the best log lacks it");
         }
     }

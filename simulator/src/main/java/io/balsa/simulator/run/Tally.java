@@ -5,6 +5,7 @@ import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
 import io.balsa.simulator.nemesis.Action;
 import io.balsa.simulator.nemesis.Wording;
+import io.balsa.simulator.trace.Judgements;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -17,10 +18,16 @@ public final class Tally implements StepObserver {
 
     private final Map<String, Long> faults = new TreeMap<>();
     private final Map<String, Long> families = new TreeMap<>();
+    private final Judgements judgements = new Judgements();
     private long calls;
     private long messages;
     private long lost;
     private long undecided;
+
+    /** What the checkers have judged. */
+    public Judgements judgements() {
+        return judgements;
+    }
 
     /** Calls that clients made. */
     public long calls() {
@@ -72,6 +79,7 @@ public final class Tally implements StepObserver {
     public void add(Tally other) {
         other.faults.forEach((fault, count) -> faults.merge(fault, count, Long::sum));
         other.families.forEach((family, count) -> families.merge(family, count, Long::sum));
+        judgements.add(other.judgements);
         calls += other.calls;
         messages += other.messages;
         lost += other.lost;

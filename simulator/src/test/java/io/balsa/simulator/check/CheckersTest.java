@@ -96,6 +96,8 @@ class CheckersTest {
         cluster.appended(one, entry(2, 1, "stale"), 20);
 
         assertThatCode(() -> checker.onTruncate(one, 2)).doesNotThrowAnyException();
+        assertThat(checker.count.exempted()).isEqualTo(1);
+        assertThat(checker.count.judged()).isZero();
         requireViolation("LeaderAppendOnly", () -> checker.onTruncate(one, 1));
     }
 
@@ -240,6 +242,16 @@ class CheckersTest {
         assertThatCode(() -> checker.onTurn(one)).doesNotThrowAnyException();
         cluster.started(two, recovered(0));
         requireViolation("DurableQuorum", () -> checker.onTurn(one));
+    }
+
+    @Test
+    void anEventIsJudgedOnlyIfItCouldFail() {
+        UniqueEntry checker = new UniqueEntry(cluster);
+        checker.onAppend(one, entry(1, 1, "a"));
+        assertThat(checker.count.judged()).isZero();
+        cluster.appended(one, entry(1, 1, "a"), 10);
+        checker.onAppend(two, entry(1, 1, "a"));
+        assertThat(checker.count.judged()).isEqualTo(1);
     }
 
     @Test

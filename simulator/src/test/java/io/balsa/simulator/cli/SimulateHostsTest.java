@@ -26,7 +26,8 @@ class SimulateHostsTest {
     @Test
     void someSeedsRunHostsTooUnlessTheClusterSizeIsGiven() throws InterruptedException {
         assertThat(run(0, "--from", SEED_WITH_HOSTS, "--seeds", "2"))
-                .contains("2 seeds,", "hosts: 1 seeds,", "no failure");
+                .contains("2 seeds,", "hosts: 1 seeds,", "no failure")
+                .containsPattern("(?m)^LIVE_LEADER +[1-9]\\d* +\\d+$");
         assertThat(run(0, "--from", SEED_WITH_HOSTS, "--seeds", "1", "--nodes", "1"))
                 .doesNotContain("hosts");
     }

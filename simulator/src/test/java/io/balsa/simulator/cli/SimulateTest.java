@@ -35,6 +35,7 @@ class SimulateTest {
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .contains("4 seeds,", "simulated seconds per processor second", "faults: clock ", "undecided: 0")
                 .contains("mix: ", "faults: add-learner ", " bridge ", "no failure")
+                .containsPattern("(?m)^ElectionSafety +[1-9]\\d* +0$")
                 .doesNotContain("repair ", "reconnect ");
     }
 

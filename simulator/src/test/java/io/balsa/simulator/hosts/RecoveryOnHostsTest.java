@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.balsa.simulator.nemesis.Nemesis;
+import io.balsa.simulator.trace.Judgements;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,6 @@ class RecoveryOnHostsTest {
     }
 
     private static long play(long seed) {
-        return RecoveryOnHosts.play(Nemesis.draw(seed), null);
+        return RecoveryOnHosts.play(Nemesis.draw(seed), null, new Judgements());
     }
 }

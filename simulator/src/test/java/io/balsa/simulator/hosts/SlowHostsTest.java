@@ -3,6 +3,7 @@ package io.balsa.simulator.hosts;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.trace.Judgements;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +27,6 @@ class SlowHostsTest {
     }
 
     private static void play(String plan) {
-        SlowHosts.play(Plan.parse(plan), null);
+        SlowHosts.play(Plan.parse(plan), null, new Judgements());
     }
 }
