@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,15 +19,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MutantTraceCheck {
     private static final System.Logger LOG = System.getLogger(MutantTraceCheck.class.getName());
 
+    /** A few seeds show each of these mutants, so the search always begins at 1, and no seed is stored that could go stale. */
+    private static final int MOST_SEEDS = 30;
+
+    /** Both tests need the seeds, and each seed that is tried costs a run of TLC. */
+    private static final Map<Mistake, List<Trace.Verdict>> SEARCHES = new EnumMap<>(Mistake.class);
+
     @TempDir
     private Path scratch;
 
     @ParameterizedTest
     @EnumSource
     void theTraceOfAMutantIsRejected(Mistake mistake) throws IOException, InterruptedException {
-        Trace.Verdict verdict = new Trace(mistake.trace()).check(scratch);
-        LOG.log(Level.INFO, "{0}: {1}", mistake, verdict);
-        assertThat(verdict.action()).as("%s", verdict).isEqualTo(mistake.action);
+        List<Trace.Verdict> verdicts = search(mistake);
+        assertThat(verdicts.getLast().action())
+                .as("from seed 1 on: %s", verdicts)
+                .isEqualTo(mistake.action);
     }
 
     /** So it is the mistake that is rejected, and not the way in which mutants are compiled, loaded and run. */
@@ -35,9 +44,20 @@ class MutantTraceCheck {
         List<String> lines = new ArrayList<>();
         for (Mistake mistake : Mistake.values()) {
             if (mistake.nodes == nodes) {
-                lines.addAll(mistake.traceWithoutMistake());
+                lines.addAll(mistake.traceWithoutMistake(search(mistake).size()));
             }
         }
         assertThat(new Trace(lines).check(scratch)).isEqualTo(EXPLAINED);
+    }
+
+    /** The verdicts from seed 1 on, until TLC rejects a trace at the mistake's action or the seeds are used up. */
+    private List<Trace.Verdict> search(Mistake mistake) throws IOException, InterruptedException {
+        List<Trace.Verdict> verdicts = SEARCHES.computeIfAbsent(mistake, unknown -> new ArrayList<>());
+        while (verdicts.size() < MOST_SEEDS
+                && verdicts.stream().noneMatch(verdict -> verdict.action().equals(mistake.action))) {
+            verdicts.add(new Trace(mistake.trace(verdicts.size() + 1)).check(scratch));
+            LOG.log(Level.INFO, "{0}, seed {1}: {2}", mistake, verdicts.size(), verdicts.getLast());
+        }
+        return verdicts;
     }
 }
