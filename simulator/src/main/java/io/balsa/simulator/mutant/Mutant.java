@@ -2,6 +2,7 @@ package io.balsa.simulator.mutant;
 
 import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.run.Jury;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -19,22 +21,25 @@ import java.util.stream.Stream;
  * ({@code seed:}), and, for each edit, the source ({@code file:}, the one before when left out) and what is replaced by what: whole
  * lines, of which the first must occur exactly once.
  *
- * @param name     of its file, without {@code .mutant}
+ * @param path     of its file
  * @param rule     what it breaks, for people
- * @param caughtBy names of checkers, of which one must be the first to notice; empty when all of them together are not asked
+ * @param caughtBy names of checkers, of which one must notice; empty when all of them together are not asked
  * @param alone    names of judges that must notice by themselves, each with a seed that is known to show it
  * @param plan     that shows it; empty for those that the nemesis draws
- * @param seed     that is known to show it, to save time; 1 when it does not matter
+ * @param seed     that showed it last; a search begins there
  * @param edits    by source, relative to the repository
  */
 public record Mutant(
-        String name,
+        Path path,
         String rule,
         List<String> caughtBy,
         Map<String, Integer> alone,
         String plan,
         int seed,
         List<Edit> edits) {
+    /** A mutant that lives for so many seeds is a defect of the simulator. */
+    public static final int MOST_SEEDS = 2_000;
+
     /** Of the checkout; the present directory when it is in none. */
     static final Path ROOT = root();
 
@@ -100,6 +105,49 @@ public record Mutant(
         };
     }
 
+    /** The name of its file, without {@code .mutant}. */
+    public String name() {
+        return path.getFileName().toString().replace(SUFFIX, "");
+    }
+
+    /** Whether the simulator generates its runs from seeds, so that they change with the generator. */
+    private boolean isDrawn() {
+        return plan.isEmpty() || plan.startsWith("with-");
+    }
+
+    /** Whether its seeds stand for plans, as in {@link #planOf}. Hosts and schema upgrades have runs of their own. */
+    boolean hasPlans() {
+        return !plan.equals(HOSTS) && !plan.equals(SCHEMAS);
+    }
+
+    /** The plan of its seed, if one run on nodes shows it; empty if that takes hosts, schema upgrades or two runs. */
+    public Optional<Plan> planOfSeed() {
+        if (!hasPlans() || alone.containsKey(Jury.DETERMINISM)) {
+            return Optional.empty();
+        }
+        if (!caughtBy.isEmpty()) {
+            return Optional.of(planOf(seed, plan));
+        }
+        return alone.entrySet().stream()
+                .filter(check -> !check.getKey().endsWith(ON_HOSTS))
+                .findFirst()
+                .map(check -> planOf(check.getValue(), plan));
+    }
+
+    /** Where {@code balsa mutants} records a drawn plan that shows it. */
+    Path recording() {
+        return path.resolveSibling(name() + ".plan");
+    }
+
+    /** The text of a plan that shows it and does not depend on how plans are drawn; empty if there is none. */
+    public Optional<String> recordedPlan() {
+        Optional<Plan> ofSeed = planOfSeed();
+        if (ofSeed.isEmpty() || !isDrawn()) {
+            return ofSeed.map(Plan::toString);
+        }
+        return Files.exists(recording()) ? Optional.of(text(recording()).strip()) : Optional.empty();
+    }
+
     /** The broken sources: name of the class and its text. */
     public Map<String, String> sources() {
         Map<String, String> texts = new LinkedHashMap<>();
@@ -108,7 +156,7 @@ public record Mutant(
             int at = text.indexOf(edit.replaced());
             if (at < 0 || text.indexOf(edit.replaced(), at + 1) >= 0) {
                 throw new IllegalStateException(
-                        "mutant " + name + ": " + edit.file() + " must contain exactly once:\n" + edit.replaced());
+                        "mutant " + name() + ": " + edit.file() + " must contain exactly once:\n" + edit.replaced());
             }
             texts.put(edit.file(), text.replace(edit.replaced(), edit.by()));
         }
@@ -122,13 +170,12 @@ public record Mutant(
                 .replace('/', '.');
     }
 
-    private static Mutant read(Path path) {
-        String name = path.getFileName().toString().replace(SUFFIX, "");
+    static Mutant read(Path path) {
         Reader reader = new Reader();
         text(path).lines().forEach(reader::line);
         reader.endEdit();
         String rule = reader.rule.toString().trim();
-        return new Mutant(name, rule, reader.caughtBy, reader.alone, reader.plan, reader.seed, reader.edits);
+        return new Mutant(path, rule, reader.caughtBy, reader.alone, reader.plan, reader.seed, reader.edits);
     }
 
     /** Reads a file line by line. */
@@ -202,6 +249,6 @@ public record Mutant(
 
     @Override
     public String toString() {
-        return name;
+        return name();
     }
 }

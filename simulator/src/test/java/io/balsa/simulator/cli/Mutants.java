@@ -11,7 +11,7 @@ public final class Mutants {
     public static void main(String[] parts) throws IOException {
         System.setProperty("java.util.logging.config.class", Silence.class.getName());
         try {
-            System.exit(MutantTable.hunt(System.out, MutantTable.FILE, parts) == 0 ? 0 : 1);
+            System.exit(MutantTable.hunt(System.out, MutantTable.FILE, MutantTable.select(parts)) == 0 ? 0 : 1);
         } catch (IllegalArgumentException e) {
             System.err.println("balsa: " + e.getMessage());
             System.exit(2);

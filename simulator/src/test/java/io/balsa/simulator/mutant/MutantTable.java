@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.StringJoiner;
 
-/** Says which checker notices which mutant, and after how many seeds, the nemesis beginning at its first. */
+/** Reports which checker detects which mutant in which seed, and renews the seeds and recorded plans that are stale. */
 public final class MutantTable {
     /** Where {@code ./balsa mutants} writes it. */
     public static final Path FILE = Mutant.ROOT.resolve("target/mutants.md");
@@ -19,11 +21,11 @@ public final class MutantTable {
         Deliberate mistakes in the engine and the journal, and who in the simulator notices each; see `docs/mutants.md`.
 
         - *Runs*: drawn from seeds, of nodes or of hosts, or a plan that the mutant's file gives.
-        - *Noticed by*: who was first when everybody looked. Names with capitals are checkers; other words say what did not come about in time.
-        - *Seeds*: how many runs there were, from seed 1 on, until somebody noticed.
-        - *Alone*: who noticed when nobody else looked, each with its own number of seeds.
+        - *Noticed by*: which of the checkers that its file names noticed it. Names with capitals are checkers; other words say what did not come about in time.
+        - *Seed*: of the run in which it did.
+        - *Alone*: who noticed when nobody else looked, each with its own seed.
 
-        | mutant | what it breaks | runs | noticed by | seeds | alone |
+        | mutant | what it breaks | runs | noticed by | seed | alone |
         |---|---|---|---|---|---|
         """;
 
@@ -32,74 +34,89 @@ public final class MutantTable {
     private MutantTable() {}
 
     /**
-     * Hunts mutants, a line each hunt, and writes the table.
+     * The mutants of the checkout that have one of these names or, for what is no whole name, contain it; all for none.
      *
-     * @param table where it goes
-     * @param parts of names of mutants; none for all
-     * @return how many live, or were noticed by somebody else than they should be
      * @throws IllegalArgumentException for a part that no name has; the message says where to find the names
      */
-    public static long hunt(PrintStream out, Path table, String... parts) throws IOException {
-        requireNames(parts);
+    public static List<Mutant> select(String... parts) {
+        List<Mutant> all = Mutant.all();
+        Set<Mutant> wanted = new HashSet<>();
+        for (String part : parts) {
+            boolean isWhole = all.stream().anyMatch(mutant -> mutant.name().equals(part));
+            List<Mutant> matching = all.stream()
+                    .filter(mutant ->
+                            isWhole ? mutant.name().equals(part) : mutant.name().contains(part))
+                    .toList();
+            if (matching.isEmpty()) {
+                throw new IllegalArgumentException("no mutant has '" + part + "' in its name; to see the names: ls "
+                        + Mutant.ROOT.relativize(Mutant.DIRECTORY));
+            }
+            wanted.addAll(matching);
+        }
+        return parts.length == 0 ? all : all.stream().filter(wanted::contains).toList();
+    }
+
+    /**
+     * Hunts mutants, a line each hunt, rewrites their files where those are stale, and writes the table.
+     *
+     * @param table where it goes
+     * @return how many were not detected by the checkers that they name
+     */
+    public static int hunt(PrintStream out, Path table, List<Mutant> mutants) throws IOException {
+        return hunt(out, table, mutants, Mutant.MOST_SEEDS);
+    }
+
+    static int hunt(PrintStream out, Path table, List<Mutant> mutants, int mostSeeds) throws IOException {
         StringBuilder rows = new StringBuilder(HEAD);
-        int hunted = 0;
         int alive = 0;
-        for (Mutant mutant : Mutant.all()) {
-            if (isWanted(mutant, parts)) {
-                List<MutantHunt.Outcome> outcomes = MutantHunt.hunt(mutant);
-                outcomes.forEach(outcome -> print(out, outcome));
-                rows.append(row(mutant, outcomes));
-                hunted++;
-                alive += outcomes.stream().allMatch(MutantHunt.Outcome::isCaught) ? 0 : 1;
+        for (Mutant mutant : mutants) {
+            MutantHunt hunt = new MutantHunt(mutant, mostSeeds);
+            List<MutantHunt.Outcome> outcomes = hunt.outcomes();
+            for (MutantHunt.Outcome outcome : outcomes) {
+                if (outcome.isStale()) {
+                    MutantCache.writeSeed(outcome);
+                }
+                print(out, outcome);
+            }
+            rows.append(row(mutant, outcomes));
+            if (!outcomes.stream().allMatch(MutantHunt.Outcome::isCaught)) {
+                alive++;
+            } else if (MutantCache.recordPlan(Mutant.read(mutant.path()), hunt::showsIn)) {
+                out.println("recorded " + mutant.recording().getFileName());
             }
         }
         Files.createDirectories(table.getParent());
         Files.writeString(table, rows);
-        out.println(hunted + (hunted == 1 ? " mutant, " : " mutants, ") + alive + " of them alive");
+        out.println(mutants.size() + (mutants.size() == 1 ? " mutant, " : " mutants, ") + alive + " of them alive");
         return alive;
     }
 
-    private static void requireNames(String... parts) {
-        for (String part : parts) {
-            if (Mutant.all().stream().noneMatch(mutant -> mutant.name().contains(part))) {
-                throw new IllegalArgumentException("no mutant has '" + part + "' in its name; to see the names: ls "
-                        + Mutant.ROOT.relativize(Mutant.DIRECTORY));
-            }
-        }
-    }
-
-    private static boolean isWanted(Mutant mutant, String[] parts) {
-        for (String part : parts) {
-            if (mutant.name().contains(part)) {
-                return true;
-            }
-        }
-        return parts.length == 0;
-    }
-
     private static void print(PrintStream out, MutantHunt.Outcome outcome) {
-        double seconds = outcome.time().toMillis() / 1e3;
-        String row = String.format(
+        if (!outcome.isCaught()) {
+            out.println("ALIVE: " + outcome);
+            return;
+        }
+        out.printf(
                 Locale.ROOT,
-                "%-40s %-18s %-6s %5d seeds %7.1f s",
+                "%-40s %-18s %-6s seed %-5d %7.1f s%s%n",
                 outcome.mutant().name(),
-                checkerOf(outcome),
+                outcome.checker(),
                 outcome.isAlone() ? "alone" : "",
-                outcome.seeds(),
-                seconds);
-        out.println(outcome.isCaught() ? row : row + "  NOT AS EXPECTED: " + outcome.text());
+                outcome.seed(),
+                outcome.time().toMillis() / 1e3,
+                outcome.isStale() ? "  replaces stale seed " + outcome.cachedSeed() : "");
     }
 
     private static String row(Mutant mutant, List<MutantHunt.Outcome> outcomes) {
         String first = "";
-        String seeds = "";
+        String seed = "";
         StringJoiner alone = new StringJoiner(", ");
         for (MutantHunt.Outcome outcome : outcomes) {
             if (outcome.isAlone()) {
-                alone.add(checkerOf(outcome) + " " + outcome.seeds());
+                alone.add(checkerOf(outcome) + " " + outcome.seed());
             } else {
                 first = checkerOf(outcome);
-                seeds = Integer.toString(outcome.seeds());
+                seed = Integer.toString(outcome.seed());
             }
         }
         String runs = switch (mutant.plan()) {
@@ -108,7 +125,7 @@ public final class MutantTable {
             case Mutant.SCHEMAS -> "schemas";
             default -> "a plan";
         };
-        return "| " + String.join(" | ", mutant.name(), mutant.rule(), runs, first, seeds, alone.toString()) + " |\n";
+        return "| " + String.join(" | ", mutant.name(), mutant.rule(), runs, first, seed, alone.toString()) + " |\n";
     }
 
     private static String checkerOf(MutantHunt.Outcome outcome) {

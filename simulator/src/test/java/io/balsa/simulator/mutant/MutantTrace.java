@@ -30,7 +30,7 @@ public final class MutantTrace {
                 .map(edit -> new Mutant.Edit(edit.file(), edit.replaced(), edit.replaced()))
                 .toList();
         return new MutantTrace(
-                new Mutant(mutant.name(), mutant.rule(), mutant.caughtBy(), mutant.alone(), "", mutant.seed(), none));
+                new Mutant(mutant.path(), mutant.rule(), mutant.caughtBy(), mutant.alone(), "", mutant.seed(), none));
     }
 
     /** At least so many lines, or as many as there are when the engine or the simulator notices that something is broken. */

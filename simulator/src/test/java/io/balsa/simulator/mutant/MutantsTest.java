@@ -7,11 +7,7 @@ import io.balsa.simulator.history.Anomaly;
 import io.balsa.simulator.hosts.Check;
 import io.balsa.simulator.run.Jury;
 import io.balsa.simulator.schemas.SchemaRun;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,15 +15,13 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every checker bites: each deliberate mistake is noticed by the checker whose line it breaks, and each checker notices one. */
 @Tag("mutants")
 class MutantsTest {
-    private static final PrintStream SILENCE =
-            new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
+    private static final System.Logger LOG = System.getLogger(MutantsTest.class.getName());
 
     /** Every second one: the rest has a class of its own, so that two processors hunt. */
     static List<Mutant> half() {
@@ -56,14 +50,19 @@ class MutantsTest {
         requireCaught(mutant);
     }
 
+    /** A stale seed only costs the time of the search. */
     static void requireCaught(Mutant mutant) {
-        assertThat(MutantHunt.huntWhereItShows(mutant))
+        List<MutantHunt.Outcome> outcomes = new MutantHunt(mutant, Mutant.MOST_SEEDS).outcomes();
+        assertThat(outcomes)
                 .isNotEmpty()
                 .allSatisfy(outcome ->
                         assertThat(outcome.isCaught()).as("%s", outcome).isTrue());
+        if (outcomes.stream().anyMatch(MutantHunt.Outcome::isStale)) {
+            LOG.log(Level.WARNING, "A seed of {0} is stale. To renew it: ./balsa mutants {0}", mutant);
+        }
     }
 
-    /** By a mutant that it must notice alone, or that nobody else may be the first to notice. */
+    /** By a mutant that names it in {@code checked-by}, or as the only one in {@code caught-by}. */
     @Test
     void everyJudgeHasAMutantThatProvesIt() {
         TreeSet<String> proven = new TreeSet<>();
@@ -97,20 +96,20 @@ class MutantsTest {
     }
 
     @Test
-    void theTableSaysWhoNoticed(@TempDir Path folder) throws IOException {
-        Path table = folder.resolve("target/mutants.md");
-        assertThat(MutantTable.hunt(SILENCE, table, "quorum-off-by-one")).isZero();
-        assertThat(table)
-                .content()
-                .endsWith("|---|\n| quorum-off-by-one | Rule 11: a quorum is a majority. | drawn | MajorityElects | 1 |"
-                        + " ElectionSafety 1 |\n");
+    void aWholeNameSelectsOneMutantAndAPartAllThatHaveIt() {
+        assertThat(MutantTable.select("missed-message-not-told"))
+                .extracting(Mutant::name)
+                .containsExactly("missed-message-not-told");
+        assertThat(MutantTable.select("missed-message-not", "missed-message-not-told"))
+                .extracting(Mutant::name)
+                .containsExactly("last-missed-message-not-told", "missed-message-not-told");
+        assertThat(MutantTable.select()).isEqualTo(Mutant.all());
     }
 
     @Test
-    void aNameThatNoneHasIsRefused(@TempDir Path folder) {
+    void aNameThatNoneHasIsRefused() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() ->
-                        MutantTable.hunt(SILENCE, folder.resolve("mutants.md"), "quorum-off-by-one", "unheard-of"))
+                .isThrownBy(() -> MutantTable.select("quorum-off-by-one", "unheard-of"))
                 .withMessageContaining("no mutant has 'unheard-of' in its name")
                 .withMessageContaining("ls simulator/src/test/resources/mutants");
     }

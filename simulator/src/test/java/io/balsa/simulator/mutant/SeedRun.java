@@ -10,6 +10,7 @@ import io.balsa.simulator.run.HistoryException;
 import io.balsa.simulator.run.Jury;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
+import io.balsa.simulator.run.UnfitPlanException;
 import io.balsa.simulator.schemas.SchemaRun;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,19 @@ public final class SeedRun {
         }
         Plan played = Mutant.planOf(seed, plan);
         return describe(judge.isEmpty() ? Run.of(played).failure() : noticedBy(judge, played));
+    }
+
+    /** Whether a recorded plan ends in a failure. A text that is no longer a valid plan does not. */
+    public static boolean fails(String recorded) {
+        Plan plan;
+        try {
+            plan = Plan.parse(recorded);
+            plan.check();
+        } catch (IllegalArgumentException outdated) {
+            return false;
+        }
+        Result.Failure failure = Run.of(plan).failure();
+        return failure != null && !(failure.cause() instanceof UnfitPlanException);
     }
 
     private static String describe(Result.@Nullable Failure failure) {

@@ -53,6 +53,28 @@ class LauncherTest {
     }
 
     @Test
+    void filesSelectTheMutantsThatEditThemOrAreDefinedInThem() throws Exception {
+        Path checkout = Files.createDirectories(folder.resolve("checkout"));
+        Path mutants = Files.createDirectories(checkout.resolve("simulator/src/test/resources/mutants"));
+        Files.writeString(mutants.resolve("both.mutant"), "file: A.java\nfile: B.java\n");
+        Files.writeString(mutants.resolve("second.mutant"), "file: B.java\n");
+        String a = Files.createFile(checkout.resolve("A.java")).toString();
+        String b = Files.createFile(checkout.resolve("B.java")).toString();
+        Path launcher = Files.copy(LAUNCHER, checkout.resolve("balsa"), StandardCopyOption.COPY_ATTRIBUTES);
+        assertThat(run(launcher, 0, "mutants", "--files", a)).contains("-Dmutants=both with");
+        assertThat(run(launcher, 0, "mutants", "--files", a, b)).contains("-Dmutants=both second with");
+        assertThat(run(launcher, 0, "mutants", "--files", mutants + "/second.mutant"))
+                .contains("-Dmutants=second with");
+    }
+
+    @Test
+    void filesThatNoMutantEditsSelectNoneButMustExist() throws Exception {
+        assertThat(run(0, "mutants", "--files", LAUNCHER.toString())).isEqualTo("no mutant edits these files\n");
+        assertThat(run(0, "mutants", "--files")).isEqualTo("no mutant edits these files\n");
+        assertThat(run(2, "mutants", "--files", "Unheard.java")).isEqualTo("balsa: there is no file 'Unheard.java'\n");
+    }
+
+    @Test
     void whatIsNoNameOfAMutantButAnOptionIsUnknown() throws Exception {
         assertThat(run(2, "mutants", "--foo"))
                 .startsWith("balsa: there is no option '--foo'")

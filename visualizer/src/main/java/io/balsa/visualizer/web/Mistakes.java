@@ -3,22 +3,16 @@ package io.balsa.visualizer.web;
 import io.balsa.simulator.mutant.MemoryCompiler;
 import io.balsa.simulator.mutant.Mutant;
 import io.balsa.simulator.mutant.MutantWorld;
-import io.balsa.simulator.run.Jury;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /** The mutants of the checkout that the program runs from, each with a run in which it shows. None without a checkout. */
 final class Mistakes {
-    /** Only those that one run shows: a page plays no run twice to compare them. It plays no hosts or schema upgrades either. */
+    /** Only those with a recorded plan: the page plays no hosts or schema upgrades, and no run twice. */
     private final List<Mutant> mutants = Mutant.all().stream()
-            .filter(mutant -> !mutant.alone().containsKey(Jury.DETERMINISM))
-            .filter(mutant ->
-                    !mutant.plan().equals(Mutant.HOSTS) && !mutant.plan().equals(Mutant.SCHEMAS))
-            .filter(mutant -> seedOf(mutant).isPresent())
+            .filter(mutant -> mutant.recordedPlan().isPresent())
             .toList();
 
     /** Only the latest is kept: each world holds a copy of every class and its compiled code. */
@@ -34,24 +28,9 @@ final class Mistakes {
                     .put("name", mutant.name())
                     .put("title", mutant.name().replace('-', ' '))
                     .put("rule", mutant.rule())
-                    .put("text", runOf(mutant));
+                    .put("text", mutant.recordedPlan().orElseThrow());
         }
         return list.toString();
-    }
-
-    /** A seed that shows it on nodes; empty if only hosts do. */
-    private static Optional<Integer> seedOf(Mutant mutant) {
-        if (!mutant.caughtBy().isEmpty()) {
-            return Optional.of(mutant.seed());
-        }
-        return mutant.alone().entrySet().stream()
-                .filter(check -> !check.getKey().endsWith(Mutant.ON_HOSTS))
-                .map(Map.Entry::getValue)
-                .findFirst();
-    }
-
-    private static String runOf(Mutant mutant) {
-        return Mutant.planOf(seedOf(mutant).orElseThrow(), mutant.plan()).toString();
     }
 
     /** @throws IllegalArgumentException when there is no such mutant */
