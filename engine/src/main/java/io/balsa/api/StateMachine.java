@@ -2,6 +2,7 @@ package io.balsa.api;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Iterator;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,18 @@ public interface StateMachine {
      * @param result receives the result for the caller of {@code submit}; empty if nothing is written
      */
     void apply(Command command, ResultWriter result);
+
+    /**
+     * Shows the next few dozen commands of a batch before they are applied, so that a large state can load the memory that they need for all
+     * of them together. Replicas preview different groups of commands, and some commands not at all, so this method must change nothing
+     * that affects a result, a message or the state. {@link Effects} refuses changes here. An exception is logged once, and ignored.
+     *
+     * <p>A previewed command may never be applied, because an earlier one of its batch is rejected or a snapshot is installed. Queries may
+     * run before it is applied.
+     *
+     * @param commands in the order of the log; valid only during the call. Each command is valid only until the next is taken
+     */
+    default void preview(Iterator<Command> commands) {}
 
     /**
      * Answers a read. Must not change the state. Reads are linearizable: the state reflects every command that was acknowledged before the

@@ -73,6 +73,15 @@ public final class CommandBatch implements Command {
         return this;
     }
 
+    /** Moves to the position of another. */
+    public void moveTo(CommandBatch other) {
+        entry = other.entry;
+        number = other.number;
+        next = other.next;
+        offset = other.offset;
+        length = other.length;
+    }
+
     /** Moves to the next command. @return false when there is none */
     public boolean next() {
         if (number + 1 >= entry.indexCount()) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -198,6 +199,13 @@ final class Replica implements StateMachine {
             appliedStateHash = hash;
             lastCommand = 0;
         }
+    }
+
+    /** Only one instance sees previews, so a preview that changes a result or the state makes the two differ. */
+    @Override
+    public void preview(Iterator<Command> commands) {
+        requireState("a preview");
+        first.preview(commands);
     }
 
     @Override

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.api.Command;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
+import java.time.Duration;
+import java.util.Iterator;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
@@ -105,6 +107,23 @@ class StateMachineTest {
                     }
                 },
                 "unlike another node's");
+    }
+
+    @Test
+    void aPreviewThatChangesTheStateIsFoundOut() {
+        SimulationOptions options = SimulationOptions.of(3).stateMachine(() -> new Counter() {
+            @Override
+            public void preview(Iterator<Command> commands) {
+                count++;
+            }
+        });
+        try (Simulation simulation = new Simulation(1, options)) {
+            SimClient client = simulation.client(simulation.leader().id());
+            simulation.await(client.propose(ADD));
+            simulation.advance(Duration.ofSeconds(1));
+            client.propose(ADD);
+            assertThatThrownBy(() -> simulation.await(client.propose(ADD))).hasStackTraceContaining("two results");
+        }
     }
 
     private static void requireFoundOut(Supplier<StateMachine> maker, String how) {

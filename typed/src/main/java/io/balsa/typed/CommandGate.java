@@ -219,8 +219,9 @@ final class CommandGate<C> {
         }
     }
 
+    /** The same object while the schema in force stays the same. */
     @SuppressWarnings("ReferenceEquality")
-    private OwnSchema.@Nullable Stored inForce() {
+    OwnSchema.@Nullable Stored inForce() {
         if (own == null) {
             return null;
         }

@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import io.balsa.typed.internal.table.TableView;
+import io.balsa.typed.internal.table.Tables;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -35,6 +36,17 @@ public final class Table<K, V> extends TableView<K, V> implements NavigableMap<K
     /** Creates a table with the rows of a map. Copying a table takes constant time, and neither sees the later changes of the other. */
     public Table(Map<? extends K, ? extends V> rows) {
         putAll(rows);
+    }
+
+    /**
+     * Announces that a command will read, write or remove the row with this key, which need not exist. Call it from
+     * {@link TypedStateMachine#prefetch}. The table then finds the rows of many commands together, so that their cache misses overlap. It
+     * does nothing anywhere else, for null, and in a table that is small enough for the processor's caches.
+     */
+    public void prefetch(@Nullable K key) {
+        if (key != null) {
+            Tables.prefetch(this, key);
+        }
     }
 
     /**

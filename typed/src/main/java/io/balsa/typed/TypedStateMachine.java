@@ -10,6 +10,8 @@ import io.balsa.api.StateSnapshot;
 import io.balsa.api.TypeInspector;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
+import java.util.Iterator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,9 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     private final Protocol<C, Q, R> protocol;
     private final StateType<S> stateType;
     private final StateKeeper<S> keeper;
+    /** Null unless {@link #prefetch} is overridden. */
+    private final @Nullable PreviewedCommands<C> previewed;
+
     private @Nullable Effects effects;
     private boolean hashesState;
 
@@ -64,6 +69,21 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         DualCodec<S> stateCodec = protocol.stateCodec(stateType.current, stateType.revisions.last());
         this.state = initialState;
         this.keeper = new StateKeeper<>(stateCodec, () -> state, overridesStateHash());
+        this.previewed = overridesPrefetch() ? new PreviewedCommands<>(commandGate, this::prefetch) : null;
+    }
+
+    private boolean overridesPrefetch() {
+        try {
+            for (Class<?> type = getClass(); type != TypedStateMachine.class; type = type.getSuperclass()) {
+                if (Arrays.stream(type.getDeclaredMethods())
+                        .anyMatch(method -> method.getName().equals("prefetch"))) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (LinkageError methodOfAnAbsentLibrary) {
+            return true;
+        }
     }
 
     private boolean overridesStateHash() {
@@ -81,6 +101,17 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
      * @param entry the command's index, cluster time, session and caller; valid only during the call
      */
     protected abstract R apply(C command, Command entry);
+
+    /**
+     * Names the rows that a command will use, with {@link Table#prefetch}. It is called for the next few dozen commands of a batch before the
+     * first of them is applied, and the tables then find all those rows together. A wrong or missing hint costs only time.
+     *
+     * <p>Replicas call it for different commands, so it must change neither the command nor the state. A write to a {@link Table} and a
+     * change through {@link #effects} throw here, and an assignment to {@link #state} is undone. An exception is logged once, and ignored.
+     *
+     * @param command the object that {@code apply} will get; {@link #reasonToReject} and {@link #accepts} have not seen it yet
+     */
+    protected void prefetch(C command) {}
 
     /** Answers a read. Must not change the state. The answer is encoded at once, so it may refer to mutable parts of the state. It may be null. */
     protected abstract R query(Q query);
@@ -194,8 +225,20 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     }
 
     @Override
+    public final void preview(Iterator<Command> commands) {
+        if (previewed != null) {
+            S before = state;
+            try {
+                previewed.preview(commands);
+            } finally {
+                state = before;
+            }
+        }
+    }
+
+    @Override
     public final void apply(Command entry, ResultWriter result) {
-        C command = commandGate.decode(entry);
+        C command = previewed == null ? commandGate.decode(entry) : previewed.decode(entry);
         if (command == null) {
             Protocol.writeCommandRejection(commandGate.rejection(), result);
         } else if (reasonToReject(command, entry) instanceof String reason) {
@@ -208,6 +251,9 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         } else {
             keeper.checkCommand(protocol.commands, command);
             protocol.writeCommandResult(apply(command, entry), commandGate, entry, result);
+        }
+        if (previewed != null) {
+            previewed.onApplied();
         }
     }
 
@@ -254,6 +300,11 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     @Override
     public final Runnable restore(InputStream snapshot) throws IOException {
         S restored = stateType.read(snapshot, protocol::stateCodec);
-        return () -> state = restored;
+        return () -> {
+            state = restored;
+            if (previewed != null) {
+                previewed.clear();
+            }
+        };
     }
 }

@@ -13,6 +13,7 @@ import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.statemachine.ResultBuffer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Iterator;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -73,6 +74,11 @@ final class ObservedMachine implements StateMachine {
             // Such a result ends its block, so the rest of the batch is not applied. A replay keeps no digest.
             result.excludeFromComparison();
         }
+    }
+
+    @Override
+    public void preview(Iterator<Command> next) {
+        machine.preview(next);
     }
 
     @Override

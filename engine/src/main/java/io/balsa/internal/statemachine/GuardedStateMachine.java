@@ -38,6 +38,7 @@ public final class GuardedStateMachine {
     private final CommandBatch commands = new CommandBatch();
     private final UnsafeBuffer payload = BoundedBuffer.make();
     private final Command command = new BoundedCommand();
+    private final Preview preview = new Preview(commands, payload, command);
     private final ResultBlock block = new ResultBlock();
     private final ResultBlock retained = new ResultBlock();
     private final ResultBuffer results;
@@ -105,6 +106,7 @@ public final class GuardedStateMachine {
         } finally {
             interrupts.putAside();
         }
+        preview.reset();
         session = null;
         isRepeated = false;
         isGuarded = Guards.isGuarded(entry.orderRaw()) && service.hasStrictOrder();
@@ -240,6 +242,10 @@ public final class GuardedStateMachine {
         int count = 0;
         try {
             do {
+                if (preview.isDue(limit - count)) {
+                    preview.show(service.stateMachine(), limit - count);
+                    interrupts.putAside();
+                }
                 commands.next();
                 payload.wrap(commands.buffer(), commands.offset(), commands.length());
                 service.apply(command, results.beginPrefixed());

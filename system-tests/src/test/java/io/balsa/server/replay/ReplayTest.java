@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -105,6 +106,23 @@ class ReplayTest {
             assertThat(whole(log).toIndex(first + 1000).run(new Sum()).hasReachedStop())
                     .isFalse();
         }
+    }
+
+    @Test
+    void itPreviewsABatchUpToItsEnd() throws IOException {
+        long first = await().atMost(TIMEOUT).until(this::writeABatch, this::beginsALongBatch);
+        List<Long> previewed = new ArrayList<>();
+
+        try (LogSource log = StoredLog.open(one.directory)) {
+            whole(log).toIndex(first + 2).run(new Sum() {
+                @Override
+                public void preview(Iterator<Command> commands) {
+                    commands.forEachRemaining(command -> previewed.add(command.index()));
+                }
+            });
+        }
+
+        assertThat(previewed).containsExactly(first, first + 1, first + 2);
     }
 
     /** A pause of a millisecond between two submits splits their batch. */

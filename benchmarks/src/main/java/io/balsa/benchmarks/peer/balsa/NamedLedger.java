@@ -45,6 +45,17 @@ final class NamedLedger extends TypedStateMachine<NamedLedger.Operation, Checksu
     }
 
     @Override
+    protected void prefetch(Operation operation) {
+        if (operation instanceof Transfer transfer) {
+            state.accounts.prefetch(transfer.from);
+            state.accounts.prefetch(transfer.to);
+        } else if (operation instanceof Rename rename) {
+            state.accounts.prefetch(rename.account);
+            state.byName.prefetch(rename.name);
+        }
+    }
+
+    @Override
     protected Long apply(Operation operation, Command entry) {
         switch (operation) {
             case Open open -> {

@@ -51,6 +51,14 @@ final class TypedLedger extends TypedStateMachine<TypedLedger.Operation, TypedLe
     }
 
     @Override
+    protected void prefetch(Operation operation) {
+        if (operation instanceof Transfer transfer) {
+            state.accounts.prefetch(transfer.from);
+            state.accounts.prefetch(transfer.to);
+        }
+    }
+
+    @Override
     protected Long apply(Operation operation, Command entry) {
         switch (operation) {
             case Open open -> {

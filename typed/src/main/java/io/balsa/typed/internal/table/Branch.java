@@ -125,6 +125,19 @@ final class Branch {
         return low;
     }
 
+    /** Loads what a search for a head will probably read. The result means nothing. */
+    long touch(long head) {
+        if (isConsecutive) {
+            return children[floor(head)] == null ? 1 : 0;
+        }
+        int at = density < 0 ? size >>> 1 : Math.max(0, Math.min(guess(head), size - 1));
+        return heads[at] + (children[at] == null ? 1 : 0) + (objects[at] == null ? 1 : 0);
+    }
+
+    long touch(Key key) {
+        return touch(key.head(Math.min(prefixLength, key.length)));
+    }
+
     long head(int at) {
         return isConsecutive ? firstHead + ((long) at << LEAF_BITS) : heads[at];
     }
@@ -135,6 +148,12 @@ final class Branch {
 
     Branch branch(int at) {
         return (Branch) Objects.requireNonNull(children[at]);
+    }
+
+    /** Unlike {@link #leaf}, it does not wait for the child's memory. */
+    @Nullable
+    Object child(int at) {
+        return children[at];
     }
 
     byte[] leaf(int at) {

@@ -9,8 +9,9 @@ final class Layout {
     /** The tag of the rows that packed leaves hold. */
     static final int PACKED_TAG = Forms.FIRST_CLASS;
 
+    static final int USUAL_KEY_LENGTH = 36;
+
     private static final int MAX_PACKED_LENGTH = 128;
-    private static final int USUAL_KEY_LENGTH = 36;
 
     /** By the class of the keys, or for numeric keys by that of the first value. */
     private static final ClassValue<Layout> OF_KEYS = cache(type -> new Layout(type, null));
@@ -73,6 +74,18 @@ final class Layout {
 
     private Key toBytes(Object key) {
         Key encoded = new Key(key, USUAL_KEY_LENGTH);
+        write(key, encoded);
+        return encoded;
+    }
+
+    /** As {@link #encode}, for keys that are not numeric, without a new object. */
+    void encodeInto(Key reused, Object key) {
+        reused.begin(0);
+        reused.object = key;
+        write(key, reused);
+    }
+
+    private void write(Object key, Key encoded) {
         if (key instanceof Prefix prefix) {
             prefix.write(keyType, encoded);
         } else if (isOpaque) {
@@ -80,7 +93,6 @@ final class Layout {
         } else {
             keys.write(keyType.cast(key), encoded);
         }
-        return encoded;
     }
 
     long toNumber(Object key) {

@@ -244,16 +244,22 @@ final class Leaf {
                 && Bytes.getLong(leaf, HEADER + (int) guess * usualStride) == key) {
             return (int) guess;
         }
-        return interpolate(leaf, key);
+        return searchFrom(leaf, key, guess(leaf, key));
     }
 
-    /** A bad guess costs a scan of the slots. */
-    private static int interpolate(byte[] leaf, long key) {
-        int stride = stride(leaf);
+    /** The position of a numeric key if the keys are spread evenly. */
+    static int guess(byte[] leaf, long key) {
         int last = size(leaf) - 1;
         long first = Bytes.getLong(leaf, HEADER) >> 1;
-        long span = (Bytes.getLong(leaf, HEADER + last * stride) >> 1) - first;
-        int at = Math.max(0, Math.min((int) ((float) ((key >> 1) - first) * last / (span + 0.5f)), last));
+        long span = (head(leaf, last) >> 1) - first;
+        return Math.max(0, Math.min((int) ((float) ((key >> 1) - first) * last / (span + 0.5f)), last));
+    }
+
+    /** As {@link #search}, from any position. A bad guess costs a scan of the slots. */
+    static int searchFrom(byte[] leaf, long key, int guess) {
+        int stride = stride(leaf);
+        int last = size(leaf) - 1;
+        int at = Math.min(guess, last);
         long found = Bytes.getLong(leaf, HEADER + at * stride);
         while (found < key && at < last) {
             found = Bytes.getLong(leaf, HEADER + ++at * stride);
@@ -266,6 +272,11 @@ final class Leaf {
 
     /** As for a numeric key. */
     static int search(Branch parent, int slot, Key key) {
+        return searchFrom(parent, slot, key, countBelow(parent.leaf(slot), key));
+    }
+
+    /** The rest of a search. @param below the result of {@link #countBelow} */
+    static int searchFrom(Branch parent, int slot, Key key, int below) {
         byte[] leaf = parent.leaf(slot);
         int size = size(leaf);
         int prefix = prefixLength(leaf);
@@ -274,7 +285,7 @@ final class Leaf {
             return order < 0 ? ~0 : ~size;
         }
         long head = key.head(prefix);
-        int low = countBelow(leaf, size, head);
+        int low = below;
         int high = low;
         while (high < size && Bytes.getLong(leaf, HEADER + high * SLOT) == head) {
             high++;
@@ -297,7 +308,10 @@ final class Leaf {
         return ~low;
     }
 
-    private static int countBelow(byte[] leaf, int size, long head) {
+    /** The number of rows with a lower head. It means nothing for a key without the leaf's prefix. */
+    static int countBelow(byte[] leaf, Key key) {
+        int size = size(leaf);
+        long head = key.head(Math.min(prefixLength(leaf), key.length));
         int start = 0;
         for (int at = GROUP - 1; at < size; at += GROUP) {
             start += Bytes.getLong(leaf, HEADER + at * SLOT) < head ? GROUP : 0;
@@ -307,6 +321,32 @@ final class Leaf {
             count += Bytes.getLong(leaf, HEADER + at * SLOT) < head ? 1 : 0;
         }
         return count;
+    }
+
+    /** Loads the header and a slot, without waiting for the first. The result means nothing. */
+    static int touchSlot(byte[] leaf, int at, int usualStride) {
+        int offset = HEADER + at * usualStride;
+        return offset + usualStride > leaf.length ? 0 : leaf[STRIDE] + leaf[offset] + leaf[offset + usualStride - 1];
+    }
+
+    /** Likewise for the slots that {@link #countBelow} reads first, in a leaf that is three quarters full. */
+    static int touchGroups(byte[] leaf) {
+        int step = GROUP * SLOT;
+        int at = HEADER + step - SLOT;
+        return leaf.length <= at + 5 * step
+                ? 0
+                : leaf[STRIDE]
+                        + leaf[at]
+                        + leaf[at + step]
+                        + leaf[at + 2 * step]
+                        + leaf[at + 3 * step]
+                        + leaf[at + 4 * step]
+                        + leaf[at + 5 * step];
+    }
+
+    /** Where the entry of a row begins in a leaf that is not packed. It ends at that of the row before. */
+    static int entryOffset(byte[] leaf, int at) {
+        return end(leaf) - distance(leaf, at);
     }
 
     private static int compareSuffix(Key key, byte[] leaf, int at) {

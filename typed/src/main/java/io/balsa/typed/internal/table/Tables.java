@@ -23,6 +23,11 @@ public final class Tables {
         return copy;
     }
 
+    /** Adds a key to the {@link Hints} that this thread is running, if any. */
+    public static void prefetch(Object table, Object key) {
+        Hints.add(treeOf(table), key);
+    }
+
     static Tree treeOf(Object table) {
         return ((TableView<?, ?>) table).tree;
     }

@@ -48,6 +48,13 @@ final class Tree {
     /** While there are fewer rows, only numeric keys and their primitives become bytes. */
     int smallSize = SMALL_SIZE;
 
+    /** Has the positions of announced keys while their commands are applied. Read it once: a thread that shares this tree may replace it. */
+    @Nullable
+    Lookahead lookahead;
+
+    /** Such a tree is no part of the state. It may be a constant of a class that the hint was the first to use. */
+    private final boolean isMadeInHint = Hints.areRunning();
+
     /** The last epoch whose pages another tree may have. */
     private long sharedEpoch;
     /** Once it ends, {@link #sharedEpoch} goes back to {@link #sharedBeforeLoan}. */
@@ -64,6 +71,7 @@ final class Tree {
 
     /** Replaces the rows by those of another tree, in constant time. */
     void share(Tree source) {
+        refuseInHint();
         if (source.borrowed != null) {
             source.borrowed.makePermanent();
         }
@@ -126,10 +134,18 @@ final class Tree {
     }
 
     void clear() {
+        refuseInHint();
         root = EMPTY;
         size = 0;
         hash = 0;
         modifications++;
+    }
+
+    /** Replicas run different hints, so a write in one would make them diverge. */
+    private void refuseInHint() {
+        if (Hints.areRunning() && !isMadeInHint) {
+            throw new UnsupportedOperationException("a Table cannot be changed in prefetch(): change it in apply()");
+        }
     }
 
     /** Before the first row. */
@@ -171,6 +187,9 @@ final class Tree {
     }
 
     private Cursor findObject(Object key) {
+        if (lookahead instanceof Lookahead ahead && ahead.isValidFor(this)) {
+            return ahead.find(this, key);
+        }
         return comparesObjects()
                 ? new Cursor(this, root, 0, root.leaf(0), searchObjects(root, 0, key))
                 : find(layout.encode(key));
@@ -201,14 +220,41 @@ final class Tree {
     }
 
     private Cursor findNumber(long key) {
+        long position = announcedPosition(key);
+        Branch parent = position < 0 ? parentFor(key) : Lookahead.parentAt(root, position);
+        int slot = position < 0 ? parent.floor(key) : Lookahead.slotAt(position);
+        // One allocation for both ways, which the JIT can then leave out.
+        return new Cursor(this, parent, slot, parent.leaf(slot), searchNumber(parent, slot, key, position));
+    }
+
+    private long announcedPosition(long key) {
+        return lookahead instanceof Lookahead ahead && ahead.isValidFor(this)
+                ? ahead.positionOf(key)
+                : Lookahead.NO_POSITION;
+    }
+
+    private Branch parentFor(long key) {
         Branch branch = root;
-        int slot = branch.floor(key);
         while (!branch.isBottom) {
-            branch = branch.branch(slot);
-            slot = branch.floor(key);
+            branch = branch.branch(branch.floor(key));
         }
-        byte[] leaf = branch.leaf(slot);
-        return new Cursor(this, branch, slot, leaf, Leaf.search(leaf, key, branch.head(slot), layout.stride));
+        return branch;
+    }
+
+    private int searchNumber(Branch parent, int slot, long key, long position) {
+        return position < 0
+                ? Leaf.search(parent.leaf(slot), key, parent.head(slot), layout.stride)
+                : Leaf.searchFrom(parent.leaf(slot), key, Lookahead.rowAt(position));
+    }
+
+    /** Completes the search that the {@link Lookahead} has begun. */
+    Cursor findFrom(long position, Key key) {
+        Branch parent = Lookahead.parentAt(root, position);
+        int slot = Lookahead.slotAt(position);
+        int at = Leaf.searchFrom(parent, slot, key, Lookahead.rowAt(position));
+        Cursor cursor = new Cursor(this, parent, slot, parent.leaf(slot), at);
+        cursor.searched = key;
+        return cursor;
     }
 
     @Nullable
@@ -241,6 +287,7 @@ final class Tree {
     /** Inserts or replaces the row at the result of a search. Returns the value as it is stored. No row changes if the value is refused. */
     @Nullable
     Object store(Cursor found, Object key, @Nullable Object value) {
+        refuseInHint();
         if (!found.isFound()) {
             return add(found.copy(), key, value);
         }
@@ -414,6 +461,7 @@ final class Tree {
 
     /** Removes the row at a cursor. */
     void remove(Cursor found) {
+        refuseInHint();
         if (size == 1) {
             clear();
             return;

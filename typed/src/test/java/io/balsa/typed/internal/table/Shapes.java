@@ -156,7 +156,11 @@ public final class Shapes {
 
     /** A table that holds its rows as bytes from the first one on, as a large one does. */
     public static <K, V> Table<K, V> flatTable() {
-        Table<K, V> table = new Table<>();
+        return asLarge(new Table<>());
+    }
+
+    /** Makes a table of any size write its rows as bytes, and take hints. */
+    public static <K, V> Table<K, V> asLarge(Table<K, V> table) {
         Tables.treeOf(table).smallSize = 0;
         return table;
     }

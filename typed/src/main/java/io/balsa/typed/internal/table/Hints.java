@@ -1,0 +1,107 @@
+package io.balsa.typed.internal.table;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that one state machine has announced for its next commands, by table. A table does not know its state machine, so it finds this
+ * object through the thread that runs the hints. One thread at a time.
+ */
+public final class Hints {
+    /** Hints for further tables are ignored. */
+    private static final int MAX_TABLES = 16;
+    /** A table has cache misses worth overlapping from this multiple of {@link Tree#smallSize}. */
+    private static final int LARGE = 8;
+
+    private static final ThreadLocal<@Nullable Hints> RUNNING = new ThreadLocal<>();
+
+    /** Spares a process without hints the thread local. Not volatile, because it matters only to a thread that has set it. */
+    private static boolean isUsed;
+
+    private final @Nullable Lookahead[] tables = new Lookahead[MAX_TABLES];
+    private int count;
+    private int command;
+
+    /** Until {@link #end}, this thread's tables take hints and refuse writes. Follows {@link #clear}. */
+    public void begin() {
+        markUsed();
+        RUNNING.set(this);
+    }
+
+    private static void markUsed() {
+        if (!isUsed) {
+            isUsed = true;
+        }
+    }
+
+    /** Names the command that gives its hints now, or later the one that is applied. The numbers rise in both phases. */
+    public void select(int number) {
+        command = number;
+    }
+
+    /** Finds the rows. */
+    public void end() {
+        RUNNING.set(null);
+        command = 0;
+        for (int i = 0; i < count; i++) {
+            table(i).descend();
+        }
+    }
+
+    /** Forgets the keys and their tables. */
+    public void clear() {
+        for (int i = 0; i < count; i++) {
+            table(i).detach();
+        }
+        count = 0;
+    }
+
+    static void add(Tree tree, Object key) {
+        Lookahead lookahead = lookaheadOf(tree);
+        if (lookahead == null) {
+            return;
+        }
+        // Unboxed here, so that the JIT can leave out the caller's box.
+        if (tree.layout.hasNumericKeys) {
+            lookahead.addNumber(tree.layout.toNumber(key));
+        } else {
+            lookahead.addObject(key);
+        }
+    }
+
+    /** Whether this thread is between {@link #begin} and {@link #end}. */
+    static boolean areRunning() {
+        return isUsed && RUNNING.get() != null;
+    }
+
+    int command() {
+        return command;
+    }
+
+    private static @Nullable Lookahead lookaheadOf(Tree tree) {
+        return tree.size / LARGE >= tree.smallSize && tree.size > 0 && RUNNING.get() instanceof Hints hints
+                ? hints.of(tree)
+                : null;
+    }
+
+    private @Nullable Lookahead of(Tree tree) {
+        for (int i = 0; i < count; i++) {
+            if (table(i).isFor(tree)) {
+                return table(i);
+            }
+        }
+        return count == MAX_TABLES ? null : attach(tree);
+    }
+
+    private Lookahead attach(Tree tree) {
+        if (tables[count] == null) {
+            tables[count] = new Lookahead(this);
+        }
+        table(count).attach(tree);
+        return table(count++);
+    }
+
+    private Lookahead table(int position) {
+        return Objects.requireNonNull(tables[position]);
+    }
+}
