@@ -10,7 +10,9 @@ import io.balsa.typed.internal.state.ReadBack;
 import io.balsa.typed.internal.state.Sharing;
 import io.balsa.typed.internal.state.SizeProbe;
 import io.balsa.typed.internal.state.StateHash;
+import io.balsa.typed.internal.state.TableFinder;
 import io.balsa.typed.internal.table.Loan;
+import io.balsa.typed.internal.table.Tables;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,6 +45,7 @@ final class StateKeeper<S> implements StateInspector {
     private final boolean hasOwnHash;
     private final boolean hidesTables;
     private boolean isUnderTest;
+    private @Nullable TableFinder testedTables;
     private boolean canPause;
     private boolean hasOutgrownLoop;
     private volatile boolean isCopyRefused;
@@ -99,6 +102,15 @@ final class StateKeeper<S> implements StateInspector {
     @Override
     public void enableTestChecks() {
         isUnderTest = true;
+        testedTables = root == null ? null : new TableFinder(root);
+        onStateChanged();
+    }
+
+    /** A test has few rows, but must show what happens to many: a large table calls their constructors at each read. */
+    void onStateChanged() {
+        if (testedTables != null) {
+            testedTables.forEach(state.get(), Tables::holdAsLarge);
+        }
     }
 
     /** In the simulator, fails if a decoded command would iterate differently in another JVM. */

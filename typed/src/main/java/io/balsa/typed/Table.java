@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Values</b> are scalars, enums and byte arrays, and records, sealed interfaces, optionals and lists of them. A row changes only when
  * it is written: the table stores an unmodifiable copy of a list, and copies a byte array both when it is written and when it is read. It
  * may return equal keys and values instead of the objects that were put, so never compare them by identity. A write hashes the old and the
- * new value.
+ * new value. Methods that compare values, such as {@link #remove(Object, Object)} and {@link #equals}, compare byte arrays by their content.
+ *
+ * <p>A read may call the constructors of keys and values again, so they must depend only on their arguments.
  *
  * <p>Otherwise it behaves like a {@link java.util.TreeMap}, and is stored like one. It is not thread safe, and its iterators fail fast.
  *

@@ -251,6 +251,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         } else {
             keeper.checkCommand(protocol.commands, command);
             protocol.writeCommandResult(apply(command, entry), commandGate, entry, result);
+            keeper.onStateChanged();
         }
         if (previewed != null) {
             previewed.onApplied();
@@ -305,6 +306,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
             if (previewed != null) {
                 previewed.clear();
             }
+            keeper.onStateChanged();
         };
     }
 }

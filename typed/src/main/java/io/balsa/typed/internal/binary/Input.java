@@ -92,6 +92,10 @@ final class Input {
         limits.checkDepth(++depth);
     }
 
+    int depth() {
+        return depth;
+    }
+
     void leave() {
         depth--;
     }

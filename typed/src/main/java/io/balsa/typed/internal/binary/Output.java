@@ -45,6 +45,10 @@ abstract sealed class Output {
         depth = 0;
     }
 
+    final int depth() {
+        return depth;
+    }
+
     final void leave() {
         depth--;
     }

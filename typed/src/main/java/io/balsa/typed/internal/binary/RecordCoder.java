@@ -4,6 +4,7 @@ import static java.lang.invoke.MethodType.methodType;
 
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.DefaultValue;
+import io.balsa.typed.internal.model.Records;
 import io.balsa.typed.internal.model.SortOrder;
 import io.balsa.typed.internal.model.StoredNames;
 import io.balsa.typed.internal.schema.Definition;
@@ -16,6 +17,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +38,22 @@ final class RecordCoder implements Coder {
     /** A method handle has fewer than 255 argument slots, and an unboxed long takes two. */
     private static final int MAX_SPECIALIZED_COMPONENTS = 100;
 
+    /**
+     * Composed handles take more stack the more components there are. So they are used only while the components, multiplied by the depth,
+     * stay within this number. Loops read and write the records below.
+     */
+    private static final int MAX_COMPOSED_AREA = 256;
+
     private final Class<?> type;
     private final Set<Integer> removedKeys;
     private final boolean specializes;
+    private final int maxComposedDepth;
+
+    private List<Slot> sorted = List.of();
+    /** For each of the sorted components, its position in the declaration. */
+    private int[] positions = {};
+    /** For each of the sorted components, {@code (Object)Object}. */
+    private final List<MethodHandle> accessors = new ArrayList<>();
 
     /** {@code (Input)Object}. */
     @SuppressWarnings("NullAway.Init") // set by link
@@ -185,24 +200,28 @@ final class RecordCoder implements Coder {
     RecordCoder(Class<?> type) {
         this.type = type;
         this.specializes = type.getRecordComponents().length <= MAX_SPECIALIZED_COMPONENTS;
+        this.maxComposedDepth = MAX_COMPOSED_AREA / Math.max(1, type.getRecordComponents().length);
         this.removedKeys =
                 StoredNames.removedFrom(type).stream().map(Definition::keyOf).collect(Collectors.toSet());
     }
 
     /** Completes this coder with its components, in the order of their declaration. A separate step, because they may contain the record. */
     void link(List<Slot> declared) {
-        List<Slot> sorted =
-                declared.stream().sorted(Comparator.comparingInt(Slot::key)).toList();
+        sorted = declared.stream().sorted(Comparator.comparingInt(Slot::key)).toList();
+        positions = sorted.stream().mapToInt(declared::indexOf).toArray();
         try {
-            reader = composeReader(declared, sorted);
+            reader = composeReader(declared);
             writer = composeWriter(sorted);
+            for (Slot slot : sorted) {
+                accessors.add(accessorOf(slot, Object.class));
+            }
         } catch (ReflectiveOperationException | InaccessibleObjectException e) {
             throw new IllegalArgumentException(
                     type.getName() + " is not accessible: open its package to io.balsa.typed", e);
         }
     }
 
-    private MethodHandle composeReader(List<Slot> declared, List<Slot> sorted) throws ReflectiveOperationException {
+    private MethodHandle composeReader(List<Slot> declared) throws ReflectiveOperationException {
         Constructor<?> canonical = type.getDeclaredConstructor(
                 declared.stream().map(slot -> slot.source.getType()).toArray(Class<?>[]::new));
         canonical.setAccessible(true);
@@ -234,12 +253,14 @@ final class RecordCoder implements Coder {
             return MethodHandles.foldArguments(
                     composeWriter(sorted.subList(half, sorted.size())), composeWriter(sorted.subList(0, half)));
         }
-        Method accessor = sorted.getFirst().source.getAccessor();
+        Slot slot = sorted.getFirst();
+        return MethodHandles.filterArguments(slot.writer(), 0, accessorOf(slot, slot.carrier()));
+    }
+
+    private static MethodHandle accessorOf(Slot slot, Class<?> result) throws IllegalAccessException {
+        Method accessor = slot.source.getAccessor();
         accessor.setAccessible(true);
-        MethodHandle getter = MethodHandles.lookup()
-                .unreflect(accessor)
-                .asType(methodType(sorted.getFirst().carrier(), Object.class));
-        return MethodHandles.filterArguments(sorted.getFirst().writer(), 0, getter);
+        return MethodHandles.lookup().unreflect(accessor).asType(methodType(result, Object.class));
     }
 
     @Override
@@ -247,12 +268,22 @@ final class RecordCoder implements Coder {
         out.enter();
         out.putByte(Tags.RECORD);
         try {
-            writer.invokeExact(value, out);
+            if (out.depth() <= maxComposedDepth) {
+                writer.invokeExact(value, out);
+            } else {
+                writeInLoop(value, out);
+            }
         } catch (Throwable e) {
             throw unchecked(e);
         }
         out.putByte(Tags.END);
         out.leave();
+    }
+
+    private void writeInLoop(Object value, Output out) throws Throwable {
+        for (int i = 0; i < positions.length; i++) {
+            sorted.get(i).write((Object) accessors.get(i).invokeExact(value), out);
+        }
     }
 
     @Override
@@ -261,7 +292,7 @@ final class RecordCoder implements Coder {
         in.expect(Tags.RECORD);
         Object value;
         try {
-            value = (Object) reader.invokeExact(in);
+            value = in.depth() <= maxComposedDepth ? (Object) reader.invokeExact(in) : readInLoop(in);
         } catch (Throwable e) {
             throw locate(unchecked(e), "", in);
         }
@@ -270,6 +301,14 @@ final class RecordCoder implements Coder {
         }
         in.leave();
         return value;
+    }
+
+    private Object readInLoop(Input in) {
+        @Nullable Object[] components = new Object[positions.length];
+        for (int i = 0; i < positions.length; i++) {
+            components[positions[i]] = sorted.get(i).read(in);
+        }
+        return Records.create(type, components);
     }
 
     private RuntimeException locate(RuntimeException failure, String component, Input in) {

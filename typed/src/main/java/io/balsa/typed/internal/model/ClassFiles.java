@@ -58,6 +58,15 @@ public final class ClassFiles {
                         List.of("load 0", "GETFIELD " + each.getName(), "return")));
     }
 
+    /** Whether {@code equals} is the one that the compiler generates. */
+    public static boolean hasPlainEquals(Class<?> record) {
+        return hasCode(
+                methodsOf(record),
+                "equals",
+                MethodType.methodType(boolean.class, Object.class),
+                List.of("load 0", "load 1", "INVOKEDYNAMIC", "return"));
+    }
+
     private static boolean hasCode(List<MethodModel> methods, String name, MethodType type, List<String> expected) {
         return methods.stream()
                 .filter(method -> method.methodName().equalsString(name)

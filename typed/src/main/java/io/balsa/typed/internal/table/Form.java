@@ -23,6 +23,11 @@ interface Form {
         return Forms.OPAQUE;
     }
 
+    /** The number of a record's components; else 0. */
+    default int componentCount() {
+        return 0;
+    }
+
     /** The length of every value if they consist of primitives, which are faster as bytes even in a small table; else 0. */
     default int packedLength() {
         return 0;

@@ -144,7 +144,7 @@ public final class Forms {
             int tag = out.tagOf(value);
             out.putByte(tag);
             if (value != null && !out.isStopped) {
-                out.forms().get(tag).write(value, out);
+                out.putNested(out.forms().get(tag), value);
             }
         }
 
@@ -186,7 +186,7 @@ public final class Forms {
     private record Nested(Class<?> type) implements Form {
         @Override
         public void write(Object value, RowWriter out) {
-            of(type).write(value, out);
+            out.putNested(of(type), value);
         }
 
         @Override

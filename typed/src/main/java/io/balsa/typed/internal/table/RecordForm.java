@@ -17,6 +17,11 @@ final class RecordForm implements Form {
     }
 
     @Override
+    public int componentCount() {
+        return HANDLES.components().size();
+    }
+
+    @Override
     public int packedLength() {
         return HANDLES.packedLength();
     }

@@ -37,15 +37,23 @@ public final class RowType {
 
     private final long seed;
     private final boolean isScalar;
-    /** {@code (Object)long}, for a record. */
+    /** {@code (Object)long}, for a record: the hash of its components before the first that can hold a record. */
     private final MethodHandle hasher;
+    /** Likewise for each later one. Composed handles take a stack frame for each component, which a deep row would multiply. */
+    private final MethodHandle[] rest;
 
     private RowType(Class<?> type) {
         seed = seedOf(type);
         isScalar = Scalar.of(type) != null;
-        List<MethodHandle> components = Arrays.stream(
+        List<RecordComponent> stored = Arrays.stream(
                         type.isRecord() ? type.getRecordComponents() : new RecordComponent[0])
                 .filter(component -> !StoredNames.isIgnored(component))
+                .toList();
+        int flat = (int) stored.stream()
+                .map(RecordComponent::getType)
+                .takeWhile(each -> each.isEnum() || Scalar.of(each) != null)
+                .count();
+        List<MethodHandle> components = stored.stream()
                 .map(Records::getterOf)
                 .map(getter -> getter.type().returnType().isPrimitive()
                         ? toNumber(getter)
@@ -53,10 +61,11 @@ public final class RowType {
                                 getter.asType(getter.type().generic()), HASH))
                 .toList();
         MethodHandle composed = MethodHandles.dropArguments(MethodHandles.constant(long.class, seed), 0, Object.class);
-        for (MethodHandle component : components) {
+        for (MethodHandle component : components.subList(0, flat)) {
             composed = MethodHandles.foldArguments(MethodHandles.filterArguments(MIX, 1, component), composed);
         }
         hasher = composed;
+        rest = components.stream().skip(flat).toArray(MethodHandle[]::new);
     }
 
     /** Distinguishes the types that a sealed interface permits. Part of the hash format. */
@@ -122,7 +131,11 @@ public final class RowType {
 
     private long hashOfRecord(Object record) {
         try {
-            return (long) hasher.invokeExact(record);
+            long hash = (long) hasher.invokeExact(record);
+            for (MethodHandle component : rest) {
+                hash = mix(hash, (long) component.invokeExact(record));
+            }
+            return hash;
         } catch (Throwable e) {
             throw Records.unchecked(e);
         }

@@ -21,6 +21,7 @@ public class RowWriter {
     boolean isLossy;
 
     private int limit = MAX_LENGTH;
+    private int nestedComponents;
     /** Null for a sort key. */
     private @Nullable Forms forms;
 
@@ -35,6 +36,7 @@ public class RowWriter {
         isStopped = false;
         needsCheck = false;
         isLossy = false;
+        nestedComponents = 0;
     }
 
     public final int length() {
@@ -83,6 +85,16 @@ public class RowWriter {
         }
         forms = forms().with(type);
         return forms().tagOf(type);
+    }
+
+    /** Every component takes a byte, so too many stop the writer before it descends. That bounds the stack, which grows with them. */
+    final void putNested(Form form, Object value) {
+        nestedComponents += form.componentCount();
+        if (nestedComponents > MAX_LENGTH) {
+            stop();
+        } else {
+            form.write(value, this);
+        }
     }
 
     public final void stop() {

@@ -65,6 +65,44 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
     }
 
     @Override
+    public boolean containsValue(@Nullable Object value) {
+        return values().stream().anyMatch(each -> Content.areEqual(value, each));
+    }
+
+    private boolean hasRow(Object key, @Nullable Object value) {
+        Cursor found = tree.find(key);
+        return found.isFound() && range.contains(key) && Content.areEqual(found.value(), value);
+    }
+
+    @Override
+    public boolean remove(Object key, @Nullable Object value) {
+        boolean hasRow = hasRow(key, value);
+        if (hasRow) {
+            remove(key);
+        }
+        return hasRow;
+    }
+
+    @Override
+    public boolean replace(K key, V oldValue, V newValue) {
+        boolean hasRow = hasRow(key, oldValue);
+        if (hasRow) {
+            put(key, newValue);
+        }
+        return hasRow;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return Content.areEqual(this, other);
+    }
+
+    @Override
+    public int hashCode() {
+        return entrySet().hashCode();
+    }
+
+    @Override
     public @Nullable V get(Object key) {
         return getOrDefault(key, null);
     }
@@ -394,7 +432,7 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
     }
 
     private @Nullable Entry<K, V> entryAt(@Nullable Cursor cursor) {
-        return cursor == null ? null : new SimpleImmutableEntry<>((K) cursor.key(), (V) cursor.value());
+        return cursor == null ? null : new FixedEntry<>((K) cursor.key(), (V) cursor.value());
     }
 
     private @Nullable K keyAt(@Nullable Cursor cursor) {
@@ -425,6 +463,32 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
         @Override
         public Spliterator<V> spliterator() {
             return spliteratorOf(this, 0);
+        }
+
+        @Override
+        public boolean contains(@Nullable Object value) {
+            return containsValue(value);
+        }
+
+        @Override
+        public boolean remove(@Nullable Object value) {
+            for (Iterator<V> values = iterator(); values.hasNext(); ) {
+                if (Content.areEqual(value, values.next())) {
+                    values.remove();
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public boolean removeAll(Collection<?> values) {
+            return removeIf(Content.isIn(values));
+        }
+
+        @Override
+        public boolean retainAll(Collection<?> values) {
+            return removeIf(Content.isIn(values).negate());
         }
 
         @Override
@@ -471,19 +535,53 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
 
         @Override
         public boolean contains(Object other) {
-            return other instanceof Entry<?, ?> entry
-                    && containsKey(entry.getKey())
-                    && Objects.equals(get(entry.getKey()), entry.getValue());
+            return other instanceof Entry<?, ?> entry && hasRow(entry.getKey(), entry.getValue());
         }
 
         @Override
         public boolean remove(Object other) {
             return other instanceof Entry<?, ?> entry && TableView.this.remove(entry.getKey(), entry.getValue());
         }
+
+        @Override
+        public boolean removeAll(Collection<?> entries) {
+            return size() > entries.size() ? super.removeAll(entries) : removeIf(Content.isIn(entries));
+        }
+
+        @Override
+        public boolean retainAll(Collection<?> entries) {
+            return removeIf(Content.isIn(entries).negate());
+        }
     }
 
     @SuppressWarnings("serial")
-    private final class LiveEntry extends SimpleEntry<K, V> {
+    private static class FixedEntry<K, V> extends SimpleEntry<K, V> {
+        FixedEntry(K key, @Nullable V value) {
+            super(key, value);
+        }
+
+        @Override
+        public V setValue(V value) {
+            throw new UnsupportedOperationException();
+        }
+
+        final V change(V value) {
+            return super.setValue(value);
+        }
+
+        @Override
+        public final boolean equals(@Nullable Object other) {
+            return Content.areEqual(this, other);
+        }
+
+        @Override
+        public final int hashCode() {
+            return getKey().hashCode() ^ Content.hashOf(getValue());
+        }
+    }
+
+    @SuppressWarnings("serial")
+    private final class LiveEntry extends FixedEntry<K, V> {
         LiveEntry(K key, @Nullable V value) {
             super(key, value);
         }
@@ -491,7 +589,7 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
         @Override
         public V setValue(V value) {
             replace(getKey(), value);
-            return super.setValue(value);
+            return change(value);
         }
     }
 }

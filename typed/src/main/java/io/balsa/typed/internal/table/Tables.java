@@ -28,6 +28,15 @@ public final class Tables {
         Hints.add(treeOf(table), key);
     }
 
+    /** Makes a table hold its rows as a large one does, whatever its size. Changes neither its content nor its hash. */
+    public static void holdAsLarge(Object table) {
+        Tree tree = treeOf(table);
+        if (tree.smallSize > 0) {
+            tree.smallSize = 0;
+            ((TableView<?, ?>) table).replaceAll((_, row) -> row);
+        }
+    }
+
     static Tree treeOf(Object table) {
         return ((TableView<?, ?>) table).tree;
     }

@@ -84,6 +84,7 @@ final class Tree {
         layout = source.layout;
         encoder = new RowEncoder(layout, source.forms());
         size = source.size;
+        smallSize = source.smallSize;
         hash = source.hash;
         modifications++;
     }
