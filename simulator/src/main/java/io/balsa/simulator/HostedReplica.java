@@ -209,6 +209,9 @@ public final class HostedReplica extends Host {
     /** The host's journal no longer has its log. */
     public void onErased(boolean isGroupDeleted) {
         mayBeErased = true;
+        if (!isGroupDeleted && !node.isRemoved()) {
+            simulation.judgements.reach("a replica is erased that never learned of its removal");
+        }
         if (!isGroupDeleted) {
             simulation.observers().onErased(node);
         }

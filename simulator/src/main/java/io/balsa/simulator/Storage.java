@@ -239,6 +239,9 @@ public final class Storage {
 
     /** Whether its node, or the catalogue of its host, keeps no more snapshots before it starts again: a sync of their names failed. */
     public boolean needsRestart() {
+        if (!snapshots.isStuck() && host.admitting().snapshots.isStuck()) {
+            host.simulation.judgements.reach("only the catalogue keeps no more snapshots");
+        }
         return snapshots.isStuck() || host.admitting().snapshots.isStuck();
     }
 

@@ -28,6 +28,9 @@ final class ReadyInTime extends Checker {
     void onTaken(NodeView node, SentFrame frame) {
         Told heard = toldOf(node);
         if (frame.isAppend() && frame.term() == node.now().term()) {
+            if (!heard.wasReady && frame.term() > heard.term && node.before().applied() < heard.commit) {
+                cluster.judgements.reach("a member changes leaders while it catches up");
+            }
             heard.commit =
                     frame.term() > heard.term ? frame.leaderCommit() : Math.min(heard.commit, frame.leaderCommit());
             heard.term = frame.term();
@@ -44,6 +47,10 @@ final class ReadyInTime extends Checker {
         count.judge();
         long applied = view.now().applied();
         long term = view.now().term();
+        if (applied == view.before().applied()
+                && view.now().commit() == view.before().commit()) {
+            cluster.judgements.reach("a member becomes ready in a turn that commits and applies nothing");
+        }
         boolean hasLed = view.now().isLeader() || view.before().isLeader();
         require(hasLed || heard.term == term, view, "is ready before it has heard the leader of its term");
         require(

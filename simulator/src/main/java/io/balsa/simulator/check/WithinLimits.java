@@ -6,6 +6,7 @@ import io.balsa.core.Raft;
 import io.balsa.simulator.frame.SentFrame;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -28,8 +29,16 @@ final class WithinLimits extends Checker {
         private long bytes;
         private int longest;
         private int generation;
+        /** The last index of the appends that were given up since one was sent; 0 for none. */
+        private long givenUpTo;
 
         record Sent(long term, long lastIndex, int length) {}
+
+        void giveUp(Predicate<Sent> which) {
+            Sent newest = messages.peekLast();
+            givenUpTo = newest != null && which.test(newest) ? newest.lastIndex() : givenUpTo;
+            messages.removeIf(which);
+        }
 
         void add(SentFrame append, long acknowledged) {
             Sent newest = messages.peekLast();
@@ -67,7 +76,7 @@ final class WithinLimits extends Checker {
             requireLimits(node, frame, sent);
         } else if (raft != null && raft.needsSnapshot(frame.receiver())) {
             // The leader has given up what it had sent, and may later go on right behind it.
-            sent.messages.clear();
+            sent.giveUp(message -> true);
         }
     }
 
@@ -78,8 +87,7 @@ final class WithinLimits extends Checker {
                 && frame.rejectedIndex() > cluster.acknowledgements().of(frame.sender(), frame.term())) {
             UnderWay sent = underWay.get((long) node.id() * MOST_NODES + frame.sender());
             if (sent != null) {
-                sent.messages.removeIf(
-                        message -> message.term() == frame.term() && message.lastIndex() < frame.conflictIndex());
+                sent.giveUp(message -> message.term() == frame.term() && message.lastIndex() < frame.conflictIndex());
             }
         }
     }
@@ -90,6 +98,10 @@ final class WithinLimits extends Checker {
         int most = config.maxAppendBytes();
         int length = frame.entriesLength();
         require(frame.entryCount() == 1 || length <= most, node, "sends %d bytes of entries, limit %d", length, most);
+        if (sent.givenUpTo != 0 && sent.givenUpTo == frame.prevLogIndex()) {
+            cluster.judgements.reach("a leader goes on right behind appends that it gave up");
+        }
+        sent.givenUpTo = 0;
         sent.add(frame, cluster.acknowledgements().of(frame.receiver(), frame.term()));
         requireWindow(node, sent, config);
     }

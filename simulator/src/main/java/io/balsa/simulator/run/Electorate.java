@@ -52,6 +52,12 @@ final class Electorate {
     private long commitIndexOfMember(Node node) {
         boolean isOutsider = simulation.options().members().find(node.id()) == null
                 && node.membership().find(node.id()) == null;
+        if (isOutsider
+                && simulation.nodes().stream()
+                        .allMatch(other ->
+                                other == node || other.isRemoved() || other.commitIndex() < node.commitIndex())) {
+            simulation.judgements.reach("an outsider has the highest commit index");
+        }
         return isOutsider ? 0 : node.commitIndex();
     }
 

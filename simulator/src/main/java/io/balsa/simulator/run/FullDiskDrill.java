@@ -90,6 +90,7 @@ final class FullDiskDrill {
         minority.forEach(node -> node.storage().runOutOfSpace(RESERVE_BYTES));
         Demand demand = Demand.A_FULL_MINORITY_STOPS_NOBODY;
         if (leader.isHosted() && minority.contains(leader) && sleepsOn(leader, demand)) {
+            simulation.judgements.reach("a leader sleeps on a full disk");
             // The leader of a sleeping group hands over when a call wakes it.
             until(demand, () -> judge.write(clients.getFirst(), OWN_KEY), Operation::isApplied);
         }

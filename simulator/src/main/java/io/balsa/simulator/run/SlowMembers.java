@@ -152,6 +152,10 @@ public final class SlowMembers {
                 node.storage().syncDelay(new Range(syncNs - syncNs / 5, syncNs));
             }
         }
+        if (spared != null) {
+            simulation.judgements.reach(
+                    spared == leader ? "only the leader has a fast disk" : "only one follower has a fast disk");
+        }
         service.demand(true);
         serve(6 * syncNs);
         Demand.A_LEADER_STAYS.in(simulation).judge();

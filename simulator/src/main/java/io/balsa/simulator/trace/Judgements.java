@@ -1,11 +1,14 @@
 package io.balsa.simulator.trace;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** How many events each checker has judged and exempted, in one run or in many. It has no effect on a run. One thread. */
 public final class Judgements {
     private final Map<String, Count> counts = new TreeMap<>();
+    private final Set<String> situations = new TreeSet<>();
 
     /** The events of one checker. */
     public static final class Count {
@@ -47,8 +50,18 @@ public final class Judgements {
         return counts.computeIfAbsent(checker, _ -> new Count());
     }
 
+    /** Records a rare situation, so that a regression can prove that it still gets there. */
+    public void reach(String situation) {
+        situations.add(situation);
+    }
+
+    public Set<String> situations() {
+        return situations;
+    }
+
     /** Adds the counts of another run. */
     public void add(Judgements other) {
+        situations.addAll(other.situations);
         other.counts.forEach((checker, count) -> {
             Count sum = of(checker);
             sum.judged += count.judged;

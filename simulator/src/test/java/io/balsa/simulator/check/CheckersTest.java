@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.balsa.api.Membership;
 import io.balsa.api.RoleName;
 import io.balsa.codec.EntryType;
+import io.balsa.simulator.Operation;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
@@ -14,6 +15,7 @@ import io.balsa.simulator.SimulationOptions;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
+import java.time.Duration;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -252,6 +254,41 @@ class CheckersTest {
         cluster.appended(one, entry(1, 1, "a"), 10);
         checker.onAppend(two, entry(1, 1, "a"));
         assertThat(checker.count.judged()).isEqualTo(1);
+    }
+
+    @Test
+    void anAcknowledgementCountsAfterAWipeOnlyIfTheEntryWasDurable() {
+        DurableQuorum checker = new DurableQuorum(cluster);
+        cluster.add(3, null, THREE);
+        store(one, 2);
+        store(two, 1);
+        cluster.acknowledgements().add(two.id(), 1, 2);
+        two.wiped();
+        two.beforeStart();
+        cluster.started(two, recovered(0));
+        turn(one, RoleName.LEADER, 1, 0);
+        turn(one, RoleName.LEADER, 1, 1);
+        assertThatCode(() -> checker.onTurn(one)).doesNotThrowAnyException();
+        assertThat(checker.count.exempted()).isEqualTo(1);
+        turn(one, RoleName.LEADER, 1, 2);
+        requireViolation("DurableQuorum", () -> checker.onTurn(one));
+    }
+
+    @Test
+    void aFollowerWhoseWriteFailedMayRelayAQueryButNotAnswerIt() {
+        FailStop checker = new FailStop(cluster);
+        try (Simulation simulation = new Simulation(1)) {
+            simulation.leader();
+            simulation.advance(Duration.ofSeconds(1));
+            Operation query = simulation.await(simulation.client(one.id()).query(Registers.read(1)));
+            long index = FreshReads.indexOf(query);
+            one.stepped(1);
+            assertThatCode(() -> checker.onEnded(query)).doesNotThrowAnyException();
+            assertThat(checker.count.exempted()).isEqualTo(1);
+            one.turned(
+                    new NodeView.Seen(RoleName.FOLLOWER, 1, 0, 1, index, index, index, List.of(), false, true), THREE);
+            requireViolation("FailStop", () -> checker.onEnded(query));
+        }
     }
 
     @Test

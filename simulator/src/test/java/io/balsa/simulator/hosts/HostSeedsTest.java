@@ -22,7 +22,7 @@ class HostSeedsTest {
 
     @Test
     void aReplicaThatHasFailedIsErasedWhenItMovesAndMayReturn() {
-        assertThat(HostRun.of(696_000_350, null).failure()).isNull();
+        assertReaches(696_000_350, "a replica is erased that never learned of its removal");
     }
 
     @Test
@@ -47,7 +47,14 @@ class HostSeedsTest {
 
     @Test
     void aMemberBecomesReadyInATurnThatSendsNothing() {
-        assertThat(HostRun.of(895_000_126, null).failure()).isNull();
+        assertReaches(895_000_126, "a member becomes ready in a turn that commits and applies nothing");
+    }
+
+    /** These runs have no plan that could be written down. */
+    private static void assertReaches(long seed, String situation) {
+        HostRun.Result result = HostRun.of(seed, null);
+        assertThat(result.failure()).isNull();
+        assertThat(result.judgements().situations()).contains(situation);
     }
 
     @Test

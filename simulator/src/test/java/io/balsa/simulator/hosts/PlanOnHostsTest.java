@@ -53,25 +53,9 @@ class PlanOnHostsTest {
     }
 
     @Test
-    void aLeaderThatHearsOnlyTheHeartbeatsOfHostsDoesNotWriteItsWrongClock() {
-        play(HostPlans.applicable(Nemesis.draw(697_000_076)));
-    }
-
-    @Test
-    void aSleepingLeaderWithAFullDiskHandsOverAtTheNextCommand() {
-        play(HostPlans.applicable(Nemesis.draw(697_000_336)));
-    }
-
-    @Test
     @Tag("thorough")
     void theTimeOfATruncatedEntryEndsNoSessionAfterARestart() {
         play(HostPlans.applicable(Nemesis.draw(891_000_028)));
-    }
-
-    @Test
-    @Tag("thorough")
-    void aSlowHostKeepsItsLeadersIfOnlyOneOtherIsFast() {
-        play(HostPlans.applicable(Nemesis.draw(895_000_051)));
     }
 
     @Test
@@ -81,30 +65,10 @@ class PlanOnHostsTest {
     }
 
     @Test
-    void aCandidateWithAFastDiskWaitsForVotersWithSlowOnes() {
-        play(HostPlans.applicable(Nemesis.draw(911_000_069)));
-    }
-
-    @Test
-    void aHostWhoseCatalogueKeepsNoMoreSnapshotsIsRestarted() {
-        play(HostPlans.applicable(Nemesis.draw(697_002_126)));
-    }
-
-    @Test
-    void aMemberThatTurnsOutToNeedNoSnapshotGetsANewWindow() {
-        play(HostPlans.applicable(Nemesis.draw(697_004_001)));
-    }
-
-    @Test
-    @Tag("thorough")
-    void aMisdirectedSectorDoesNotTurnEntriesOfAGroupIntoBlocks() {
-        play(HostPlans.applicable(Nemesis.draw(801_000_594)));
-    }
-
-    @Test
-    @Tag("thorough")
     void hostsThatLoseTheirMajorityBeforeAnyGroupExistsAreBeyondRepair() {
-        Result result = play(HostPlans.applicable(Nemesis.draw(830_002_340)));
+        Result result = play(Plan.parse("seed=1 safety-ms=1000; 0s wipe node=2; 0s wipe node=3"));
+        assertThat(result.tally().judgements().of(Check.SETTLES.name()).exempted())
+                .isEqualTo(1);
         assertThat(result.tally().faults()).containsKey("damage beyond repair");
     }
 

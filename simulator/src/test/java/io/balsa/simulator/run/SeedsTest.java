@@ -1,7 +1,9 @@
 package io.balsa.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.balsa.simulator.hosts.PlanOnHosts;
 import io.balsa.simulator.nemesis.Nemesis;
 import io.balsa.simulator.nemesis.Plan;
 import java.io.IOException;
@@ -12,7 +14,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,13 +45,40 @@ class SeedsTest {
 
     @Test
     void whateverFailedOnceHolds() throws IOException {
-        Stream<Plan> plans = lines("/regressions.txt").stream().map(SeedsTest::plan);
-        assertThat(EFFORT == 1 ? complaints(plans, Run::of) : complaints(plans)).isEmpty();
+        List<Regression> regressions =
+                lines("/regressions.txt").stream().map(Regression::parse).toList();
+        assertThat(regressions.parallelStream()
+                        .map(regression -> regression.complaint(EFFORT == 1 ? Run::of : Run::twice))
+                        .filter(Objects::nonNull)
+                        .toList())
+                .isEmpty();
+    }
+
+    @Test
+    void whateverFailedOnceOnHostsHolds() throws IOException {
+        assertThat(lines("/host-regressions.txt").parallelStream()
+                        .map(line -> Regression.parse(line).complaint(PlanOnHosts::of))
+                        .filter(Objects::nonNull)
+                        .toList())
+                .isEmpty();
+    }
+
+    @Test
+    void aBareSeedIsNoRegression() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Regression.parse("42"))
+                .withMessageContaining("shrunk plan");
+    }
+
+    @Test
+    void aRegressionThatMissesItsSituationFails() {
+        assertThat(Regression.parse("reaches a full moon: seed=1 safety-ms=100").complaint(Run::of))
+                .startsWith("no longer reaches 'a full moon'");
     }
 
     @Test
     void aMajorityThatSeesEachOtherElects() throws IOException {
-        assertThat(complaints(lines("/partial-partitions.txt").stream().map(SeedsTest::plan)))
+        assertThat(complaints(lines("/partial-partitions.txt").stream().map(Plan::parse)))
                 .isEmpty();
     }
 
@@ -60,19 +88,9 @@ class SeedsTest {
 
     private static List<String> complaints(Stream<Plan> plans, Function<Plan, Result> play) {
         return plans.parallel()
-                .map(plan -> complaint(plan, play))
+                .map(plan -> new Regression(plan, null).complaint(play))
                 .filter(Objects::nonNull)
                 .toList();
-    }
-
-    private static @Nullable String complaint(Plan plan, Function<Plan, Result> play) {
-        Result.Failure failure = play.apply(plan).failure();
-        return failure == null ? null : failure.kind() + ": " + failure.text() + "\n" + plan;
-    }
-
-    /** A seed, or a whole plan. */
-    private static Plan plan(String line) {
-        return line.startsWith("seed=") ? Plan.parse(line) : Nemesis.draw(Long.parseLong(line));
     }
 
     private static List<String> lines(String resource) throws IOException {
