@@ -31,6 +31,9 @@ record FigureTable(String page, String name, String title, List<Column> columns,
     static final FigureTable LEDGER =
             new FigureTable(PERFORMANCE, "ledger", "ten million accounts", both(Part.LEDGER), """
                 transfers/s, 4096 in flight = commands/s
+                processor time of the leader, µs per transfer = leader, cpu us/command
+                of a follower = follower, cpu us/command
+                of the client = client, cpu us/command
                 p50 at 20,000/s, ms = no snapshot, p50 ms
                 p99 at 20,000/s, ms = no snapshot, p99 ms
                 longest latency at 20,000/s, ms = no snapshot, max ms

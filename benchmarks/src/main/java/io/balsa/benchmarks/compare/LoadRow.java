@@ -52,7 +52,8 @@ record LoadRow(
 
     @Override
     public boolean isFor(Peer peer) {
-        boolean runs = !processes || peer instanceof DistributedPeer;
+        boolean runs =
+                !processes || (peer instanceof DistributedPeer distributed && distributed.isComparedInProcesses());
         boolean connects = kind != Kind.CLIENTS || peer.supportsManyClients();
         return runs && connects && peer.supports(place) && peer.supportsFsync(fsync);
     }

@@ -71,7 +71,9 @@ enum PercentileRow implements Row {
 
     @Override
     public boolean isFor(Peer peer) {
-        return hasRivals() ? peer instanceof DistributedPeer : peer.name().equals(Results.OURS);
+        return hasRivals()
+                ? peer instanceof DistributedPeer distributed && distributed.isComparedInProcesses()
+                : peer.name().equals(Results.OURS);
     }
 
     /** Balsa runs with its default profile, and the others in their fastest mode. */

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -24,7 +25,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "ledger",
         description = "Transfers between the accounts of a large ledger, on three node processes of Balsa and of Aeron"
-                + " Cluster: peak rate, latency through a snapshot, heap and restart. Checks every replica's balances.")
+                + " Cluster: peak rate, processor time, latency through a snapshot, heap and restart."
+                + " Checks every replica's balances.")
 public final class LedgerCommand extends MeasureCommand {
     @Mixin
     private LedgerOptions options = new LedgerOptions();
@@ -82,14 +84,26 @@ public final class LedgerCommand extends MeasureCommand {
     }
 
     private static void printMedians(Map<String, List<Run>> runs, PrintWriter out) {
-        out.printf("%n%-30s", "medians");
+        out.printf("%n%-38s", "medians");
         runs.keySet().forEach(name -> out.printf("%18s", name));
-        for (String what : runs.values().iterator().next().getFirst().values.keySet()) {
-            out.printf("%n%-30s", what);
+        List<String> rows = runs.values().stream()
+                .flatMap(List::stream)
+                .flatMap(run -> run.values.keySet().stream())
+                .distinct()
+                .toList();
+        for (String what : rows) {
+            out.printf("%n%-38s", what);
             for (List<Run> column : runs.values()) {
-                List<Double> values =
-                        column.stream().map(run -> run.values.get(what)).toList();
-                out.printf(Locale.ROOT, "%,18.2f", Spread.of(values).median());
+                List<Double> values = column.stream()
+                        .map(run -> run.values.get(what))
+                        .filter(Objects::nonNull)
+                        .toList();
+                out.printf(
+                        "%18s",
+                        values.isEmpty()
+                                ? "-"
+                                : String.format(
+                                        Locale.ROOT, "%,.2f", Spread.of(values).median()));
             }
         }
         out.println();

@@ -6,6 +6,7 @@ import io.balsa.benchmarks.load.LatencyTimeline;
 import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.load.Measured;
 import io.balsa.benchmarks.load.Pace;
+import io.balsa.benchmarks.load.ProcessorTime;
 import io.balsa.benchmarks.load.Sender;
 import io.balsa.benchmarks.load.SteadyLoad;
 import io.balsa.benchmarks.load.WarmUp;
@@ -23,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** One cluster of one peer: its peak rate, then a snapshot and a restart or some {@link Disruptions}, and the check of its balances. */
 final class LedgerRun {
@@ -121,8 +123,22 @@ final class LedgerRun {
         Measured peak = client.run(PEAK, options.seconds() * SECOND_NS);
         double perSec = (peak.commands() - (transfers.failed() - failedBefore)) * 1e9 / peak.ns();
         findings.find("commands/s", perSec);
+        ProcessorTime time = peak.byProcess();
+        if (time != null) {
+            findIfKnown("leader, cpu us/command", time.leaderUs());
+            findIfKnown("follower, cpu us/command", time.followerUs());
+            findings.find("client, cpu us/command", time.clientUs());
+        }
         if (perSec < options.ratePerSec) {
             findings.remark("CAUTION: --rate is above this, so the latencies measure a growing queue");
+        }
+    }
+
+    private void findIfKnown(String what, @Nullable Double value) {
+        if (value == null) {
+            findings.remark("CAUTION: " + what + " is unknown, because the leader changed or a node stood still");
+        } else {
+            findings.find(what, value);
         }
     }
 

@@ -2,10 +2,12 @@ package io.balsa.benchmarks.load;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.balsa.benchmarks.peer.Cluster;
+import io.balsa.benchmarks.peer.NodeWork;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Session;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
@@ -48,18 +50,27 @@ public final class LoadClient implements AutoCloseable {
         recording.measureFrom(firstToken, !pace.isOpen() && pace.window() >= SAMPLED_FROM_WINDOW);
         long allocatedBefore = cluster.allocatedBytes().orElse(0);
         BusiestThread busiest = new BusiestThread();
-        long cpuBeforeNs = system.getProcessCpuTime() + cluster.cpuNs();
+        List<NodeWork> before = cluster.work();
+        long ownBeforeNs = system.getProcessCpuTime();
         long beginNs = System.nanoTime();
         sender.run(pace, ns);
         long tookNs = System.nanoTime() - beginNs;
-        long cpuNs = system.getProcessCpuTime() + cluster.cpuNs() - cpuBeforeNs;
-        OptionalLong busiestNs = cluster.cpuNs() == 0 ? busiest.usedNs() : OptionalLong.empty();
+        long ownNs = system.getProcessCpuTime() - ownBeforeNs;
+        List<NodeWork> after = cluster.work();
+        long cpuNs = ownNs + cpuNsOf(after) - cpuNsOf(before);
+        long commands = sent() - firstToken;
+        ProcessorTime byProcess = ProcessorTime.between(before, after, ownNs, commands);
+        OptionalLong busiestNs = after.isEmpty() ? busiest.usedNs() : OptionalLong.empty();
         recording.measureTo(sent());
         OptionalLong allocated = cluster.allocatedBytes().stream()
                 .map(bytes -> bytes - allocatedBefore)
                 .findAny();
         return new Measured(
-                pace, sent() - firstToken, tookNs, cpuNs, busiestNs, allocated, recording.latencies(), true, null);
+                pace, commands, tookNs, cpuNs, byProcess, busiestNs, allocated, recording.latencies(), true, null);
+    }
+
+    private static long cpuNsOf(List<NodeWork> nodes) {
+        return nodes.stream().mapToLong(NodeWork::cpuNs).sum();
     }
 
     /**

@@ -13,9 +13,10 @@ import picocli.CommandLine.Mixin;
         description =
                 "Three nodes of one peer, in one process or in one each, and a client that keeps a window of commands"
                     + " under way or sends at a rate. Latencies, in microseconds, count from the moment a command was"
-                    + " due. Processor time of a command is that of all nodes and the client, and that of the nodes'"
-                    + " busiest thread. Bytes written and syncs per command are the disk's own counts, for all nodes"
-                    + " and any other process.")
+                    + " due. Processor time of a command is that of all nodes and the client. With --processes it is"
+                    + " also given for the leader, a follower and the client, and otherwise for the nodes' busiest"
+                    + " thread. Bytes written and syncs per command are the disk's own counts, for all nodes and any"
+                    + " other process.")
 public final class LoadCommand extends MeasureCommand {
     @Mixin
     private LoadOptions options = new LoadOptions();
@@ -35,7 +36,7 @@ public final class LoadCommand extends MeasureCommand {
     /** Prints the titles of the columns. */
     public static void printHead(PrintWriter out) {
         out.printf(
-                "%14s %12s %10s %10s %10s %10s %10s %10s %9s %8s %8s %10s %8s%n",
+                "%14s %12s %10s %10s %10s %10s %10s %10s %9s %8s %8s %8s %8s %8s %10s %8s%n",
                 "pace",
                 "commands/s",
                 "p50 us",
@@ -45,6 +46,9 @@ public final class LoadCommand extends MeasureCommand {
                 "p99.99 us",
                 "max us",
                 "cpu us/c",
+                "leader",
+                "follower",
+                "client",
                 "busiest",
                 "bytes/c",
                 "written/c",
@@ -67,9 +71,10 @@ public final class LoadCommand extends MeasureCommand {
 
     /** Prints one line. */
     public static void print(PrintWriter out, Measured measured) {
+        ProcessorTime time = measured.byProcess();
         out.printf(
                 Locale.ROOT,
-                "%14s %,12.0f %10.1f %10.1f %10.1f %10.1f %10.1f %10.0f %9.2f %8s %8s %10s %8s%s%n",
+                "%14s %,12.0f %10.1f %10.1f %10.1f %10.1f %10.1f %10.0f %9.2f %8s %8s %8s %8s %8s %10s %8s%s%n",
                 measured.pace().word(),
                 measured.throughput(),
                 measured.us(50),
@@ -79,6 +84,9 @@ public final class LoadCommand extends MeasureCommand {
                 measured.us(99.99),
                 measured.us(100),
                 measured.cpuUs(),
+                known("%.2f", time == null ? null : time.leaderUs()),
+                known("%.2f", time == null ? null : time.followerUs()),
+                known("%.2f", time == null ? null : time.clientUs()),
                 known("%.2f", measured.busiestUs()),
                 known("%.3f", measured.allocatedPerCommand()),
                 known("%,.0f", measured.diskBytesPerCommand()),

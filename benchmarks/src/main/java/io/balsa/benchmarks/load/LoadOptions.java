@@ -25,8 +25,7 @@ final class LoadOptions extends PeerOptions {
 
     @Option(
             names = "--processes",
-            description = "A process for each node and one for the client, instead of one for all (balsa, typed, aeron,"
-                    + " floor).")
+            description = "A process for each node and one for the client, instead of one for all (all but microraft).")
     private boolean processes;
 
     @Mixin

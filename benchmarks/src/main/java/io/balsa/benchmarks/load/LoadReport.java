@@ -48,6 +48,7 @@ public record LoadReport(
      * @param diskBytes      written for each command, by all nodes; null if unknown
      * @param syncs          of the disk for each command; null if unknown
      * @param curve          pairs of percentile and latency in microseconds
+     * @param byProcess      null where the nodes share the process of the client, and in the reports of earlier releases
      */
     public record PaceReport(
             String pace,
@@ -64,7 +65,8 @@ public record LoadReport(
             @Nullable Double busiestUs,
             @Nullable Double diskBytes,
             @Nullable Double syncs,
-            List<double[]> curve) {
+            List<double[]> curve,
+            @Nullable ProcessorTime byProcess) {
         private static final int TICKS_PER_HALF_DISTANCE = 4;
         private static final double US = 1000.0;
 
@@ -84,7 +86,8 @@ public record LoadReport(
                     one.busiestUs(),
                     one.diskBytesPerCommand(),
                     one.syncsPerCommand(),
-                    curve(one.latencies()));
+                    curve(one.latencies()),
+                    one.byProcess());
         }
 
         private static List<double[]> curve(Histogram histogram) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param ns        it was measured for, until the last of them was answered
  * @param cpuNs     of all processors, used by client and nodes in that time, in whatever processes: compilation and
  *                  collections too
+ * @param byProcess that time for one command; null where the nodes share the process of the client
  * @param busiestNs processor time of the thread that worked most, the client's aside; empty where nodes have processes of their own
  * @param allocated bytes, by the nodes' own threads in that time; empty where they cannot be told from others
  * @param latencies in nanoseconds, from when a command was due to its answer
@@ -23,6 +24,7 @@ public record Measured(
         long commands,
         long ns,
         long cpuNs,
+        @Nullable ProcessorTime byProcess,
         OptionalLong busiestNs,
         OptionalLong allocated,
         Histogram latencies,
@@ -36,16 +38,17 @@ public record Measured(
 
     /** A pace at which commands were refused or lost. */
     static Measured lost(Pace pace) {
-        return new Measured(pace, 0, 0, 0, OptionalLong.empty(), OptionalLong.empty(), new Histogram(3), true, null);
+        return new Measured(
+                pace, 0, 0, 0, null, OptionalLong.empty(), OptionalLong.empty(), new Histogram(3), true, null);
     }
 
     /** The same, begun while the rate still rose or a JVM still compiled. */
     Measured cold() {
-        return new Measured(pace, commands, ns, cpuNs, busiestNs, allocated, latencies, false, written);
+        return new Measured(pace, commands, ns, cpuNs, byProcess, busiestNs, allocated, latencies, false, written);
     }
 
     Measured with(DiskWrites writes) {
-        return new Measured(pace, commands, ns, cpuNs, busiestNs, allocated, latencies, isWarm, writes);
+        return new Measured(pace, commands, ns, cpuNs, byProcess, busiestNs, allocated, latencies, isWarm, writes);
     }
 
     @Nullable

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.peer;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.OptionalLong;
 
 /** Three nodes, in this process or others. One thread. */
@@ -31,9 +32,14 @@ public interface Cluster extends AutoCloseable {
     /** The page cache was just written to the disk, before a measurement. */
     default void onWriteBack() throws IOException, InterruptedException {}
 
+    /** Of the nodes outside of this process, in their order. */
+    default List<NodeWork> work() throws IOException, InterruptedException {
+        return List.of();
+    }
+
     /** Processor time that nodes outside of this process used so far; 0 when there are none. */
     default long cpuNs() throws IOException, InterruptedException {
-        return 0;
+        return work().stream().mapToLong(NodeWork::cpuNs).sum();
     }
 
     /** Milliseconds that the JIT compilers of nodes outside of this process have worked so far. */

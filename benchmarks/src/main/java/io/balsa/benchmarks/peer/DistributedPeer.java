@@ -27,6 +27,11 @@ public interface DistributedPeer extends Peer {
         return true;
     }
 
+    /** Whether {@code bench compare} has it in the rows with a process for each node, which are for the fastest systems. */
+    default boolean isComparedInProcesses() {
+        return true;
+    }
+
     /** The mode of who chooses none. */
     String usualMode();
 

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.process;
 
+import io.balsa.benchmarks.peer.NodeWork;
 import io.balsa.server.cluster.ChildProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -59,15 +60,17 @@ public final class BenchNode extends ChildProcess {
         return JSON.readValue(ask(NodeMain.MEMORY), MemoryFacts.class);
     }
 
-    /**
-     * Processor time of its process, in nanoseconds: as the kernel counts it in ticks while the process stands still and cannot
-     * be asked, and 0 of one that does not run.
-     */
-    long cpuNs() throws IOException, InterruptedException {
+    /** A process that is stopped cannot be asked, so only the kernel's count of its time is known. One that does not run has done nothing. */
+    NodeWork work() throws IOException, InterruptedException {
         if (process() == null || !running().isAlive()) {
-            return 0;
+            return new NodeWork(0, 0, 0);
         }
-        return !isRunning() ? running().info().totalCpuDuration().orElseThrow().toNanos() : facts().cpuNs();
+        if (!isRunning()) {
+            return new NodeWork(
+                    running().info().totalCpuDuration().orElseThrow().toNanos(), 0, 0);
+        }
+        NodeFacts facts = facts();
+        return new NodeWork(facts.cpuNs(), facts.applied(), facts.leaderSinceNs());
     }
 
     /** Sends a line to its process, and returns the line that answers it. */

@@ -2,6 +2,7 @@ package io.balsa.benchmarks.process;
 
 import io.balsa.benchmarks.peer.Cluster;
 import io.balsa.benchmarks.peer.DistributedPeer;
+import io.balsa.benchmarks.peer.NodeWork;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Replies;
@@ -239,12 +240,12 @@ public final class ProcessCluster implements Cluster {
     }
 
     @Override
-    public long cpuNs() throws IOException, InterruptedException {
-        long sumNs = 0;
+    public List<NodeWork> work() throws IOException, InterruptedException {
+        List<NodeWork> all = new ArrayList<>();
         for (BenchNode node : nodes()) {
-            sumNs += node.cpuNs();
+            all.add(node.work());
         }
-        return sumNs;
+        return all;
     }
 
     @Override

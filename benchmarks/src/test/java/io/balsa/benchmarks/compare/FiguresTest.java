@@ -71,7 +71,8 @@ class FiguresTest {
                 null,
                 null,
                 null,
-                List.of());
+                List.of(),
+                null);
         ReportFiles.write(
                 directory.resolve("default/balsa-balanced-" + repetition + ".json"),
                 new LoadReport(SUBJECT, "remote", List.of(pace), null, List.of()));

@@ -25,7 +25,7 @@ class PercentileTablesTest {
                 .mapToObj(at -> new double[] {LoadReport.PERCENTILES.get(at), p99Us * (1 << at) / 4})
                 .toList();
         return new PaceReport(
-                "rate-" + offered, offered, achieved, true, true, 1, null, 0, 0, 0, 0, null, null, null, curve);
+                "rate-" + offered, offered, achieved, true, true, 1, null, 0, 0, 0, 0, null, null, null, curve, null);
     }
 
     private void ran(String mode, int repetition, PaceReport... paces) throws IOException {

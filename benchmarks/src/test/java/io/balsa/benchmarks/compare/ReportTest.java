@@ -56,7 +56,8 @@ class ReportTest {
                 1.5,
                 null,
                 null,
-                List.of(new double[] {0, p50Us / 2}, new double[] {50, p50Us}, new double[] {99.9, 4 * p50Us}));
+                List.of(new double[] {0, p50Us / 2}, new double[] {50, p50Us}, new double[] {99.9, 4 * p50Us}),
+                null);
     }
 
     @Test
@@ -87,7 +88,8 @@ class ReportTest {
                 1.5,
                 null,
                 null,
-                List.of());
+                List.of(),
+                null);
     }
 
     @Test
@@ -266,7 +268,7 @@ class ReportTest {
     void whatBeganWhileItsJvmCompiledIsMarked() throws IOException {
         LoadReport.PaceReport warm = pace("window-1", 20, 1000);
         LoadReport.PaceReport cold = new LoadReport.PaceReport(
-                "window-1", 0, 1000, true, false, 0.1, 0.5, 20, 40, 80, 160, null, null, null, List.of());
+                "window-1", 0, 1000, true, false, 0.1, 0.5, 20, 40, 80, 160, null, null, null, List.of(), null);
         ran(ROW, "balsa", "low-latency", 1, warm);
         ran(ROW, "jraft", "blocking-apply", 1, cold);
         assertThat(new CellTables(results()).text()).containsOnlyOnce("20.0 (20.0–20.0) still compiling");
@@ -281,7 +283,7 @@ class ReportTest {
                         "window 256, the same on the nodes' busiest thread | 1.5 (1.5–1.5) | 1.5 (1.5–1.5), **1.0×**");
 
         LoadReport.PaceReport elsewhere = new LoadReport.PaceReport(
-                "window-1", 0, 1000, true, true, 0.1, 0.5, 20, 40, 80, 160, null, null, null, List.of());
+                "window-1", 0, 1000, true, true, 0.1, 0.5, 20, 40, 80, 160, null, null, null, List.of(), null);
         ran(ROW, "jraft", "blocking-apply", 1, elsewhere);
         assertThat(new CellTables(results()).text()).doesNotContain("window 1, the same on the nodes'");
     }
@@ -311,7 +313,8 @@ class ReportTest {
                 1.5,
                 null,
                 null,
-                List.of());
+                List.of(),
+                null);
     }
 
     @Test

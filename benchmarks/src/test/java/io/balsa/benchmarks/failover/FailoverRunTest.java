@@ -72,6 +72,6 @@ class FailoverRunTest {
         for (String wrong : List.of("--kind sleep", "--peer ratis", "--mode fast", "--times 0", "--durability none")) {
             assertThat(failover(wrong)).as(wrong).isEqualTo(2);
         }
-        assertThat(err.toString()).contains("stalled-disk", "ratis runs all its nodes in one process");
+        assertThat(err.toString()).contains("stalled-disk", "ratis runs only under bench load");
     }
 }

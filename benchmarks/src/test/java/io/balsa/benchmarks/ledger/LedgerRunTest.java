@@ -36,6 +36,7 @@ class LedgerRunTest {
 
         assertThat(exit).as("%s", out).isZero();
         assertThat(out.toString())
+                .contains("leader, cpu us/command", "follower, cpu us/command")
                 .contains("medians", "commands/s", "through a snapshot, max ms", "restart, s", "heap, MiB");
         assertThat(ReportFiles.read(file, LedgerCommand.Report.class).runs().get(peer + " page-cache"))
                 .singleElement()
@@ -43,6 +44,7 @@ class LedgerRunTest {
                     assertThat(run.values())
                             .containsEntry("replicas verified", 3.0)
                             .containsEntry("snapshots", 3.0);
+                    assertThat(run.values().get("client, cpu us/command")).isPositive();
                     assertThat(run.timeline().get("max us"))
                             .isNotEmpty()
                             .hasSameSizeAs(run.timeline().get("s"));

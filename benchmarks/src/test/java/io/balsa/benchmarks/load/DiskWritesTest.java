@@ -23,7 +23,16 @@ class DiskWritesTest {
     @Test
     void theDifferenceIsDividedByTheCommands() {
         Measured measured = new Measured(
-                Pace.closed(1), 10, 1, 1, OptionalLong.empty(), OptionalLong.empty(), new Histogram(3), true, null);
+                Pace.closed(1),
+                10,
+                1,
+                1,
+                null,
+                OptionalLong.empty(),
+                OptionalLong.empty(),
+                new Histogram(3),
+                true,
+                null);
         assertThat(measured.syncsPerCommand()).isNull();
 
         Measured counted = measured.with(new DiskWrites(5000, 7).since(new DiskWrites(1000, 2)))

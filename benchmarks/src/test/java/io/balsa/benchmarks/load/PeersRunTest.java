@@ -140,6 +140,13 @@ class PeersRunTest {
         requireProcessorTime("balsa", "balanced");
     }
 
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"jraft, blocking-apply", "ratis, grpc-wait"})
+    void soDoThoseOfOtherLibraries(String peer, String mode) throws Exception {
+        requireProcessorTime(peer, mode);
+    }
+
     private void requireProcessorTime(String peer, String mode) throws Exception {
         Path report = directory.resolve("run.json");
         int exit = load(("--processes --warmup 0 --seconds 1 --window 8 --rate 50 --peer " + peer + " --mode " + mode
@@ -152,6 +159,10 @@ class PeersRunTest {
         assertThat(read.paces())
                 .hasSize(2)
                 .allSatisfy(pace -> assertThat(pace.cpuUs()).isPositive());
+        assertThat(read.paces().getFirst().byProcess())
+                .isNotNull()
+                .satisfies(time -> assertThat(time.clientUs()).isPositive());
+        assertThat(out.toString()).contains("leader", "follower", "client");
         assertThat(ProcessHandle.current().descendants()).isEmpty();
     }
 
@@ -187,7 +198,7 @@ class PeersRunTest {
                 List.of("--payload", "7"),
                 List.of("--peer", "microraft", "--place", "remote"),
                 List.of("--peer", "microraft", "--place", "embedded", "--durability", "fsync"),
-                List.of("--processes", "--peer", "ratis"),
+                List.of("--processes", "--peer", "microraft"),
                 List.of("--processes", "--place", "embedded"),
                 List.of("--clients", "0"),
                 List.of("--idle-clients", "-1"),

@@ -99,6 +99,6 @@ class RowsRunTest {
         }) {
             assertThat(rows(wrong)).as(wrong).isEqualTo(2);
         }
-        assertThat(err.toString()).contains("slow-follower", "jraft runs all its nodes in one process");
+        assertThat(err.toString()).contains("slow-follower", "jraft runs only under bench load");
     }
 }

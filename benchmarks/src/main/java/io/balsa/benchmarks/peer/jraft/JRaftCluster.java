@@ -1,15 +1,20 @@
 package io.balsa.benchmarks.peer.jraft;
 
+import com.alipay.sofa.jraft.CliService;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
+import com.alipay.sofa.jraft.option.CliOptions;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import io.balsa.benchmarks.peer.Cluster;
+import io.balsa.benchmarks.peer.Leadership;
+import io.balsa.benchmarks.peer.Members;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Replies;
 import io.balsa.benchmarks.peer.Session;
@@ -24,11 +29,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Three nodes of SOFAJRaft. */
+/** The nodes of SOFAJRaft that run in this process: all three, or one. */
 final class JRaftCluster implements Cluster {
     private static final String GROUP = "benchmark";
     private static final int APPLY_BATCH = 256;
-    private static final int ELECTION_TIMEOUT_MS = 1000;
+    static final int ELECTION_TIMEOUT_MS = 1000;
     private static final int BOLT_QUEUE = 1 << 16;
 
     static {
@@ -64,6 +69,29 @@ final class JRaftCluster implements Cluster {
             cluster.close();
             throw e;
         }
+    }
+
+    static io.balsa.benchmarks.peer.Node startNode(Spec spec, Members members, int node) throws IOException {
+        JRaftCluster process = new JRaftCluster(spec, peersOf(members));
+        process.add(process.members.get(node));
+        return new Member(process, new Leadership());
+    }
+
+    /** Asks the nodes of other processes for their leader. */
+    static Session connect(Members members, Replies replies) {
+        CliService cli = RaftServiceFactory.createAndInitCliService(new CliOptions());
+        try {
+            PeerId leader = new PeerId();
+            Configuration all = new Configuration(peersOf(members));
+            Waiting.until("a leader", () -> cli.getLeader(GROUP, all, leader).isOk());
+            return new RemoteSession(leader.getEndpoint(), replies);
+        } finally {
+            cli.shutdown();
+        }
+    }
+
+    private static List<PeerId> peersOf(Members members) {
+        return members.addresses().stream().map(PeerId::parsePeer).toList();
     }
 
     private void add(PeerId member) throws IOException {
@@ -136,6 +164,30 @@ final class JRaftCluster implements Cluster {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
+        }
+    }
+
+    /** The only member that a process runs. */
+    private record Member(JRaftCluster process, Leadership leadership) implements io.balsa.benchmarks.peer.Node {
+        @Override
+        public boolean isReady() {
+            return process.nodes().map(Node::getLeaderId).anyMatch(leader -> leader != null && !leader.isEmpty());
+        }
+
+        @Override
+        public long leaderSinceNs() {
+            leadership.set(process.nodes().anyMatch(Node::isLeader));
+            return leadership.sinceNs();
+        }
+
+        @Override
+        public Tape tape() {
+            return process.tapes.getFirst();
+        }
+
+        @Override
+        public void close() {
+            process.close();
         }
     }
 }

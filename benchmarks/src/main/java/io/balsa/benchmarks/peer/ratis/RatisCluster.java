@@ -1,6 +1,9 @@
 package io.balsa.benchmarks.peer.ratis;
 
 import io.balsa.benchmarks.peer.Cluster;
+import io.balsa.benchmarks.peer.Leadership;
+import io.balsa.benchmarks.peer.Members;
+import io.balsa.benchmarks.peer.Node;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Replies;
 import io.balsa.benchmarks.peer.Session;
@@ -12,16 +15,23 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
+import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/** Three nodes of Apache Ratis. */
+/** The nodes of Apache Ratis that run in this process: all three, or one. */
 final class RatisCluster implements Cluster {
+    private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(0, 1));
+
     private final Spec spec;
     private final RaftGroup group;
     private final List<RaftServer> servers = new ArrayList<>();
@@ -33,14 +43,10 @@ final class RatisCluster implements Cluster {
     }
 
     static RatisCluster start(Spec spec) throws Exception {
-        List<RaftPeer> members = new ArrayList<>();
-        for (int port : FreePorts.udp(Spec.NODES)) {
-            members.add(RaftPeer.newBuilder()
-                    .setId(RaftPeerId.valueOf("node-" + members.size()))
-                    .setAddress("127.0.0.1:" + port)
-                    .build());
-        }
-        RatisCluster cluster = new RatisCluster(spec, RaftGroup.valueOf(RaftGroupId.randomId(), members));
+        List<RaftPeer> members = peersOf(FreePorts.udp(Spec.NODES).stream()
+                .map(port -> "127.0.0.1:" + port)
+                .toList());
+        RatisCluster cluster = new RatisCluster(spec, RaftGroup.valueOf(GROUP, members));
         try {
             for (RaftPeer member : members) {
                 cluster.add(member);
@@ -50,6 +56,42 @@ final class RatisCluster implements Cluster {
         } catch (RuntimeException | IOException e) {
             cluster.close();
             throw e;
+        }
+    }
+
+    static Node startNode(Spec spec, Members members, int node) throws IOException {
+        List<RaftPeer> peers = peersOf(members.addresses());
+        RatisCluster process = new RatisCluster(spec, RaftGroup.valueOf(GROUP, peers));
+        process.add(peers.get(node));
+        return new Member(process, new Leadership());
+    }
+
+    /** A first client finds the leader, so that no measured command is redirected. */
+    static Session connect(Spec spec, Members members, Replies replies) throws IOException {
+        List<RaftPeer> peers = peersOf(members.addresses());
+        RaftGroup group = RaftGroup.valueOf(GROUP, peers);
+        RaftPeerId leader;
+        try (RaftClient search =
+                RatisSettings.client(spec, group, peers.getFirst().getId())) {
+            leader = search.io().sendReadOnly(Message.EMPTY).getServerId();
+        }
+        return RatisSession.remote(RatisSettings.client(spec, group, leader), replies);
+    }
+
+    private static List<RaftPeer> peersOf(List<String> addresses) {
+        return IntStream.range(0, addresses.size())
+                .mapToObj(node -> RaftPeer.newBuilder()
+                        .setId(RaftPeerId.valueOf("node-" + node))
+                        .setAddress(addresses.get(node))
+                        .build())
+                .toList();
+    }
+
+    private boolean knowsLeader(RaftServer server) {
+        try {
+            return server.getDivision(GROUP).getInfo().getLeaderId() != null;
+        } catch (IOException e) {
+            return false;
         }
     }
 
@@ -102,6 +144,30 @@ final class RatisCluster implements Cluster {
     public void close() throws IOException {
         for (RaftServer server : servers) {
             server.close();
+        }
+    }
+
+    /** The only member that a process runs. */
+    private record Member(RatisCluster process, Leadership leadership) implements Node {
+        @Override
+        public boolean isReady() {
+            return process.knowsLeader(process.servers.getFirst());
+        }
+
+        @Override
+        public long leaderSinceNs() {
+            leadership.set(process.isLeader(process.servers.getFirst()));
+            return leadership.sinceNs();
+        }
+
+        @Override
+        public Tape tape() {
+            return process.tapes.getFirst();
+        }
+
+        @Override
+        public void close() {
+            CloseHelper.close(process);
         }
     }
 }

@@ -21,6 +21,11 @@ final class RatisMachine extends BaseStateMachine {
     }
 
     @Override
+    public CompletableFuture<Message> query(Message request) {
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         ByteString data = transaction.getLogEntry().getStateMachineLogEntry().getLogData();
         command.wrap(data.asReadOnlyByteBuffer());
