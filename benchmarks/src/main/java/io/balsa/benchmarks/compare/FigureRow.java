@@ -135,7 +135,7 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     @Override
     public int expectedS(Peer peer, int warmupS, int seconds) {
         return switch (part) {
-            case LEDGER -> 60 + 2 * warmupS + 3 * seconds;
+            case LEDGER -> 60 + 2 * warmupS + 3 * seconds + (isOurs(peer) ? warmupS + 2 * seconds : 0);
             case DEFAULT, PAGE_CACHE -> 6 + 3 * warmupS + 3 * seconds;
             case COLD -> 6 + seconds;
             case TYPED, TLS -> 6 + 3 * warmupS + seconds;

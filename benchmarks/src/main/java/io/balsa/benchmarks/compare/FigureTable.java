@@ -34,6 +34,8 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                 processor time of the leader, µs per transfer = leader, cpu us/command
                 of a follower = follower, cpu us/command
                 of the client = client, cpu us/command
+                transfers/s with futures instead of callbacks = with futures, commands/s
+                processor time of that client, µs per transfer = with futures, client, cpu us/command
                 p50 at 20,000/s, ms = no snapshot, p50 ms
                 p99 at 20,000/s, ms = no snapshot, p99 ms
                 longest latency at 20,000/s, ms = no snapshot, max ms

@@ -9,6 +9,7 @@ import io.balsa.benchmarks.command.Subject;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.DistributedPeer;
 import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.peer.balsa.TypedPeer;
 import io.balsa.benchmarks.process.Ground;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.PrintWriter;
@@ -75,7 +76,7 @@ public final class LedgerCommand extends MeasureCommand {
         String settings = ProcessCluster.settings(peer, spec);
         findings.remark(settings);
         try (ProcessCluster cluster = ProcessCluster.start(peer, spec, Ground.plain(spec.directory()))) {
-            new LedgerRun(options, cluster, findings).run();
+            new LedgerRun(options, cluster, findings).run(peer instanceof TypedPeer);
         } finally {
             Directories.delete(spec.directory());
         }

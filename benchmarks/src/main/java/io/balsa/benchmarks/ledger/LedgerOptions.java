@@ -24,8 +24,13 @@ final class LedgerOptions extends MeasureOptions {
 
     enum Scenario {
         FIGURES,
+        PEAK,
         FAULTS,
         ROLLING_RESTART;
+
+        boolean disrupts() {
+            return this == FAULTS || this == ROLLING_RESTART;
+        }
 
         String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -35,7 +40,8 @@ final class LedgerOptions extends MeasureOptions {
     @Option(
             names = "--scenario",
             paramLabel = "NAME",
-            description = "figures, or for Balsa alone faults or rolling-restart (default: figures).")
+            description = "figures; peak for only the rates and processor times; or for Balsa alone faults or"
+                    + " rolling-restart (default: figures).")
     private String scenario = Scenario.FIGURES.word();
 
     @Option(
@@ -96,7 +102,7 @@ final class LedgerOptions extends MeasureOptions {
         }
         Choice.of("kind of keys", keys, List.of("dense", "uuid"), Function.identity());
         peers().forEach(name -> Choice.of("peer", name, PEERS, Function.identity()));
-        if (scenario() != Scenario.FIGURES && peers().contains("aeron")) {
+        if (scenario().disrupts() && peers().contains("aeron")) {
             throw new IllegalArgumentException("--scenario " + scenario + " runs only Balsa; leave out --peers");
         }
         durabilities.forEach(name -> Choice.of("durability", name, DURABILITIES, Function.identity()));
@@ -115,7 +121,7 @@ final class LedgerOptions extends MeasureOptions {
         if (peers != null) {
             return peers;
         }
-        return scenario() == Scenario.FIGURES ? PEERS : List.of("balsa");
+        return scenario().disrupts() ? List.of("balsa") : PEERS;
     }
 
     static DistributedPeer peer(String name) {

@@ -13,6 +13,7 @@ import io.balsa.benchmarks.load.WarmUp;
 import io.balsa.benchmarks.peer.Accounts;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.peer.balsa.TypedPeer;
 import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.LedgerRequest;
 import io.balsa.benchmarks.process.ProcessCluster;
@@ -43,6 +44,8 @@ final class LedgerRun {
     private final Findings findings;
     private final Transfers transfers;
     private final Connector connector;
+    /** Those that were requested, or that a warm-up caused. */
+    private long expectedSnapshots;
 
     LedgerRun(LedgerOptions options, ProcessCluster cluster, Findings findings) {
         this.options = options;
@@ -52,24 +55,25 @@ final class LedgerRun {
         this.connector = transfers.over(replies -> cluster.connect(Place.REMOTE, replies));
     }
 
-    void run() throws Exception {
+    void run(boolean hasFutures) throws Exception {
         long firstTerm;
-        long earlierSnapshots;
         try (LoadClient client = new LoadClient(cluster, Accounts.COMMAND_BYTES, connector)) {
             openAccounts(client.sender());
             firstTerm = max(LedgerRequest.TERM);
-            warmUp(client);
-            earlierSnapshots = max(LedgerRequest.SNAPSHOTS);
+            if (options.scenario().disrupts()) {
+                client.run(PEAK, options.warmupS() * SECOND_NS);
+            } else {
+                findings.find(WarmUp.STILL_COMPILING, warmUp(client, options.warmupS()) ? 0 : 1);
+            }
             measurePeak(client);
         }
-        if (options.scenario() == LedgerOptions.Scenario.FIGURES) {
-            measureSnapshot();
-            long snapshots = max(LedgerRequest.SNAPSHOTS);
-            findings.find("snapshots", snapshots);
-            findings.find("automatic snapshots", snapshots - earlierSnapshots - 1);
-            measureRestart();
-        } else {
+        if (options.scenario().disrupts()) {
             measureDisruptions();
+        } else {
+            if (hasFutures) {
+                measureFutures();
+            }
+            measureFigures();
         }
         findings.find("elections", max(LedgerRequest.TERM) - firstTerm);
         findings.find("failed commands", transfers.failed());
@@ -79,22 +83,21 @@ final class LedgerRun {
     }
 
     /** Takes a first snapshot on the way, while that is cheap, so that the measured one runs compiled code. */
-    private void openAccounts(Sender sender) throws IOException {
+    private void openAccounts(Sender sender) throws IOException, InterruptedException {
         openUpTo(Math.min(transfers.opens(), OPENS_BEFORE_SNAPSHOT), sender);
         takeSnapshot(sender, KEEP_ALIVE);
         openUpTo(transfers.opens(), sender);
+        expectedSnapshots = max(LedgerRequest.SNAPSHOTS);
     }
 
     /** The figures begin after a snapshot, so that the log of a long warm-up causes none while they are measured. */
-    private void warmUp(LoadClient client) throws IOException, InterruptedException {
-        if (options.scenario() != LedgerOptions.Scenario.FIGURES) {
-            client.run(PEAK, options.warmupS() * SECOND_NS);
-            return;
-        }
-        boolean isWarm = WarmUp.run(cluster, client, List.of(PEAK), options.warmupS());
+    private boolean warmUp(LoadClient client, int warmupS) throws IOException, InterruptedException {
+        long before = max(LedgerRequest.SNAPSHOTS);
+        boolean isWarm = WarmUp.run(cluster, client, List.of(PEAK), warmupS);
         takeSnapshot(client.sender(), Pace.open(options.ratePerSec));
         client.run(PEAK, Math.ceilDiv(options.seconds(), 2) * SECOND_NS);
-        findings.find(WarmUp.STILL_COMPILING, isWarm ? 0 : 1);
+        expectedSnapshots += max(LedgerRequest.SNAPSHOTS) - before;
+        return isWarm;
     }
 
     private void takeSnapshot(Sender sender, Pace meanwhile) throws IOException {
@@ -121,7 +124,7 @@ final class LedgerRun {
     private void measurePeak(LoadClient client) throws IOException, InterruptedException {
         long failedBefore = transfers.failed();
         Measured peak = client.run(PEAK, options.seconds() * SECOND_NS);
-        double perSec = (peak.commands() - (transfers.failed() - failedBefore)) * 1e9 / peak.ns();
+        double perSec = succeededPerSec(peak, failedBefore);
         findings.find("commands/s", perSec);
         ProcessorTime time = peak.byProcess();
         if (time != null) {
@@ -131,6 +134,40 @@ final class LedgerRun {
         }
         if (perSec < options.ratePerSec) {
             findings.remark("CAUTION: --rate is above this, so the latencies measure a growing queue");
+        }
+    }
+
+    private double succeededPerSec(Measured peak, long failedBefore) {
+        return (peak.commands() - (transfers.failed() - failedBefore)) * 1e9 / peak.ns();
+    }
+
+    /** After the callbacks, whose compiled code would otherwise serve both forms. Only the client still has to warm up. */
+    private void measureFutures() throws Exception {
+        Connector futures = transfers.over(replies ->
+                TypedPeer.connectWithFutures(cluster.spec(), cluster.ground().members(), replies));
+        try (LoadClient client = new LoadClient(cluster, Accounts.COMMAND_BYTES, futures)) {
+            boolean isWarm = warmUp(client, Math.ceilDiv(options.warmupS(), 2));
+            findings.find("with futures, " + WarmUp.STILL_COMPILING, isWarm ? 0 : 1);
+            long failedBefore = transfers.failed();
+            Measured peak = client.run(PEAK, options.seconds() * SECOND_NS);
+            findings.find("with futures, commands/s", succeededPerSec(peak, failedBefore));
+            if (peak.byProcess() instanceof ProcessorTime time) {
+                findings.find("with futures, client, cpu us/command", time.clientUs());
+            }
+        }
+    }
+
+    private void measureFigures() throws IOException, InterruptedException {
+        boolean isComplete = options.scenario() == LedgerOptions.Scenario.FIGURES;
+        if (isComplete) {
+            measureSnapshot();
+            expectedSnapshots++;
+        }
+        long snapshots = max(LedgerRequest.SNAPSHOTS);
+        findings.find("snapshots", snapshots);
+        findings.find("automatic snapshots", snapshots - expectedSnapshots);
+        if (isComplete) {
+            measureRestart();
         }
     }
 

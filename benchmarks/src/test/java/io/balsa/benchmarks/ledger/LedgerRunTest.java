@@ -43,13 +43,25 @@ class LedgerRunTest {
                 .satisfies(run -> {
                     assertThat(run.values())
                             .containsEntry("replicas verified", 3.0)
-                            .containsEntry("snapshots", 3.0);
+                            .containsEntry("snapshots", peer.equals("balsa") ? 4.0 : 3.0)
+                            .containsEntry("automatic snapshots", 0.0);
+                    assertThat(run.values().containsKey("with futures, commands/s"))
+                            .isEqualTo(peer.equals("balsa"));
                     assertThat(run.values().get("client, cpu us/command")).isPositive();
                     assertThat(run.timeline().get("max us"))
                             .isNotEmpty()
                             .hasSameSizeAs(run.timeline().get("s"));
                 });
         assertThat(ProcessHandle.current().descendants()).isEmpty();
+    }
+
+    @Test
+    void thePeakIsMeasuredAloneInBothCallForms() throws Exception {
+        assertThat(run("--scenario peak --peers balsa"))
+                .containsKeys("commands/s", "client, cpu us/command")
+                .containsKeys("with futures, commands/s", "with futures, client, cpu us/command")
+                .containsEntry("replicas verified", 3.0)
+                .doesNotContainKeys("snapshot took, s", "restart, s");
     }
 
     @Test

@@ -115,10 +115,11 @@ public final class BalsaCluster implements Cluster {
     public Session connect(Place place, Replies replies) {
         if (place == Place.EMBEDDED) {
             return isTyped
-                    ? new TypedSession<>(TypedTape.PROTOCOL.client(leader()), TypedTape::command, () -> {}, replies)
+                    ? new TypedSession<>(
+                            TypedTape.PROTOCOL.client(leader()), TypedTape::command, true, () -> {}, replies)
                     : BalsaSession.embedded(leader(), profile(spec), replies);
         }
-        return isTyped ? remoteTyped(spec, addresses(), replies) : remote(spec, addresses(), replies);
+        return isTyped ? remoteTyped(spec, addresses(), true, replies) : remote(spec, addresses(), replies);
     }
 
     private List<String> addresses() {
@@ -147,15 +148,17 @@ public final class BalsaCluster implements Cluster {
         return client;
     }
 
-    static Session remoteTyped(Spec spec, List<String> addresses, Replies replies) {
+    static Session remoteTyped(Spec spec, List<String> addresses, boolean usesFutures, Replies replies) {
         RaftClient client = connected(client(spec, addresses).profile(profile(spec)));
         if (spec.hasNames()) {
             return new TypedSession<>(
-                    NamedLedger.PROTOCOL.client(client), NamedLedger::command, client::close, replies);
+                    NamedLedger.PROTOCOL.client(client), NamedLedger::command, usesFutures, client::close, replies);
         }
         return spec.accounts() > 0
-                ? new TypedSession<>(TypedLedger.PROTOCOL.client(client), TypedLedger::command, client::close, replies)
-                : new TypedSession<>(TypedTape.PROTOCOL.client(client), TypedTape::command, client::close, replies);
+                ? new TypedSession<>(
+                        TypedLedger.PROTOCOL.client(client), TypedLedger::command, usesFutures, client::close, replies)
+                : new TypedSession<>(
+                        TypedTape.PROTOCOL.client(client), TypedTape::command, usesFutures, client::close, replies);
     }
 
     @Override

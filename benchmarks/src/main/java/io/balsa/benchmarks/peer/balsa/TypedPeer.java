@@ -8,7 +8,7 @@ import io.balsa.benchmarks.peer.Session;
 import io.balsa.benchmarks.peer.Spec;
 import java.util.List;
 
-/** This engine through the typed layer: records in the binary codec, and a future for each command. */
+/** This engine through the typed layer: records in the binary codec, and a future for each command. The ledger has callbacks instead. */
 public final class TypedPeer extends BalsaPeer {
     @Override
     public String name() {
@@ -51,6 +51,11 @@ public final class TypedPeer extends BalsaPeer {
 
     @Override
     public Session connect(Spec spec, Members members, Replies replies) {
-        return BalsaCluster.remoteTyped(spec, members.addresses(), replies);
+        return BalsaCluster.remoteTyped(spec, members.addresses(), spec.accounts() == 0, replies);
+    }
+
+    /** As {@link #connect}, but with futures for a ledger too. */
+    public static Session connectWithFutures(Spec spec, Members members, Replies replies) {
+        return BalsaCluster.remoteTyped(spec, members.addresses(), true, replies);
     }
 }
