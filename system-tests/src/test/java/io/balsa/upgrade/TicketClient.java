@@ -1,0 +1,126 @@
+package io.balsa.upgrade;
+
+import static io.balsa.upgrade.TicketMember.TIMEOUT;
+
+import io.balsa.RaftClient;
+import io.balsa.RaftHostClient;
+import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.transport.aeron.AeronConfig;
+import io.balsa.typed.TypedClient;
+import io.balsa.typed.TypedOutcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/**
+ * Sends {@link Tickets} in small batches, in one session for each group. The arguments are its name, the cluster's name, the addresses, the
+ * transport's settings and, for hosts, the groups.
+ */
+final class TicketClient {
+    /** Stands for the group in a cluster of nodes. */
+    static final String NO_GROUP = "-";
+
+    private static final int IN_FLIGHT = 8;
+    private static final int PROGRESS = 3 * IN_FLIGHT;
+    private static final Duration PAUSE = Duration.ofMillis(100);
+    /** Short, so that some outcomes have to be asked for. */
+    private static final Duration CALL_TIMEOUT = Duration.ofMillis(500);
+
+    private final String name;
+    private final RaftClient client;
+    private final TypedClient<Tickets.Ticket, String, String> tickets;
+    private final RaftClient.Session session;
+    private final Thread thread = new Thread(this::write);
+    private volatile int acknowledged;
+    private volatile boolean isStopped;
+
+    private TicketClient(String name, RaftClient client) {
+        this.name = name;
+        this.client = client;
+        tickets = Tickets.PROTOCOL.client(client);
+        session = client.session(TIMEOUT).join();
+    }
+
+    public static void main(String[] args) {
+        AeronConfig transport = AeronConfig.of(args[3]);
+        RaftClient.Builder settings = RaftClient.builder(List.of(args[2].split(",")))
+                .cluster(args[1])
+                .submitTimeout(TIMEOUT)
+                .linkTimeouts(Duration.ofSeconds(2), Duration.ofMillis(100), Duration.ZERO)
+                .transport(() -> AeronClientTransport.open(transport));
+        Map<String, TicketClient> writers = new TreeMap<>();
+        List<String> groups = List.of(args).subList(4, args.length);
+        if (groups.isEmpty()) {
+            writers.put(
+                    NO_GROUP,
+                    new TicketClient(args[0], settings.sessionTimeout(TIMEOUT).start()));
+        } else {
+            RaftHostClient hosts = RaftHostClient.start(settings);
+            for (String group : groups) {
+                RaftClient client =
+                        hosts.group(group, each -> each.sessionTimeout(TIMEOUT)).join();
+                writers.put(group, new TicketClient(args[0], client));
+            }
+        }
+        writers.values().forEach(writer -> writer.thread.start());
+        Console.serve(words -> {
+            TicketClient writer = Objects.requireNonNull(writers.get(words[1]));
+            return words[0].equals("stop") ? writer.stop() : writer.awaitProgress();
+        });
+    }
+
+    private void write() {
+        for (int first = 0; !isStopped; first += IN_FLIGHT) {
+            List<Tickets.Ticket> batch = IntStream.range(first, first + IN_FLIGHT)
+                    .mapToObj(number -> new Tickets.Ticket(name, number))
+                    .toList();
+            var calls = batch.stream()
+                    .map(ticket -> tickets.submit(ticket, CALL_TIMEOUT))
+                    .toList();
+            for (int i = 0; i < IN_FLIGHT; i++) {
+                settle(batch.get(i), calls.get(i).join());
+            }
+            acknowledged = first + IN_FLIGHT;
+            LockSupport.parkNanos(PAUSE.toNanos());
+        }
+    }
+
+    /** Sends a ticket again only if the cluster says that it was not applied. */
+    private void settle(Tickets.Ticket ticket, TypedOutcome<String> first) {
+        TypedOutcome<String> outcome = first;
+        if (outcome instanceof TypedOutcome.Unknown<String> unknown) {
+            outcome = tickets.whatBecameOf(unknown, TIMEOUT).join();
+        }
+        if (outcome instanceof TypedOutcome.NotAppended) {
+            outcome = tickets.submitAndWait(ticket, TIMEOUT);
+        }
+        if (!(outcome instanceof TypedOutcome.Applied<String> applied
+                && applied.result().equals("1"))) {
+            throw new IllegalStateException(ticket + " was not applied exactly once: " + first + ", then " + outcome);
+        }
+    }
+
+    private int awaitProgress() {
+        int goal = acknowledged + PROGRESS;
+        while (acknowledged < goal) {
+            LockSupport.parkNanos(PAUSE.toNanos());
+        }
+        return acknowledged;
+    }
+
+    /** Returns the number of acknowledged tickets. */
+    private int stop() {
+        isStopped = true;
+        while (thread.isAlive()) {
+            LockSupport.parkNanos(PAUSE.toNanos());
+        }
+        if (!client.session(TIMEOUT).join().equals(session)) {
+            throw new IllegalStateException("the session " + session + " has ended");
+        }
+        return acknowledged;
+    }
+}
