@@ -1,11 +1,13 @@
 package io.balsa.simulator.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -43,8 +45,10 @@ class ModelCheck {
     @ParameterizedTest
     @MethodSource("refinementMutants")
     void stepThatBreaksARuleIsNotFollowed(Path configuration) throws IOException, InterruptedException {
-        Tlc.Verdict verdict = check("BalsaRefines", configuration);
-        assertThat(verdict.isStuck()).as(verdict.output()).isTrue();
+        check(
+                "BalsaRefines",
+                configuration,
+                verdict -> assertThat(verdict.isStuck()).as(verdict.output()).isTrue());
     }
 
     @ParameterizedTest
@@ -297,17 +301,26 @@ class ModelCheck {
 
     /** The number of states guards against a model that is safe because bounds or constants leave nothing to look at. */
     private void requireSafe(String module, Path configuration) throws IOException, InterruptedException {
-        Tlc.Verdict verdict = check(module, configuration);
-        assertThat(verdict.isClean()).as(verdict.output()).isTrue();
-        assertThat(verdict.distinctStates()).isEqualTo(Long.parseLong(expected(STATES, configuration)));
+        long states = Long.parseLong(expected(STATES, configuration));
+        check(module, configuration, verdict -> {
+            assertThat(verdict.isClean()).as(verdict.output()).isTrue();
+            assertThat(verdict.distinctStates()).isEqualTo(states);
+        });
     }
 
     private void requireCaught(String module, Path configuration) throws IOException, InterruptedException {
-        Tlc.Verdict verdict = check(module, configuration);
-        assertThat(verdict.violated()).as(verdict.output()).isEqualTo(expected(VIOLATED, configuration));
+        String invariant = expected(VIOLATED, configuration);
+        check(
+                module,
+                configuration,
+                verdict -> assertThat(verdict.violated()).as(verdict.output()).isEqualTo(invariant));
     }
 
-    private Tlc.Verdict check(String module, Path configuration) throws IOException, InterruptedException {
-        return new Tlc(scratch).check(module, configuration, Tlc.SPEC);
+    private void check(String module, Path configuration, Consumer<Tlc.Verdict> requirement)
+            throws IOException, InterruptedException {
+        PassedModels passed = PassedModels.ofProperties();
+        assumeFalse(passed.contains(module, configuration), "its files have not changed since it passed");
+        requirement.accept(new Tlc(scratch).check(module, configuration, Tlc.SPEC));
+        passed.add(module, configuration);
     }
 }
