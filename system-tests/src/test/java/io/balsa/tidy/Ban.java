@@ -66,7 +66,9 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
     private static boolean isLibrary(SourceFile source) {
         boolean isCommandLine =
                 source.packageName().endsWith(".cli") || source.packageName().equals("io.balsa.visualizer");
+        boolean redirectsTests = source.isTest() && source.path().endsWith("TestLog.java");
         return !isCommandLine
+                && !redirectsTests
                 && !source.module().equals("examples")
                 && !List.of("cli", "server", "system-tests").contains(source.module())
                 && !source.module().equals("benchmarks");
