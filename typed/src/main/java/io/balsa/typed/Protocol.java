@@ -10,6 +10,7 @@ import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.internal.platform.FailureLog;
 import io.balsa.typed.internal.binary.BinaryCodec;
+import io.balsa.typed.internal.binary.Flyweights;
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.model.Shapes;
 import io.balsa.typed.internal.model.SortOrder;
@@ -335,13 +336,16 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     }
 
     /** Reads a binary reply in place. */
-    TypedOutcome<R> decodeResult(long index, DirectBuffer result, int offset, int length) {
+    TypedOutcome<R> decodeResult(long index, DirectBuffer result, int offset, int length, @Nullable Flyweights reused) {
         if (!replies.isBinary(result, offset + 1, length - 1) || result.getByte(offset) != ACCEPTED) {
             return decodeResult(index, DualCodec.copy(result, offset, length));
         }
         try {
             return new TypedOutcome.Applied<>(
-                    index, replies.binary().decode(result, offset + 1, length - 1, Limits.STORED));
+                    index,
+                    reused == null
+                            ? replies.binary().decode(result, offset + 1, length - 1, Limits.STORED)
+                            : replies.binary().decode(result, offset + 1, length - 1, Limits.STORED, reused));
         } catch (RuntimeException e) {
             throw undecodable(index, e.getMessage(), e);
         }

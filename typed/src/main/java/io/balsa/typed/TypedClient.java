@@ -9,6 +9,7 @@ import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.internal.client.EncodedCalls;
 import io.balsa.typed.internal.binary.BinaryCodec;
+import io.balsa.typed.internal.binary.Flyweights;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +47,9 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     /** Null unless it writes the binary format to one of Balsa's own nodes, clients or streams. */
     private final @Nullable EncodedCalls<C> inPlace;
 
+    /** For the results of handlers. Null like {@link #inPlace}, because only Balsa's own classes are known to call them on one thread. */
+    private final @Nullable Flyweights onLoop;
+
     /** Most callers pass the same handler with every command. Immutable, so a race only costs another one. */
     private @Nullable Decoding lastDecoding;
 
@@ -55,6 +59,7 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         this.decode = protocol::decode;
         this.reportsRejections = cluster instanceof CommandStream stream && !stream.breakOnRejection();
         this.inPlace = protocol.commands.writesBinary ? EncodedCalls.of(cluster, new CommandEncoder()) : null;
+        this.onLoop = inPlace == null ? null : new Flyweights();
         if (inPlace != null) {
             var _ = protocol.commands.binary().plainTypes(); // reads class files, which a call on the loop must not
         }
@@ -296,7 +301,7 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             TypedOutcome<R> outcome;
             try {
-                outcome = protocol.decodeResult(index, result, offset, length);
+                outcome = protocol.decodeResult(index, result, offset, length, onLoop);
             } catch (IllegalArgumentException e) {
                 handler.onUndecodable(correlationId, index, e);
                 return;

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -11,6 +12,7 @@ import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.typed.internal.binary.Flyweights;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
 import java.util.List;
@@ -96,6 +98,22 @@ class AllocationTest {
 
         assertThat(bytesPer(() -> machine.apply(entry, result.reset()))).isLessThanOrEqualTo(command);
         assertThat(kept).isEqualTo(ORDER);
+    }
+
+    @Test
+    void theResultForAHandlerCostsOnlyItsOutcome() {
+        DirectBuffer result = new UnsafeBuffer(("+"
+                        + new String(
+                                Protocol.binary(Boolean.class, String.class, Boolean.class)
+                                        .encodeCommand(true),
+                                ISO_8859_1))
+                .getBytes(ISO_8859_1));
+        Flyweights reused = new Flyweights();
+        long outcome = bytesPer(() -> kept = new TypedOutcome.Applied<>(1, false));
+
+        assertThat(bytesPer(() -> kept = PROTOCOL.decodeResult(1, result, 0, result.capacity(), reused)))
+                .isLessThanOrEqualTo(outcome);
+        assertThat(kept).isEqualTo(new TypedOutcome.Applied<>(1, true));
     }
 
     /** The first rounds link method handles and fill pools. */

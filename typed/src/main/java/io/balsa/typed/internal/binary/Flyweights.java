@@ -5,7 +5,7 @@ import io.balsa.typed.internal.schema.Limits;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The input and output that a replica reuses for one command after another. One thread at a time. */
+/** The input and output that a replica or client reuses for one call after another. One thread at a time. */
 public final class Flyweights {
     private @Nullable Input input;
     private Output.@Nullable ToResult output;

@@ -72,6 +72,8 @@ final class Input {
         position = Objects.checkFromIndexSize(offset, length, bytes.capacity());
         end = offset + length;
         depth = 0;
+        marks = OrderMarks.NONE;
+        marksOfNextComponent = "";
         if (text == null) {
             text = new byte[TEXT_LENGTH];
         }
