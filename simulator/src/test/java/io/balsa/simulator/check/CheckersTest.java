@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.balsa.api.Membership;
 import io.balsa.api.RoleName;
 import io.balsa.codec.EntryType;
+import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
@@ -217,6 +218,30 @@ class CheckersTest {
         turn(one, RoleName.FOLLOWER, 1, 2);
         assertThatCode(() -> new RepairKeepsPromises(cluster).onStart(one, damaged(2, 1)))
                 .doesNotThrowAnyException();
+    }
+
+    @Test
+    void aDurableSnapshotKeepsThePromisesOfALogThatWasNotSyncedBehindIt() {
+        RepairKeepsPromises checker = new RepairKeepsPromises(cluster);
+        try (Simulation simulation = new Simulation(1)) {
+            simulation.await(simulation.client(simulation.leader().id()).propose(Registers.write(1, 1)));
+            simulation.advance(Duration.ofMillis(500));
+            // It stands for a node whose start has installed a snapshot, although its journal has recovered no entry.
+            Node started = simulation.node(3);
+            NodeView three = cluster.add(started);
+            long last = started.lastIndex();
+            assertThat(last).as("beyond the floor").isGreaterThan(1);
+            for (long index = 1; index <= last; index++) {
+                cluster.appended(three, entry(index, started.termAt(index), "a" + index), 10 * index);
+            }
+            three.journal().reach(10 * last);
+            assertThatCode(() -> checker.onStart(three, damaged(0, 1))).doesNotThrowAnyException();
+            assertThat(checker.count.judged()).isEqualTo(1);
+
+            cluster.appended(three, entry(last + 1, started.lastTerm(), "b"), 10 * (last + 1));
+            three.journal().reach(10 * (last + 1));
+            requireViolation("RepairKeepsPromises", () -> checker.onStart(three, damaged(0, 1)));
+        }
     }
 
     @Test

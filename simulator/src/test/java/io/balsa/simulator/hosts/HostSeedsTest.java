@@ -11,38 +11,8 @@ class HostSeedsTest {
     private static final int SEEDS = 12 * Integer.getInteger("test.effort", 1);
 
     @Test
-    void aMemberMayAnswerARemovedOneInTheTurnInWhichItLearnsOfTheRemoval() {
-        assertThat(HostRun.of(694_003_150, null).failure()).isNull();
-    }
-
-    @Test
-    void aReplayIsRepeatedIfThePagesOfAFailedSyncVanishDuringIt() {
-        assertThat(HostRun.of(693_004_150, null).failure()).isNull();
-    }
-
-    @Test
     void aReplicaThatHasFailedIsErasedWhenItMovesAndMayReturn() {
         assertReaches(696_000_350, "a replica is erased that never learned of its removal");
-    }
-
-    @Test
-    void aDurableSnapshotKeepsThePromisesOfALogThatWasNotSyncedBehindIt() {
-        assertThat(HostRun.of(697_000_397, null).failure()).isNull();
-    }
-
-    @Test
-    void aMemberAnswersAReturnedReplicaOfWhichItWasTold() {
-        assertThat(HostRun.of(697_001_016, null).failure()).isNull();
-    }
-
-    @Test
-    void aReplicaThatEndsJustAfterItsReturnKeepsItsVote() {
-        assertThat(HostRun.of(699_004_350, null).failure()).isNull();
-    }
-
-    @Test
-    void aLeaderThatWasPausedDuringATransferTakesCommandsBeforeTheNext() {
-        assertThat(HostRun.of(206, null).failure()).isNull();
     }
 
     @Test

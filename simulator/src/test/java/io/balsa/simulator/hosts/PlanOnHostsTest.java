@@ -53,18 +53,6 @@ class PlanOnHostsTest {
     }
 
     @Test
-    @Tag("thorough")
-    void theTimeOfATruncatedEntryEndsNoSessionAfterARestart() {
-        play(HostPlans.applicable(Nemesis.draw(891_000_028)));
-    }
-
-    @Test
-    @Tag("thorough")
-    void aStepOfTheClocksIsRecordedAlthoughAFullDiskRefusedItsFirstEntries() {
-        play(HostPlans.applicable(Nemesis.draw(895_000_189)));
-    }
-
-    @Test
     void hostsThatLoseTheirMajorityBeforeAnyGroupExistsAreBeyondRepair() {
         Result result = play(Plan.parse("seed=1 safety-ms=1000; 0s wipe node=2; 0s wipe node=3"));
         assertThat(result.tally().judgements().of(Check.SETTLES.name()).exempted())

@@ -2,7 +2,9 @@ package io.balsa.simulator.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.config.BalsaConfig;
 import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.internal.host.server.Shard;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.RecordJournal;
 import io.balsa.spi.EntryBatch;
@@ -12,6 +14,7 @@ import io.balsa.spi.Recovered;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The journal of a host on a simulated disk, without threads, through power cuts that hit its compaction, and on a full disk. */
@@ -90,6 +93,28 @@ class SharedJournalOnDiskTest implements SharedJournal.Events {
         assertThat(group.isReady(512)).isFalse();
         store.reserve().free();
         assertThat(group.isReady(512)).isTrue();
+    }
+
+    /** A replica that returns may end before its return is durable. */
+    @Test
+    void aRehearsedRecoveryFindsTheVoteOfAVacantGroup() {
+        BalsaConfig config = BalsaConfig.parse("""
+            balsa.cluster { name = shared, members = [{ id = 1, address = "simulated-1:7000" }] }
+            balsa.node { id = 1, address = "simulated-1:7000" }
+            """, "test");
+        SimJournalThreads threads = new SimJournalThreads(time, store, new DiskPace(chance), () -> {});
+        Journal underlying = new RecordJournal(store, Shard.identity(config), CONFIG, threads, () -> snapshots, true);
+        SharedJournal shared = SharedJournal.open(underlying, SETTINGS, threads::finishTasks);
+        shared.open(1).storeVote(3, 2);
+        settle(shared);
+        shared.vacate(1, Set.of());
+        settle(shared);
+        assertThat(shared.vacantGroups()).containsExactly(1);
+
+        assertThat(HostProcess.rehearse(store, config, CONFIG, 1).getFirst()).hasEntrySatisfying(1, recovered -> {
+            assertThat(recovered.term()).isEqualTo(3);
+            assertThat(recovered.votedFor()).isEqualTo(2);
+        });
     }
 
     /** Group 1 has one old entry, and group 2 a long log. Both are far below the limit. */
