@@ -131,11 +131,27 @@ final class Branch {
             return children[floor(head)] == null ? 1 : 0;
         }
         int at = density < 0 ? size >>> 1 : Math.max(0, Math.min(guess(head), size - 1));
-        return heads[at] + (children[at] == null ? 1 : 0) + (objects[at] == null ? 1 : 0);
+        return heads[at] + (children[at] == null ? 1 : 0);
     }
 
-    long touch(Key key) {
-        return touch(key.head(Math.min(prefixLength, key.length)));
+    /** It means nothing for a key without the prefix. */
+    long headOf(Key key) {
+        return key.head(Math.min(prefixLength, key.length));
+    }
+
+    /** Whether the heads are spread evenly enough to interpolate between them. */
+    boolean isEven() {
+        return density >= 0;
+    }
+
+    /** The position of a head among so many rows of a leaf, if they are spread evenly between its bounds. */
+    int guessRow(int slot, long head, int rows) {
+        if (slot == 0 || slot == size - 1) {
+            return rows / 2;
+        }
+        long low = head(slot) >> 1;
+        float share = ((head >> 1) - low) / ((head(slot + 1) >> 1) - low + 0.5f);
+        return Math.max(0, Math.min((int) (share * rows), rows - 1));
     }
 
     long head(int at) {

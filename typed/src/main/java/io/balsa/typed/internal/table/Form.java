@@ -43,6 +43,21 @@ interface Form {
         return false;
     }
 
+    /**
+     * Whether a value differs from a stored one only in its primitives, and is known to come back unchanged.
+     *
+     * @param old of the same class, as it was read from its bytes
+     * @param checks notes what the constructor does
+     */
+    default boolean canPatch(Object old, Object value, RowWriter checks) {
+        return false;
+    }
+
+    /** Replaces those primitives in place, and returns what the hash of the table gains. */
+    default long patch(byte[] bytes, int offset, Forms forms, Object value, long keyHash) {
+        throw new UnsupportedOperationException();
+    }
+
     default @Nullable Object readAt(byte[] bytes, int offset, Forms forms) {
         return read(new RowReader(bytes, offset, forms));
     }

@@ -248,7 +248,7 @@ final class Leaf {
     }
 
     /** The position of a numeric key if the keys are spread evenly. */
-    static int guess(byte[] leaf, long key) {
+    private static int guess(byte[] leaf, long key) {
         int last = size(leaf) - 1;
         long first = Bytes.getLong(leaf, HEADER) >> 1;
         long span = (head(leaf, last) >> 1) - first;
@@ -323,10 +323,30 @@ final class Leaf {
         return count;
     }
 
+    /** The same, by a scan from a position. */
+    static int countBelow(byte[] leaf, Key key, int guess) {
+        long head = key.head(Math.min(prefixLength(leaf), key.length));
+        int count = guess;
+        while (count < size(leaf) && Bytes.getLong(leaf, HEADER + count * SLOT) < head) {
+            count++;
+        }
+        while (count > 0 && Bytes.getLong(leaf, HEADER + (count - 1) * SLOT) >= head) {
+            count--;
+        }
+        return count;
+    }
+
     /** Loads the header and a slot, without waiting for the first. The result means nothing. */
     static int touchSlot(byte[] leaf, int at, int usualStride) {
         int offset = HEADER + at * usualStride;
         return offset + usualStride > leaf.length ? 0 : leaf[STRIDE] + leaf[offset] + leaf[offset + usualStride - 1];
+    }
+
+    /** Likewise for the slots on both sides of a position. */
+    static int touchAround(byte[] leaf, int at, int usualStride) {
+        int offset = HEADER + at * usualStride;
+        return leaf[Math.clamp(offset - 2 * SLOT, 0, leaf.length - 1)]
+                + leaf[Math.min(offset + 3 * SLOT, leaf.length - 1)];
     }
 
     /** Likewise for the slots that {@link #countBelow} reads first, in a leaf that is three quarters full. */

@@ -5,30 +5,27 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches one tree for many keys together, and keeps their positions for the commands that announced them. Each step runs for all keys, in a
+ * Searches one tree for many keys together, and keeps their {@linkplain Position positions} for the commands that announced them. Each step runs for all keys, in a
  * loop so short that the processor overlaps its cache misses. Java has no prefetch instruction, so the loops add up what they load.
- *
- * <p>A position is a number: the slots of the branches on the way down, and the row of the leaf at which the search goes on. So it outlasts
- * the copying of pages, and only an insertion or a removal makes it stale.
  */
 final class Lookahead {
-    static final long NO_POSITION = -1;
-
     /** Further keys are ignored. What so many load still fits the second-level cache. */
     private static final int CAPACITY = 256;
 
-    private static final int ROW_BITS = 7;
-    private static final int SLOT_BITS = 10;
-    private static final int SLOT_MASK = (1 << SLOT_BITS) - 1;
-
     private final Hints hints;
     private final int[] commands = new int[CAPACITY];
+    /** The numeric keys, or else the heads of the keys in their bottom branches. */
     private final long[] numbers = new long[CAPACITY];
     /** Reused, and so valid only until the next hints. */
     private final @Nullable Key[] keys = new Key[CAPACITY];
 
+    /** Without their rows. */
     private final long[] positions = new long[CAPACITY];
-    /** Only during a descent. Not arrays of bytes, because checking the class of a leaf would wait for it. */
+    /** In the end, the result of the search for a number. For another key, the number of rows with a lower head. */
+    private final int[] rows = new int[CAPACITY];
+    /** Only during a descent, like the leaves. */
+    private final @Nullable Branch[] parents = new Branch[CAPACITY];
+    /** Not arrays of bytes, because checking the class of a leaf would wait for it. */
     private final @Nullable Object[] leaves = new Object[CAPACITY];
 
     private final int[] starts = new int[CAPACITY];
@@ -98,103 +95,121 @@ final class Lookahead {
 
     void descend() {
         Tree searched = Objects.requireNonNull(tree);
-        if (searched.layout.hasNumericKeys) {
-            findLeavesOfNumbers(searched.root);
-            findRowsOfNumbers(searched.root, searched.layout);
+        Layout layout = searched.layout;
+        findParents(searched.root, layout.hasNumericKeys);
+        if (layout.hasNumericKeys) {
+            findNumbers(layout);
         } else {
-            findLeavesOfKeys(searched.root);
-            findRowsOfKeys(searched.root);
+            findKeys();
         }
+        if (!layout.packs) {
+            touchEntries();
+        }
+        Arrays.fill(parents, 0, count, null);
         Arrays.fill(leaves, 0, count, null);
         searched.lookahead = this;
     }
 
     /** The branches above the bottom ones are so few that they stay in the cache. */
-    private void findLeavesOfNumbers(Branch root) {
-        long sum = 0;
+    private void findParents(Branch root, boolean areNumbers) {
         for (int i = 0; i < count; i++) {
             long position = 0;
             Branch branch = root;
-            for (int shift = ROW_BITS + SLOT_BITS; !branch.isBottom; shift += SLOT_BITS) {
-                int slot = branch.floor(numbers[i]);
-                position |= (long) slot << shift;
+            for (int level = 0; !branch.isBottom; level++) {
+                int slot = areNumbers ? branch.floor(numbers[i]) : branch.floor(key(i));
+                position = Position.withBranch(position, level, slot);
                 branch = branch.branch(slot);
             }
             positions[i] = position;
-            sum += branch.touch(numbers[i]);
+            parents[i] = branch;
+            if (!areNumbers) {
+                numbers[i] = branch.headOf(key(i));
+            }
+        }
+        long sum = 0;
+        for (int i = 0; i < count; i++) {
+            sum += parent(i).touch(numbers[i]);
         }
         loaded += sum;
     }
 
-    private void findRowsOfNumbers(Branch root, Layout layout) {
+    private void findNumbers(Layout layout) {
         boolean areConsecutive = true;
         for (int i = 0; i < count; i++) {
-            Branch parent = parentAt(root, positions[i]);
+            Branch parent = parent(i);
             int slot = parent.floor(numbers[i]);
-            long guess = numbers[i] - parent.head(slot);
-            areConsecutive &= guess >= 0 && guess < Leaf.MAX_SIZE;
-            positions[i] |= (long) slot << ROW_BITS | (guess & (Leaf.MAX_SIZE - 1));
-            leaves[i] = parent.child(slot);
+            long row = numbers[i] - parent.head(slot);
+            areConsecutive &= row >= 0 && row < Leaf.MAX_SIZE;
+            rows[i] = (int) row;
+            enter(i, parent, slot);
         }
-        long sum = 0;
+        if (areConsecutive) {
+            touchSlots(layout.stride);
+        } else {
+            guessRows(layout.stride);
+        }
         for (int i = 0; i < count; i++) {
-            sum += Leaf.touchSlot(leaf(i), rowAt(positions[i]), layout.stride);
-        }
-        for (int i = 0; i < count && !areConsecutive; i++) {
-            int row = Leaf.guess(leaf(i), numbers[i]);
-            positions[i] += row - rowAt(positions[i]);
-            sum += Leaf.head(leaf(i), row);
-        }
-        loaded += sum;
-        if (!layout.packs) {
-            for (int i = 0; i < count; i++) {
-                int found = Leaf.searchFrom(leaf(i), numbers[i], rowAt(positions[i]));
-                positions[i] += (found < 0 ? ~found : found) - rowAt(positions[i]);
-            }
-            touchRows(root);
+            rows[i] = Leaf.searchFrom(leaf(i), numbers[i], rows[i]);
         }
     }
 
-    private void findLeavesOfKeys(Branch root) {
+    private void findKeys() {
+        boolean areEven = true;
         for (int i = 0; i < count; i++) {
-            long position = 0;
-            Branch branch = root;
-            for (int shift = ROW_BITS + SLOT_BITS; !branch.isBottom; shift += SLOT_BITS) {
-                int slot = branch.floor(key(i));
-                position |= (long) slot << shift;
-                branch = branch.branch(slot);
-            }
-            positions[i] = position;
+            Branch parent = parent(i);
+            areEven &= parent.isEven();
+            enter(i, parent, parent.floor(key(i)));
+        }
+        if (areEven) {
+            guessRows(Leaf.SLOT);
+        } else {
+            touchGroups();
+        }
+        for (int i = 0; i < count; i++) {
+            rows[i] = areEven ? Leaf.countBelow(leaf(i), key(i), rows[i]) : Leaf.countBelow(leaf(i), key(i));
+        }
+    }
+
+    private void enter(int i, Branch parent, int slot) {
+        positions[i] = Position.withSlot(positions[i], slot);
+        leaves[i] = parent.child(slot);
+    }
+
+    /** Interpolates between the bounds of each leaf. Memory delivers only so many lines at once, and this needs half as many as a search. */
+    private void guessRows(int stride) {
+        for (int i = 0; i < count; i++) {
+            rows[i] = Leaf.size(leaf(i));
+        }
+        for (int i = 0; i < count; i++) {
+            rows[i] = parent(i).guessRow(Position.slot(positions[i]), numbers[i], rows[i]);
         }
         long sum = 0;
         for (int i = 0; i < count; i++) {
-            sum += parentAt(root, positions[i]).touch(key(i));
-        }
-        for (int i = 0; i < count; i++) {
-            Branch parent = parentAt(root, positions[i]);
-            int slot = parent.floor(key(i));
-            positions[i] |= (long) slot << ROW_BITS;
-            leaves[i] = parent.child(slot);
+            sum += Leaf.touchAround(leaf(i), rows[i], stride);
         }
         loaded += sum;
     }
 
-    private void findRowsOfKeys(Branch root) {
+    private void touchSlots(int stride) {
+        long sum = 0;
+        for (int i = 0; i < count; i++) {
+            sum += Leaf.touchSlot(leaf(i), rows[i], stride);
+        }
+        loaded += sum;
+    }
+
+    private void touchGroups() {
         long sum = 0;
         for (int i = 0; i < count; i++) {
             sum += Leaf.touchGroups(leaf(i));
         }
-        for (int i = 0; i < count; i++) {
-            positions[i] |= Leaf.countBelow(leaf(i), key(i));
-        }
         loaded += sum;
-        touchRows(root);
     }
 
-    private void touchRows(Branch root) {
+    private void touchEntries() {
         boolean hasObjects = false;
         for (int i = 0; i < count; i++) {
-            int row = Math.min(rowAt(positions[i]), Leaf.size(leaf(i)) - 1);
+            int row = Math.min(nearRow(i), Leaf.size(leaf(i)) - 1);
             starts[i] = Leaf.entryOffset(leaf(i), row);
             ends[i] = Leaf.entryOffset(leaf(i), row - 1);
             hasObjects |= (Leaf.slotTag(leaf(i), row) & Forms.MAX_TAG) < Forms.LIST;
@@ -204,22 +219,21 @@ final class Lookahead {
             sum += leaf(i)[starts[i]] + leaf(i)[ends[i]];
         }
         for (int i = 0; i < count && hasObjects; i++) {
-            @Nullable Object[] objects = parentAt(root, positions[i]).objects(slotAt(positions[i]));
-            int row = rowAt(positions[i]);
-            sum += objects != null && row < objects.length && objects[row] instanceof Row.Pair ? 1 : 0;
+            @Nullable Object[] objects = parent(i).objects(Position.slot(positions[i]));
+            sum += objects != null && nearRow(i) < objects.length && objects[nearRow(i)] instanceof Row.Pair ? 1 : 0;
         }
         loaded += sum;
     }
 
-    /** The position of a key that the present command has announced, or else {@link #NO_POSITION}. */
+    /** The position of a key that the present command has announced, or else {@link Position#NONE}. */
     long positionOf(long key) {
         int command = hints.command();
         for (int i = firstOf(command); i < count && commands[i] == command; i++) {
             if (numbers[i] == key) {
-                return positions[i];
+                return Position.withRow(positions[i], rows[i]);
             }
         }
-        return NO_POSITION;
+        return Position.NONE;
     }
 
     /** Searches on from the position of a key, if the present command has announced it or an equal one. */
@@ -228,7 +242,7 @@ final class Lookahead {
         int command = hints.command();
         for (int i = firstOf(command); i < count && commands[i] == command; i++) {
             if (key(i).object == key) {
-                return searched.findFrom(positions[i], key(i));
+                return searched.findFrom(Position.withRow(positions[i], rows[i]), key(i));
             }
         }
         return findEqual(searched, searched.layout.encode(key), command);
@@ -237,7 +251,7 @@ final class Lookahead {
     private Cursor findEqual(Tree searched, Key key, int command) {
         for (int i = first; i < count && commands[i] == command && !key.isStopped; i++) {
             if (key.compareTo(key(i)) == 0) {
-                return searched.findFrom(positions[i], key);
+                return searched.findFrom(Position.withRow(positions[i], rows[i]), key);
             }
         }
         return searched.find(key);
@@ -250,28 +264,19 @@ final class Lookahead {
         return first;
     }
 
+    private int nearRow(int number) {
+        return rows[number] < 0 ? ~rows[number] : rows[number];
+    }
+
+    private Branch parent(int number) {
+        return Objects.requireNonNull(parents[number]);
+    }
+
     private byte[] leaf(int number) {
         return (byte[]) Objects.requireNonNull(leaves[number]);
     }
 
     private Key key(int number) {
         return Objects.requireNonNull(keys[number]);
-    }
-
-    /** The parent of a position's leaf. */
-    static Branch parentAt(Branch root, long position) {
-        Branch branch = root;
-        for (long slots = position >>> (ROW_BITS + SLOT_BITS); !branch.isBottom; slots >>>= SLOT_BITS) {
-            branch = branch.branch((int) slots & SLOT_MASK);
-        }
-        return branch;
-    }
-
-    static int slotAt(long position) {
-        return (int) (position >>> ROW_BITS) & SLOT_MASK;
-    }
-
-    static int rowAt(long position) {
-        return (int) position & ((1 << ROW_BITS) - 1);
     }
 }

@@ -11,11 +11,13 @@ import static java.lang.invoke.MethodType.methodType;
 import io.balsa.typed.internal.model.ClassFiles;
 import io.balsa.typed.internal.model.Records;
 import io.balsa.typed.internal.model.StoredNames;
+import io.balsa.typed.internal.schema.Scalar;
 import java.lang.constant.ConstantDescs;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
 import java.util.List;
 
 /** Makes the form of a record: its components in their order. Method handles compose their forms. */
@@ -31,6 +33,8 @@ final class RecordComposer {
     private static final MethodType OVERWRITER = WRITER.appendParameterTypes(byte[].class, int.class);
     private static final MethodHandle REPLACE = Records.method(
             LOOKUP, "replace", void.class, int.class, RowWriter.class, long.class, byte[].class, int.class);
+    private static final MethodType PATCHER = methodType(void.class, Patch.class, Object.class);
+    private static final MethodHandle DIFFERS = virtual(RowWriter.class, "expectDifference", void.class);
     private static final MethodHandle FROM_BITS = Records.method(LOOKUP, "fromBits", double.class, long.class);
     private static final MethodHandle SUM = Records.method(LOOKUP, "sum", int.class, int.class, int.class);
 
@@ -45,17 +49,56 @@ final class RecordComposer {
      * @param writer {@code (RowWriter, Object)void}
      * @param checker likewise: reports each component that the constructor would replace
      * @param overwriter {@code (RowWriter, Object, byte[], int)void}: checks a packed value, and then replaces its bytes
+     * @param comparer {@code (RowWriter, Object, Object)void}: checks a value, and reports each object in it that an old value lacks
+     * @param patcher {@code (Patch, Object)void}
      * @param reader {@code (RowReader)Object}, or {@code (byte[], int)Object} if it is packed
      * @param hasher likewise, returning a {@code long}
      */
     record Handles(
             List<Form> components,
             int packedLength,
+            long seed,
             MethodHandle writer,
             MethodHandle checker,
             MethodHandle overwriter,
+            MethodHandle comparer,
+            MethodHandle patcher,
             MethodHandle reader,
             MethodHandle hasher) {}
+
+    /**
+     * Replaces the primitives of a stored record in place, one component after another. The same pass hashes the record before and after, so a
+     * component that stays is not encoded again, and is hashed once.
+     */
+    static final class Patch {
+        private final RowReader in;
+        private long oldHash;
+        private long newHash;
+
+        Patch(RowReader in, long seed) {
+            this.in = in;
+            oldHash = seed;
+            newHash = seed;
+        }
+
+        void keep(Form form) {
+            long hash = form.hash(in);
+            oldHash = RowType.mixIn(oldHash, hash);
+            newHash = RowType.mixIn(newHash, hash);
+        }
+
+        void replace(long number, int width) {
+            int offset = in.offset;
+            oldHash = RowType.mixIn(oldHash, in.readNumber(width));
+            newHash = RowType.mixIn(newHash, number);
+            Bytes.replaceNumber(in.bytes, offset, number, width);
+        }
+
+        /** What the hash of the table gains. */
+        long difference(long keyHash) {
+            return RowType.hashOfRow(keyHash, newHash) - RowType.hashOfRow(keyHash, oldHash);
+        }
+    }
 
     private RecordComposer(Class<?> type, MethodHandle constructor) {
         types = constructor.type().parameterList();
@@ -68,12 +111,16 @@ final class RecordComposer {
 
     private Handles compose(List<MethodHandle> getters, MethodHandle constructor) {
         MethodHandle checker = composeChecker(getters, constructor);
+        boolean isPatchable = types.stream().allMatch(RecordComposer::isImmutable);
         return new Handles(
                 components,
                 packedLength,
+                seed,
                 composeWriter(getters),
                 checker,
                 packedLength > 0 ? composeOverwriter(getters, checker) : MethodHandles.empty(OVERWRITER),
+                isPatchable ? composeComparer(getters, checker) : dropArguments(DIFFERS, 1, Object.class, Object.class),
+                isPatchable ? composePatcher(getters) : MethodHandles.empty(PATCHER),
                 composeReader(constructor),
                 composeHasher());
     }
@@ -155,6 +202,42 @@ final class RecordComposer {
             composed = foldArguments(composed, replace);
         }
         return foldArguments(composed, checker);
+    }
+
+    /** Whether a component cannot have changed since it was read, as an array or a list that a constructor makes could. */
+    private static boolean isImmutable(Class<?> type) {
+        return type.isRecord()
+                ? Arrays.stream(type.getRecordComponents()).allMatch(each -> isImmutableScalar(each.getType()))
+                : isImmutableScalar(type);
+    }
+
+    private static boolean isImmutableScalar(Class<?> type) {
+        return type.isEnum() || (Scalar.of(type) != null && !type.isArray());
+    }
+
+    private MethodHandle composeComparer(List<MethodHandle> getters, MethodHandle checker) {
+        MethodHandle composed = dropArguments(checker, 2, Object.class);
+        MethodHandle expect = virtual(RowWriter.class, "expectEqual", void.class, Object.class, Object.class);
+        for (int i = 0; i < getters.size(); i++) {
+            if (!types.get(i).isPrimitive()) {
+                MethodHandle value = carried(getters.get(i));
+                composed = foldArguments(composed, filterArguments(expect, 1, value, value));
+            }
+        }
+        return composed;
+    }
+
+    private MethodHandle composePatcher(List<MethodHandle> getters) {
+        MethodHandle replace = virtual(Patch.class, "replace", void.class, long.class, int.class);
+        MethodHandle keep = virtual(Patch.class, "keep", void.class, Form.class);
+        MethodHandle composed = MethodHandles.empty(PATCHER);
+        for (int i = types.size() - 1; i >= 0; i--) {
+            MethodHandle step = types.get(i).isPrimitive()
+                    ? filterArguments(insertArguments(replace, 2, widthOf(i)), 1, carried(getters.get(i)))
+                    : insertArguments(keep, 1, components.get(i));
+            composed = foldArguments(composed, step);
+        }
+        return composed;
     }
 
     private MethodHandle composeReader(MethodHandle constructor) {

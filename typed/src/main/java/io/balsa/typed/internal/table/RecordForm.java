@@ -62,6 +62,30 @@ final class RecordForm implements Form {
     }
 
     @Override
+    public boolean canPatch(Object old, Object value, RowWriter checks) {
+        checks.needsCheck = false;
+        try {
+            HANDLES.comparer().invokeExact(checks, value, old);
+        } catch (RuntimeException rejectedByConstructor) {
+            return false;
+        } catch (Throwable e) {
+            throw Records.unchecked(e);
+        }
+        return !checks.needsCheck;
+    }
+
+    @Override
+    public long patch(byte[] bytes, int offset, Forms forms, Object value, long keyHash) {
+        var patch = new RecordComposer.Patch(new RowReader(bytes, offset, forms), HANDLES.seed());
+        try {
+            HANDLES.patcher().invokeExact(patch, value);
+        } catch (Throwable e) {
+            throw Records.unchecked(e);
+        }
+        return patch.difference(keyHash);
+    }
+
+    @Override
     public Object read(RowReader in) {
         try {
             return packedLength() > 0

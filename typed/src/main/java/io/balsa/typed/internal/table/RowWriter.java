@@ -215,6 +215,16 @@ public class RowWriter {
         needsCheck |= component != rebuilt;
     }
 
+    /** A caller of {@code put} has read its string earlier, and so has another object than the table's own read. */
+    @SuppressWarnings("ReferenceEquality")
+    final void expectEqual(@Nullable Object component, @Nullable Object old) {
+        needsCheck |= component != old && !(component instanceof String text && text.equals(old));
+    }
+
+    final void expectDifference() {
+        needsCheck = true;
+    }
+
     final void reserve(int count) {
         if (bytes.length < length + count + Bytes.PADDING) {
             bytes = Arrays.copyOf(bytes, Math.max(2 * length, length + count) + Bytes.PADDING);

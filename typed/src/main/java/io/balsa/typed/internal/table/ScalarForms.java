@@ -71,6 +71,19 @@ final class ScalarForms {
             return true;
         }
 
+        @Override
+        public boolean canPatch(Object old, Object value, RowWriter checks) {
+            return true;
+        }
+
+        @Override
+        public long patch(byte[] bytes, int offset, Forms forms, Object value, long keyHash) {
+            long old = Bytes.getNumber(bytes, offset, packedLength);
+            long number = unbox(value);
+            Bytes.replaceNumber(bytes, offset, number, packedLength);
+            return RowType.hashOfRow(keyHash, number) - RowType.hashOfRow(keyHash, old);
+        }
+
         private static long unbox(Object value) {
             if (value instanceof Long number) {
                 return number;

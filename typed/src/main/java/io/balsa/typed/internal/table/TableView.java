@@ -117,7 +117,7 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
         requireInRange(key);
         Cursor found = tree.find(key);
         V old = found.isFound() ? (V) found.value() : null;
-        tree.store(found, key, value);
+        tree.store(found, key, old, value);
         return old;
     }
 
@@ -144,10 +144,9 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         Cursor found = tree.find(key);
-        int modifications = tree.modifications;
-        int copies = tree.copies;
-        V value = function.apply(key, valueAt(found, key));
-        return update(found, key, value, modifications, copies);
+        long version = tree.version();
+        V old = valueAt(found, key);
+        return update(found, key, old, function.apply(key, old), version);
     }
 
     @Override
@@ -155,31 +154,28 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
         Objects.requireNonNull(function);
         Objects.requireNonNull(value);
         Cursor found = tree.find(key);
-        int modifications = tree.modifications;
-        int copies = tree.copies;
+        long version = tree.version();
         V old = valueAt(found, key);
-        return update(found, key, old == null ? value : function.apply(old, value), modifications, copies);
+        return update(found, key, old, old == null ? value : function.apply(old, value), version);
     }
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
         Cursor found = tree.find(key);
-        int modifications = tree.modifications;
-        int copies = tree.copies;
+        long version = tree.version();
         V old = valueAt(found, key);
-        return old == null ? null : update(found, key, function.apply(key, old), modifications, copies);
+        return old == null ? null : update(found, key, old, function.apply(key, old), version);
     }
 
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
         Cursor found = tree.find(key);
-        int modifications = tree.modifications;
-        int copies = tree.copies;
+        long version = tree.version();
         V old = valueAt(found, key);
         V value = old == null ? function.apply(key) : null;
-        return value == null ? old : update(found, key, value, modifications, copies);
+        return value == null ? old : update(found, key, null, value, version);
     }
 
     private @Nullable V valueAt(Cursor found, K key) {
@@ -190,23 +186,26 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
      * Applies the result of a function, which may have replaced values, but must not have moved rows. Returns the value as it is stored, so
      * that adding to a returned list fails instead of being lost.
      */
-    private @Nullable V update(Cursor found, K key, @Nullable V value, int modifications, int copies) {
-        if (tree.modifications != modifications) {
-            throw movedRows();
-        }
-        if (tree.copies != copies) {
-            found.refresh(tree.layout.encode(key));
+    private @Nullable V update(Cursor found, K key, @Nullable V old, @Nullable V value, long version) {
+        boolean hasWritten = tree.version() != version;
+        if (hasWritten) {
+            catchUp(found, key, version);
         }
         if (value == null) {
             removeIfFound(found, key);
             return null;
         }
         requireInRange(key);
-        return (V) tree.store(found, key, value);
+        return (V) tree.store(found, key, hasWritten ? null : old, value);
     }
 
-    private static ConcurrentModificationException movedRows() {
-        return new ConcurrentModificationException("the function added or removed a row of the same Table");
+    private void catchUp(Cursor found, K key, long version) {
+        if (tree.hasMovedRowsSince(version)) {
+            throw new ConcurrentModificationException("the function added or removed a row of the same Table");
+        }
+        if (tree.size > 0) {
+            found.refresh(tree.layout.encode(key));
+        }
     }
 
     private void removeIfFound(Cursor found, K key) {

@@ -45,6 +45,8 @@ final class Tree {
     int modifications;
     /** Counts the times that a leaf was replaced by another array. */
     int copies;
+    /** Counts the calls of {@link #store}. */
+    private int stores;
     /** While there are fewer rows, only numeric keys and their primitives become bytes. */
     int smallSize = SMALL_SIZE;
 
@@ -144,7 +146,8 @@ final class Tree {
 
     /** Replicas run different hints, so a write in one would make them diverge. */
     private void refuseInHint() {
-        if (Hints.areRunning() && !isMadeInHint) {
+        // A tree gets its positions after the hints, and loses them before the next.
+        if (lookahead == null && Hints.areRunning() && !isMadeInHint) {
             throw new UnsupportedOperationException("a Table cannot be changed in prefetch(): change it in apply()");
         }
     }
@@ -221,38 +224,36 @@ final class Tree {
     }
 
     private Cursor findNumber(long key) {
-        long position = announcedPosition(key);
-        Branch parent = position < 0 ? parentFor(key) : Lookahead.parentAt(root, position);
-        int slot = position < 0 ? parent.floor(key) : Lookahead.slotAt(position);
-        // One allocation for both ways, which the JIT can then leave out.
-        return new Cursor(this, parent, slot, parent.leaf(slot), searchNumber(parent, slot, key, position));
+        long position = locate(key);
+        Branch parent = Position.parent(root, position);
+        int slot = Position.slot(position);
+        return new Cursor(this, parent, slot, parent.leaf(slot), Position.row(position));
     }
 
-    private long announcedPosition(long key) {
-        return lookahead instanceof Lookahead ahead && ahead.isValidFor(this)
-                ? ahead.positionOf(key)
-                : Lookahead.NO_POSITION;
-    }
-
-    private Branch parentFor(long key) {
-        Branch branch = root;
-        while (!branch.isBottom) {
-            branch = branch.branch(branch.floor(key));
+    /** Returns a position and no cursor, so that the JIT can leave the cursor out even though it does not inline this. */
+    private long locate(long key) {
+        long position =
+                lookahead instanceof Lookahead ahead && ahead.isValidFor(this) ? ahead.positionOf(key) : Position.NONE;
+        if (position != Position.NONE) {
+            return position;
         }
-        return branch;
-    }
-
-    private int searchNumber(Branch parent, int slot, long key, long position) {
-        return position < 0
-                ? Leaf.search(parent.leaf(slot), key, parent.head(slot), layout.stride)
-                : Leaf.searchFrom(parent.leaf(slot), key, Lookahead.rowAt(position));
+        position = 0;
+        Branch branch = root;
+        for (int level = 0; !branch.isBottom; level++) {
+            int slot = branch.floor(key);
+            position = Position.withBranch(position, level, slot);
+            branch = branch.branch(slot);
+        }
+        int slot = branch.floor(key);
+        int at = Leaf.search(branch.leaf(slot), key, branch.head(slot), layout.stride);
+        return Position.withRow(Position.withSlot(position, slot), at);
     }
 
     /** Completes the search that the {@link Lookahead} has begun. */
     Cursor findFrom(long position, Key key) {
-        Branch parent = Lookahead.parentAt(root, position);
-        int slot = Lookahead.slotAt(position);
-        int at = Leaf.searchFrom(parent, slot, key, Lookahead.rowAt(position));
+        Branch parent = Position.parent(root, position);
+        int slot = Position.slot(position);
+        int at = Leaf.searchFrom(parent, slot, key, Position.row(position));
         Cursor cursor = new Cursor(this, parent, slot, parent.leaf(slot), at);
         cursor.searched = key;
         return cursor;
@@ -285,16 +286,48 @@ final class Tree {
                 : Leaf.search(parent, slot, key);
     }
 
-    /** Inserts or replaces the row at the result of a search. Returns the value as it is stored. No row changes if the value is refused. */
+    /** Changes with every write. */
+    long version() {
+        return (long) modifications << Integer.SIZE | Integer.toUnsignedLong(stores);
+    }
+
+    boolean hasMovedRowsSince(long version) {
+        return modifications != (int) (version >> Integer.SIZE);
+    }
+
+    /**
+     * Inserts or replaces the row at the result of a search. Returns the value as it is stored. No row changes if the value is refused.
+     *
+     * @param old the row's present value as it was read; null if it is not known
+     */
     @Nullable
-    Object store(Cursor found, Object key, @Nullable Object value) {
+    Object store(Cursor found, Object key, @Nullable Object old, @Nullable Object value) {
         refuseInHint();
+        stores++;
         if (!found.isFound()) {
             return add(found.copy(), key, value);
         }
         return value != null && isPackable(found.leaf, value) && overwrite(found.leaf, found.at, value)
                 ? value
-                : replace(found.copy(), value);
+                : update(found.copy(), old, value);
+    }
+
+    private @Nullable Object update(Cursor found, @Nullable Object old, @Nullable Object value) {
+        return old != null && value != null && patch(found, old, value) ? value : replace(found, value);
+    }
+
+    /** The short way for a leaf that is not packed, if only primitives change. */
+    private boolean patch(Cursor found, Object old, Object value) {
+        if (old.getClass() != value.getClass() || Leaf.isPacked(found.leaf) || isShared(found.leaf)) {
+            return false;
+        }
+        Forms forms = forms();
+        Form form = forms.get(Leaf.slotTag(found.leaf, found.at) & Forms.MAX_TAG);
+        if (!form.canPatch(old, value, encoder.out)) {
+            return false;
+        }
+        hash += form.patch(found.leaf, found.valueOffset(), forms, value, found.keyHash());
+        return true;
     }
 
     /** Whether a row can take the short way, into a packed leaf that is writable. */
