@@ -224,29 +224,32 @@ final class Tree {
     }
 
     private Cursor findNumber(long key) {
-        long position = locate(key);
-        Branch parent = Position.parent(root, position);
-        int slot = Position.slot(position);
-        return new Cursor(this, parent, slot, parent.leaf(slot), Position.row(position));
+        long position = lookahead == null ? Position.NONE : announcedPosition(key);
+        boolean isKnown = position != Position.NONE;
+        Branch parent = isKnown ? Position.parent(root, position) : parentFor(key);
+        int slot = isKnown ? Position.slot(position) : parent.floor(key);
+        return cursorAt(parent, slot, key, position);
     }
 
-    /** Returns a position and no cursor, so that the JIT can leave the cursor out even though it does not inline this. */
-    private long locate(long key) {
-        long position =
-                lookahead instanceof Lookahead ahead && ahead.isValidFor(this) ? ahead.positionOf(key) : Position.NONE;
-        if (position != Position.NONE) {
-            return position;
-        }
-        position = 0;
+    /** One allocation for both ways, which the JIT can then leave out. */
+    private Cursor cursorAt(Branch parent, int slot, long key, long position) {
+        byte[] leaf = parent.leaf(slot);
+        int at = position == Position.NONE
+                ? Leaf.search(leaf, key, parent.head(slot), layout.stride)
+                : Position.row(position);
+        return new Cursor(this, parent, slot, leaf, at);
+    }
+
+    private long announcedPosition(long key) {
+        return lookahead instanceof Lookahead ahead && ahead.isValidFor(this) ? ahead.positionOf(key) : Position.NONE;
+    }
+
+    private Branch parentFor(long key) {
         Branch branch = root;
-        for (int level = 0; !branch.isBottom; level++) {
-            int slot = branch.floor(key);
-            position = Position.withBranch(position, level, slot);
-            branch = branch.branch(slot);
+        while (!branch.isBottom) {
+            branch = branch.branch(branch.floor(key));
         }
-        int slot = branch.floor(key);
-        int at = Leaf.search(branch.leaf(slot), key, branch.head(slot), layout.stride);
-        return Position.withRow(Position.withSlot(position, slot), at);
+        return branch;
     }
 
     /** Completes the search that the {@link Lookahead} has begun. */
