@@ -3,6 +3,8 @@ package io.balsa.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.typed.internal.table.Shapes;
+import java.io.InputStream;
+import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,24 @@ class TableContentTest {
     }
 
     record Labelled(Caseless label, byte[] content) {}
+
+    /** As under the source launcher, where a class has no file. */
+    @Test
+    void aRowWhoseClassFileCannotBeReadIsComparedByContent() throws Exception {
+        byte[] code;
+        try (InputStream in = File.class.getResourceAsStream("TableContentTest$File.class")) {
+            code = Objects.requireNonNull(in).readAllBytes();
+        }
+        Constructor<?> row = new ClassLoader() {
+            final Class<?> type = defineClass(File.class.getName(), code, 0, code.length);
+        }.type.getDeclaredConstructor(String.class, byte[].class);
+        row.setAccessible(true);
+        Table<Long, Object> table = new Table<>(Map.of(1L, row.newInstance("a", new byte[] {1})));
+
+        assertThat(table.values().removeAll(List.of(row.newInstance("a", new byte[] {1}))))
+                .isTrue();
+        assertThat(table).isEmpty();
+    }
 
     record Case(Supplier<Table<Long, Object>> tables, IntFunction<Object> rows) {
         Table<Long, Object> table() {

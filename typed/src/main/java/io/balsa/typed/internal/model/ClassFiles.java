@@ -58,13 +58,22 @@ public final class ClassFiles {
                         List.of("load 0", "GETFIELD " + each.getName(), "return")));
     }
 
-    /** Whether {@code equals} is the one that the compiler generates. */
+    /** Whether {@code equals} is the one that the compiler generates. Without a class file, a final one is taken for it. */
     public static boolean hasPlainEquals(Class<?> record) {
-        return hasCode(
-                methodsOf(record),
-                "equals",
-                MethodType.methodType(boolean.class, Object.class),
-                List.of("load 0", "load 1", "INVOKEDYNAMIC", "return"));
+        boolean isFinal;
+        try {
+            isFinal = record.getMethod("equals", Object.class).accessFlags().contains(AccessFlag.FINAL);
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException(e);
+        }
+        List<MethodModel> methods = isFinal ? methodsOf(record) : List.of();
+        return methods.isEmpty()
+                ? isFinal
+                : hasCode(
+                        methods,
+                        "equals",
+                        MethodType.methodType(boolean.class, Object.class),
+                        List.of("load 0", "load 1", "INVOKEDYNAMIC", "return"));
     }
 
     private static boolean hasCode(List<MethodModel> methods, String name, MethodType type, List<String> expected) {
