@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.table;
 
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,11 @@ final class Lookahead {
     private final int[] starts = new int[CAPACITY];
     private final int[] ends = new int[CAPACITY];
 
+    /** Until the descent. */
     private @Nullable Tree tree;
+    /** Afterwards. The commands may never be applied, and their hints must not keep a discarded state alive. */
+    private WeakReference<@Nullable Tree> descended = new WeakReference<>(null);
+
     private @Nullable Thread thread;
     private int modifications;
     private int count;
@@ -53,8 +58,11 @@ final class Lookahead {
     }
 
     void detach() {
-        Objects.requireNonNull(tree).lookahead = null;
+        if (descended.get() instanceof Tree searched && searched.lookahead == this) {
+            searched.lookahead = null;
+        }
         tree = null;
+        thread = null;
         for (int i = 0; i < count && keys[i] != null; i++) {
             key(i).object = null;
         }
@@ -69,7 +77,9 @@ final class Lookahead {
     /** Other threads may share the reads of a tree, and must not use these positions. */
     @SuppressWarnings("ReferenceEquality")
     boolean isValidFor(Tree searched) {
-        return thread == Thread.currentThread() && tree == searched && modifications == searched.modifications;
+        return thread == Thread.currentThread()
+                && descended.refersTo(searched)
+                && modifications == searched.modifications;
     }
 
     void addNumber(long key) {
@@ -107,6 +117,8 @@ final class Lookahead {
         }
         Arrays.fill(parents, 0, count, null);
         Arrays.fill(leaves, 0, count, null);
+        descended = descended.refersTo(searched) ? descended : new WeakReference<>(searched);
+        tree = null;
         searched.lookahead = this;
     }
 

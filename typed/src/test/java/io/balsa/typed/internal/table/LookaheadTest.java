@@ -8,6 +8,7 @@ import io.balsa.typed.Table;
 import io.balsa.typed.internal.table.Shapes.Keys;
 import io.balsa.typed.internal.table.Shapes.Rows;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +79,27 @@ class LookaheadTest {
             }
         }
         assertThat(List.copyOf(table.entrySet())).isEqualTo(List.copyOf(plain.entrySet()));
+    }
+
+    /** Commands that are never applied leave their hints behind, and a node discards its state to make room for a snapshot. */
+    @Test
+    void hintsDoNotKeepATableAlive() {
+        WeakReference<Tree> tree = announcedTree();
+        Awaitility.await().until(() -> {
+            System.gc();
+            return tree.refersTo(null);
+        });
+        hints.clear();
+    }
+
+    private WeakReference<Tree> announcedTree() {
+        Table<Object, Object> discarded = Shapes.flatTable();
+        IntStream.range(0, 400).forEach(number -> discarded.put((long) number, number));
+        hints.begin();
+        discarded.prefetch(7L);
+        hints.end();
+        assertThat(Tables.treeOf(discarded).lookahead).isNotNull();
+        return new WeakReference<>(Tables.treeOf(discarded));
     }
 
     private interface Announcer {
