@@ -2,8 +2,8 @@ package io.balsa.internal.client;
 
 import static io.balsa.internal.client.CallBuffer.USUAL_BATCH_LENGTH;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +25,7 @@ final class RequestPool {
     /** Requests that were no commands. Their buffers are short, and reads may wait for long. */
     private final Stack otherCalls = new Stack();
 
-    /** Requests whose buffers exceeded a limit. On top of the others, each would be taken first, grow, and exceed the limit again. */
-    private final Stack emptied = new Stack();
-
-    private final long limitBytes;
+    private final int limitBytes;
     private final Runnable wake;
     private final MutableLong heldBytes;
 
@@ -42,16 +39,19 @@ final class RequestPool {
     /** An empty request for a call of that kind and length. Under the lock. */
     Request take(int kind, int length) {
         Request request = stackFor(kind, length > USUAL_BATCH_LENGTH).pop();
-        request = request == null ? emptied.pop() : request;
         return request == null ? new Request(wake, heldBytes) : request;
     }
 
-    /** Ends a request and keeps it. Loop thread, or under the lock. */
+    /** Ends a request, and keeps it within the limit. Loop thread, or under the lock. */
     void recycle(Request request) {
         Stack stack = stackFor(request.kind(), request.bytes().capacity() > 2 * USUAL_BATCH_LENGTH);
-        boolean keepsMemory = stack.bytes.get() + request.retainedBytes() <= limitBytes;
+        boolean keepsMemory = (long) stack.bytes + request.retainedBytes() <= limitBytes;
         request.onEnded(keepsMemory);
-        (keepsMemory ? stack : emptied).push(request);
+        // Without its buffers it would be taken first, grow, and exceed the limit again, while the others lie unused
+        // below it.
+        if (keepsMemory) {
+            stack.push(request);
+        }
     }
 
     /** Leaves all requests to the garbage collector. Loop thread, under the lock. */
@@ -59,7 +59,6 @@ final class RequestPool {
         batches.clear();
         longCalls.clear();
         otherCalls.clear();
-        emptied.clear();
     }
 
     private Stack stackFor(int kind, boolean isLong) {
@@ -69,34 +68,39 @@ final class RequestPool {
         return kind == CallKinds.SUBMIT || kind == CallKinds.PLAIN ? batches : otherCalls;
     }
 
-    /** The request that came back last is taken first, because its memory is still in the cache. */
+    /** The request that came back last is taken first, because its memory is still in the cache. Every idle group of a host has three. */
     private static final class Stack {
-        private final AtomicReference<@Nullable Request> top = new AtomicReference<>();
-        private final AtomicLong bytes = new AtomicLong();
+        private static final AtomicReferenceFieldUpdater<Stack, @Nullable Request> TOP =
+                AtomicReferenceFieldUpdater.newUpdater(Stack.class, Request.class, "top");
+        private static final AtomicIntegerFieldUpdater<Stack> BYTES =
+                AtomicIntegerFieldUpdater.newUpdater(Stack.class, "bytes");
+
+        private volatile @Nullable Request top;
+        private volatile int bytes;
 
         void push(Request request) {
-            bytes.addAndGet(request.retainedBytes());
+            BYTES.addAndGet(this, request.retainedBytes());
             do {
-                request.next = top.get();
-            } while (!top.compareAndSet(request.next, request));
+                request.next = top;
+            } while (!TOP.compareAndSet(this, request.next, request));
         }
 
         @Nullable
         Request pop() {
             Request request;
             do {
-                request = top.get();
-            } while (request != null && !top.compareAndSet(request, request.next));
+                request = top;
+            } while (request != null && !TOP.compareAndSet(this, request, request.next));
             if (request != null) {
                 request.next = null;
-                bytes.addAndGet(-request.retainedBytes());
+                BYTES.addAndGet(this, -request.retainedBytes());
             }
             return request;
         }
 
         void clear() {
-            top.set(null);
-            bytes.set(0);
+            top = null;
+            bytes = 0;
         }
     }
 }

@@ -333,6 +333,7 @@ public final class GuardedStateMachine {
     /** Between turns: gives up memory that is not in use. */
     public void releaseBuffers() {
         results.releaseBuffers();
+        preview.releaseBuffers();
         BoundedBuffer.unwrap(payload);
         block.clear();
         retained.clear();

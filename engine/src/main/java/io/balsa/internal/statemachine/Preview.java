@@ -8,6 +8,7 @@ import io.balsa.spi.CommandBatch;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shows a state machine the next commands of a batch, each at most once. It never looks beyond the entry, so no timer, session event or
@@ -20,14 +21,16 @@ final class Preview implements Iterator<Command> {
     private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
 
     private final CommandBatch commands;
-    private final CommandBatch start = new CommandBatch();
     private final UnsafeBuffer payload;
     private final Command command;
+
+    /** Where the batch was before a preview. Null while the loop is idle. */
+    private @Nullable CommandBatch start;
 
     /** Commands that were offered and are not applied yet. */
     private int ahead;
     /** Commands that the state machine may still take in this call. */
-    private int left;
+    private short left;
 
     private boolean hasFailed;
 
@@ -50,9 +53,11 @@ final class Preview implements Iterator<Command> {
 
     /** Offers the commands after the present position of the batch, and then returns to it. */
     void show(StateMachine stateMachine, int remaining) {
-        left = Math.min(remaining, MAX_COMMANDS);
+        left = (short) Math.min(remaining, MAX_COMMANDS);
         ahead = left - 1;
-        start.moveTo(commands);
+        CommandBatch position = start == null ? new CommandBatch() : start;
+        start = position;
+        position.moveTo(commands);
         try {
             stateMachine.preview(this);
         } catch (Throwable e) {
@@ -60,8 +65,12 @@ final class Preview implements Iterator<Command> {
             logOnce(e);
         } finally {
             left = 0;
-            commands.moveTo(start);
+            commands.moveTo(position);
         }
+    }
+
+    void releaseBuffers() {
+        start = null;
     }
 
     private void logOnce(Throwable failure) {
