@@ -13,7 +13,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.balsa.codec"
                    id="8112"
-                   version="15"
+                   version="16"
                    semanticVersion="1.0"
                    description="Balsa Raft protocol"
                    byteOrder="littleEndian">
@@ -66,9 +66,9 @@
         <enum name="EntryType" encodingType="uint8">
             <validValue name="NO_OP" description="Opens a leader's term, or brings a time that a timer waits for">1</validValue>
             <validValue name="COMMAND" description="For the state machine">2</validValue>
-            <validValue name="CONFIGURATION" description="Payload is the template `configuration`">3</validValue>
+            <validValue name="CONFIGURATION" description="Payload is the template `configuration`. At index 1, `sequence` is the version that the cluster begins with">3</validValue>
             <validValue name="ONCE" description="For the state machine, unless the session had a command of that number before">4</validValue>
-            <validValue name="SESSION" description="About a client session; payload is the template `SessionEntry`">5</validValue>
+            <validValue name="SESSION" description="About a client session; payload is the template `SessionEntry`. From version 16, `sequence` is the milliseconds that the leader has counted since its last such entry">5</validValue>
             <validValue name="TIME_ERA" description="A NO_OP whose time has an era above 0, which earlier releases would misread: resets the time, or opens a term after a reset">6</validValue>
             <validValue name="COMMAND_BATCH" description="Many of COMMAND, with consecutive indexes and sequences; payload is the template `BatchHeader` and what follows it">7</validValue>
             <validValue name="ONCE_BATCH" description="Many of ONCE, with consecutive indexes and numbers, applied all or not at all; payload as for COMMAND_BATCH">8</validValue>
@@ -77,7 +77,9 @@
             <validValue name="SCHEMA" sinceVersion="10" description="A part of the schema of a typed state machine. Payload: one byte of flags (1 first part, 2 last part), then ASCII text">14</validValue>
             <validValue name="RESTORED" sinceVersion="12" description="Follows the log that a restore has kept, and evicts every session. No payload">15</validValue>
             <validValue name="UPGRADE" sinceVersion="14" description="Payload: an int32. Above 0, the state machine's version in force from here on; -1 holds upgrades, and -2 releases them">16</validValue>
-            <validValue name="CLOCK_STEP" sinceVersion="15" description="The time of this entry is not that of the last one plus the time that has passed. Sessions age by `sequence` milliseconds instead. No payload">17</validValue>
+            <validValue name="CLOCK_STEP" sinceVersion="15" description="The time of this entry is not that of the last one plus the time that has passed. Sessions age by `sequence` milliseconds instead. No payload. Only 0.5.0 writes it">17</validValue>
+            <validValue name="CLUSTER_VERSION" sinceVersion="16" description="`sequence` is the cluster's version from here on. Also switches on all that BEGIN_LEADER_EXPIRY does. No payload">18</validValue>
+            <validValue name="EXPIRY" sinceVersion="16" description="Payload: three int64 for each session: its id, the index of its last activity, and for how many milliseconds it has been silent since. It ends if that reaches its timeout. Later activity voids the record">19</validValue>
         </enum>
         <enum name="RequestKind" encodingType="uint8">
             <validValue name="SUBMIT" description="Through the log">1</validValue>
@@ -163,6 +165,7 @@
             <validValue name="HOLD" sinceVersion="14" description="`command` stays usable until it is settled (Rule 71). The result is one byte: 1 if the client may release that number">12</validValue>
             <validValue name="MANAGE" sinceVersion="15" description="STRICT, and lets the state machine list and end sessions (Rule 78); never in a request">13</validValue>
             <validValue name="BEGIN_MANAGED" sinceVersion="15" description="MANAGE and BEGIN in one entry; never in a request">14</validValue>
+            <validValue name="BEGIN_LEADER_EXPIRY" sinceVersion="16" description="BEGIN_MANAGED, and from here on sessions expire only by EXPIRY entries (Rule 77); never in a request">15</validValue>
         </enum>
         <enum name="MemberChange" encodingType="uint8">
             <validValue name="PUT">1</validValue>
@@ -522,6 +525,7 @@
         <field name="zone" id="5" type="int64" sinceVersion="11" description="A hash of balsa.host.zone; 0 for none"/>
         <field name="refusesReplicas" id="80" type="uint8" sinceVersion="14" description="1 once a replica has failed while it joined the sender: no more should move there"/>
         <field name="syncNs" id="91" type="int64" sinceVersion="15" description="How long the sender's current or a recent sync has taken"/>
+        <field name="holdsUpgrade" id="92" type="uint8" sinceVersion="16" description="1 while a replica on the sender is held, or may be: the catalogue does not raise the cluster's version"/>
     </sbe:message>
 
     <sbe:message name="GroupSleep" id="29" sinceVersion="6" description="The leader of a group sends no heartbeats until its next append">

@@ -3,7 +3,7 @@ package io.balsa.config;
 /**
  * {@code balsa.sessions}: client sessions, which deduplicate commands and so make retries idempotent.
  *
- * @param timeoutNs a session expires after this much cluster time without a command
+ * @param timeoutNs a session expires after this much time without a command
  * @param maxOpen maximum open sessions; the commands of further clients are refused. 0 turns sessions off
  * @param maxCommands maximum commands of one session that are in flight, or whose results it has not acknowledged
  * @param maxResultBytes maximum bytes of those results

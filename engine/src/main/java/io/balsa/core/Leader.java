@@ -87,36 +87,8 @@ final class Leader extends Role {
         EntryType type = state.log.openingType();
         // The stamp of a truncated reset is stale: deadlines would move back to it, and pass with the next entry.
         long timeMs = type == EntryType.TIME_ERA ? state.majorityTimeMs.getAsLong() : state.log.clusterTimeMs();
-        recordClockStep(timeMs, true);
         state.log.origin(0, 0, timeMs);
         return state.log.append(type, state.term(), nothing, 0, 0);
-    }
-
-    /** As {@link RaftLog#origin}. While the log has no room to record a step of the clocks, the time stands still. */
-    void origin(long session, long sequence, long timeMs) {
-        state.log.origin(session, sequence, recordClockStep(timeMs, false) ? timeMs : state.log.clusterTimeMs());
-    }
-
-    /** Rule 77. @return false if an entry is due, and there is no room for it */
-    private boolean recordClockStep(long timeMs, boolean opensTerm) {
-        ClockSteps steps = state.clockSteps;
-        long passedMs = steps == null ? ClockSteps.NONE : steps.beforeEntry(timeMs, opensTerm);
-        if (steps == null || passedMs == ClockSteps.NONE) {
-            return true;
-        }
-        state.log.origin(0, passedMs, timeMs);
-        long index = opensTerm ? appendOpeningStep() : append(EntryType.CLOCK_STEP, nothing, 0, 0);
-        if (index > 0) {
-            steps.onRecorded();
-        }
-        return index > 0;
-    }
-
-    /** Like the opening entry, it is exempt from the limits on uncommitted entries: after a restart, the whole log counts as uncommitted. */
-    private long appendOpeningStep() {
-        return state.log.takes(2 * EntryFrame.frameLength(0))
-                ? state.log.append(EntryType.CLOCK_STEP, state.term(), nothing, 0, 0)
-                : Raft.BUSY;
     }
 
     /** Ends a leadership: nothing that it had begun stays behind. */

@@ -16,6 +16,7 @@ import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Plausible;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -235,6 +236,16 @@ public final class Members implements RaftView.Configuration {
     /** Whether this node knows that the removal of that one is committed. */
     public boolean isRemovalCommitted(int id) {
         return state.configurations.isRemovedAt(id, state.commitIndex());
+    }
+
+    /** Whether the configuration in force names that node. It does not name a new member that is catching up. */
+    public boolean isConfigured(int id) {
+        return state.configurations.membership().find(id) != null;
+    }
+
+    /** Sets the source of the cluster's version in the first entry of a log (Rule 80). */
+    public void beginLogWith(IntSupplier version) {
+        state.firstVersion = version;
     }
 
     /** The log has entries that need this version of the schema: no member that speaks an earlier one is added from now on. */

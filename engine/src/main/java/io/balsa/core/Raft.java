@@ -210,7 +210,7 @@ public final class Raft implements RaftView {
     /** Leader: what the next entries say of their origin. */
     public void origin(long session, long sequence, long clusterTimeMs) {
         if (takesCommands()) {
-            roles.leader.origin(session, sequence, clusterTimeMs);
+            state.log.origin(session, sequence, clusterTimeMs);
         }
     }
 
@@ -264,10 +264,6 @@ public final class Raft implements RaftView {
     public void useClocks(LongSupplier wallMs, LongSupplier majorityMs) {
         state.majorityTimeMs = majorityMs;
         state.outbox.reportClock(wallMs);
-    }
-
-    public void recordClockSteps(ClockSteps steps) {
-        state.clockSteps = steps;
     }
 
     /** As leader this node takes batches of at most so many bytes, once the cluster may write them. It takes none unless told. */

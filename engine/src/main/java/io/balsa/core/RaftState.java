@@ -2,6 +2,7 @@ package io.balsa.core;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.membership.Configurations;
 import io.balsa.internal.membership.History;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
@@ -96,9 +98,8 @@ final class RaftState {
     /** See {@link Raft#useClocks}. */
     LongSupplier majorityTimeMs = () -> 0;
 
-    /** Null if steps of the clocks are not recorded. */
-    @Nullable
-    ClockSteps clockSteps;
+    /** See {@link Members#beginLogWith}. */
+    IntSupplier firstVersion = () -> MessageHeaderEncoder.SCHEMA_VERSION;
 
     private int priority;
     private int stepsBelowHighestPriority;

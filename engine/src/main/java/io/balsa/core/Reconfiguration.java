@@ -6,7 +6,6 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.codec.EntryType;
-import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.internal.membership.ChangePlan;
 import io.balsa.internal.membership.ChangeState;
 import io.balsa.internal.membership.Configurations;
@@ -304,10 +303,8 @@ final class Reconfiguration {
         long present = state.configurations.index();
         Check.that(present <= state.commitIndex(), "15: one change at a time", present, state.commitIndex());
         payload.wrap(configuration);
-        // The first entry says which schema the log begins with: whoever leads later may rely on what all members knew
-        // then.
-        int begunWith = state.log.lastIndex() == 0 ? MessageHeaderEncoder.SCHEMA_VERSION : 0;
-        state.log.origin(0, begunWith, state.log.clusterTimeMs());
+        int version = state.log.lastIndex() == 0 ? state.firstVersion.getAsInt() : 0;
+        state.log.origin(0, version, state.log.clusterTimeMs());
         long index = state.log.append(EntryType.CONFIGURATION, state.term(), payload, 0, payload.capacity());
         state.configurations.append(index, payload, 0);
         state.onMembershipChanged();

@@ -40,6 +40,12 @@ public final class BackupSessions {
     /** As {@link #STRICT_ORDER}, and the state machine may list and end these sessions. */
     public static final long MANAGED = -18;
 
+    /** As {@link #MANAGED}, with the time that the leaders have counted, and each session has its last activity and its logged silence. */
+    public static final long LEADER_EXPIRY = -19;
+
+    /** The cluster's version follows, with its length as an {@code int} before it, and then the sessions. It comes after the feed. */
+    public static final long VERSION = -20;
+
     private BackupSessions() {}
 
     public static void mark(ByteBuffer into, long mark) {
@@ -75,6 +81,30 @@ public final class BackupSessions {
                 : sessions;
     }
 
+    /** Unchanged for version 0, so that earlier releases can read it. */
+    public static byte[] withVersion(int version, byte[] sessions) {
+        if (version == 0) {
+            return sessions;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + 2 * Integer.BYTES + sessions.length)
+                .order(ByteOrder.LITTLE_ENDIAN);
+        mark(bytes, VERSION);
+        return bytes.putInt(Integer.BYTES).putInt(version).put(sessions).array();
+    }
+
+    /** 0 if there is none. */
+    public static int versionIn(byte[] sessions) {
+        return hasMark(sessions, VERSION)
+                ? ByteBuffer.wrap(sessions).order(ByteOrder.LITTLE_ENDIAN).getInt(MARK_LENGTH + Integer.BYTES)
+                : 0;
+    }
+
+    public static byte[] withoutVersion(byte[] sessions) {
+        return hasMark(sessions, VERSION)
+                ? Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length)
+                : sessions;
+    }
+
     private static int sectionEnd(byte[] sessions) {
         return MARK_LENGTH
                 + Integer.BYTES
@@ -101,10 +131,14 @@ public final class BackupSessions {
         if (hasFeed(sessions)) {
             return afterRestore(withoutFeed(sessions));
         }
+        if (hasMark(sessions, VERSION)) {
+            return withVersion(versionIn(sessions), afterRestore(withoutVersion(sessions)));
+        }
         if (!hasMark(sessions, EVENTS)
                 && !hasMark(sessions, ORDER)
                 && !hasMark(sessions, STRICT_ORDER)
-                && !hasMark(sessions, MANAGED)) {
+                && !hasMark(sessions, MANAGED)
+                && !hasMark(sessions, LEADER_EXPIRY)) {
             return hasMark(sessions, EVICTED) ? sessions : new byte[0];
         }
         ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + sessions.length).order(ByteOrder.LITTLE_ENDIAN);

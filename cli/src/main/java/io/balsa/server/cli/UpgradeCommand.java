@@ -26,7 +26,8 @@ import picocli.CommandLine.Mixin;
 /** {@code balsa upgrade}: the operator's hold on a newer schema or version of the state machine. */
 @Command(
         name = "upgrade",
-        description = "Holds back or releases a newer schema or version of the state machine.",
+        description =
+                "Holds back or releases a newer schema or version of the state machine, and the cluster's version.",
         mixinStandardHelpOptions = true,
         subcommands = CommandLine.HelpCommand.class)
 final class UpgradeCommand {
@@ -37,7 +38,7 @@ final class UpgradeCommand {
 
     @Command(
             description = {
-                "Keeps the present schema and version in force, so that members can be rolled back.",
+                "Keeps the present schema, version and cluster version in force, so that members can be rolled back.",
                 "Prints what is in force, and how that limits a rollback.",
                 "On hosts without --group: for every group that exists now."
             },
@@ -48,7 +49,7 @@ final class UpgradeCommand {
 
     @Command(
             description = {
-                "Lets a newer schema and version come into force once the members have them.",
+                "Lets a newer schema, version and cluster version come into force once the members have them.",
                 "Prints what is in force, and which members are awaited.",
                 "On hosts without --group: for every group."
             },

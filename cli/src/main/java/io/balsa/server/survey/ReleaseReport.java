@@ -1,5 +1,6 @@
 package io.balsa.server.survey;
 
+import io.balsa.internal.runtime.CodeGauges;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -8,15 +9,17 @@ import java.util.stream.Stream;
  * What a member runs, and what is in force there. The texts are empty for a member before 0.4.0, and lists where a host's groups differ.
  *
  * @param release of Balsa
+ * @param clusterVersion empty for a member before 0.6.0
  * @param version the state machine's highest
  * @param schema a hash of it, or {@code none}
  * @param held replicas whose upgrades are held
  * @param membersBehind the ids that an upgrade waits for
- * @param notes explain an interim schema, and a log that is not compacted
+ * @param notes name the cluster's version, and explain an interim schema and a log that is not compacted
  */
 public record ReleaseReport(
         int id,
         String release,
+        String clusterVersion,
         String codeVersion,
         String version,
         String schema,
@@ -38,6 +41,7 @@ public record ReleaseReport(
         return new ReleaseReport(
                 (int) member.number("node_id"),
                 member.text("release"),
+                member.text(CodeGauges.CLUSTER_VERSION),
                 member.text("code_version"),
                 member.text("version"),
                 member.text("schema"),

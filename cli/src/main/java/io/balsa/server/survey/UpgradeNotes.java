@@ -31,9 +31,22 @@ public final class UpgradeNotes {
         return !member.text(name).equals(member.text(name + "_in_force"));
     }
 
+    /** Whether a member runs a release of Balsa whose version is not the cluster's yet. */
+    static boolean awaitsClusterVersion(NodeInfo member) {
+        return !member.text(CodeGauges.CLUSTER_VERSION).isEmpty()
+                && member.number(CodeGauges.CLUSTER_VERSION) < member.number(CodeGauges.WIRE_VERSION);
+    }
+
     /** The lines that {@code balsa status} prints below the table of releases. Members may repeat each other's. */
     static List<String> of(NodeInfo member) {
         List<String> notes = new ArrayList<>();
+        if (awaitsClusterVersion(member)) {
+            notes.add("cluster version " + member.number(CodeGauges.CLUSTER_VERSION) + "; it rises to "
+                    + member.number(CodeGauges.WIRE_VERSION) + " once every member has run that for"
+                    + " balsa.raft.upgrade-wait and there is no hold, which ends the rollback of Balsa");
+        } else if (!member.text(CodeGauges.CLUSTER_VERSION).isEmpty()) {
+            notes.add("cluster version " + member.number(CodeGauges.CLUSTER_VERSION));
+        }
         for (String schema : member.list(CodeGauges.INTERIM_SCHEMAS)) {
             notes.add("schema " + schema + " is an interim schema: the earlier one without the commands that the newer"
                     + " release has removed; those are rejected");

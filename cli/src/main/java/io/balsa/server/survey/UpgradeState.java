@@ -42,6 +42,7 @@ public record UpgradeState(List<NodeInfo> members) {
         }
         List<String> lines = new ArrayList<>(List.of(inForce(isHeld)));
         List<String> behind = behind();
+        boolean awaitsClusterVersion = members.stream().anyMatch(UpgradeNotes::awaitsClusterVersion);
         if (!behind.isEmpty()) {
             lines.add("the newer release " + (isHeld ? "is held back, and also " : "") + "waits for "
                     + (behind.size() == 1 ? "member " : "members ") + String.join(", ", behind)
@@ -51,8 +52,15 @@ public record UpgradeState(List<NodeInfo> members) {
                     isHeld
                             ? "the newer release is held back until balsa upgrade release"
                             : "the newer release is not in force yet; see balsa status");
-        } else if (isHeld) {
+        } else if (isHeld && !awaitsClusterVersion) {
             lines.add("no member is known to run a newer release, so the hold is for the next one");
+        }
+        if (awaitsClusterVersion) {
+            lines.add(
+                    isHeld
+                            ? "the cluster's version is held back too, so Balsa can be rolled back"
+                            : "the cluster's version rises once every member has run the newer Balsa for"
+                                    + " balsa.raft.upgrade-wait; see balsa status");
         }
         return lines;
     }

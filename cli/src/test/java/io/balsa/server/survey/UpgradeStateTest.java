@@ -29,6 +29,19 @@ class UpgradeStateTest {
     }
 
     @Test
+    void theClustersVersionIsShownAndAHoldSaysThatItKeepsIt() {
+        NodeInfo upgraded = member("cluster_version=15", "wire_version=16");
+
+        assertThat(UpgradeNotes.of(upgraded))
+                .singleElement()
+                .asString()
+                .startsWith("cluster version 15; it rises to 16");
+        assertThat(state(upgraded).describe(true)).last().asString().contains("Balsa can be rolled back");
+        assertThat(UpgradeNotes.of(member("cluster_version=16", "wire_version=16")))
+                .containsExactly("cluster version 16");
+    }
+
+    @Test
     void aLateHoldSaysThatThereIsNoWayBack() {
         assertThat(state(member("version=1", "version_in_force=1")).describe(true))
                 .startsWith("version 1 is in force; a rollback past that version is impossible");

@@ -4,7 +4,6 @@ import io.balsa.api.Identity;
 import io.balsa.codec.EntryType;
 import io.balsa.core.Raft;
 import io.balsa.internal.statemachine.Callers;
-import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.Features;
 import org.agrona.collections.Object2IntHashMap;
@@ -20,18 +19,16 @@ final class CallerIds {
 
     private final LoopContext context;
     private final Raft raft;
-    private final Service service;
-    private final MemberVersions versions;
+    private final ClusterVersion version;
     /** Null until this node defines a caller. */
     private @Nullable Object2IntHashMap<Identity> ids;
 
     private long term;
 
-    CallerIds(LoopContext context, Service service, MemberVersions versions) {
+    CallerIds(LoopContext context, ClusterVersion version) {
         this.context = context;
         this.raft = context.raft();
-        this.service = service;
-        this.versions = versions;
+        this.version = version;
     }
 
     /**
@@ -56,28 +53,14 @@ final class CallerIds {
         if (index < 0) {
             return index;
         }
-        raft.members().requireVersion(Features.CALLERS);
         defined.put(caller, id);
         ids = defined;
         term = raft.term();
         return id;
     }
 
-    /**
-     * A member of an earlier release stops at the first definition. It has no TLS either, so it cannot be a member where that is required. The
-     * configuration has to be committed, or a truncation could bring back a member that was not heard.
-     */
+    /** A member of an earlier release stops at the first definition. It has no TLS either, so it cannot be a member where that is required. */
     private boolean mayBegin() {
-        return service.hasCallers()
-                || context.transport().requiresTls()
-                || (raft.members().configurationIndex() <= raft.commitIndex()
-                        && versions.areAllFrom(Features.CALLERS, raft));
-    }
-
-    /** Once a turn. */
-    void poll() {
-        if (service.hasCallers()) {
-            raft.members().requireVersion(Features.CALLERS);
-        }
+        return version.has(Features.CALLERS) || context.transport().requiresTls();
     }
 }

@@ -39,7 +39,7 @@ public final class ClusterRequests implements LoopPart {
 
     private final LoopContext context;
     private final Answers answers;
-    private final MemberVersions versions;
+    private final ClusterVersion version;
     private final TimeResets resets;
     private final Service service;
 
@@ -55,16 +55,16 @@ public final class ClusterRequests implements LoopPart {
     private record Key(long process, long correlationId) {}
 
     public ClusterRequests(
-            LoopContext context, Answers answers, MemberVersions versions, ClockMonitor clocks, Service service) {
+            LoopContext context, Answers answers, ClusterVersion version, ClockMonitor clocks, Service service) {
         this.service = service;
-        this.versions = versions;
+        this.version = version;
         this.context = context;
         this.answers = answers;
-        this.resets = new TimeResets(context, answers, versions, clocks, this::reply);
+        this.resets = new TimeResets(context, answers, version, clocks, this::reply);
     }
 
     public Upgrades upgrades() {
-        upgrades = upgrades == null ? new Upgrades(context, service, versions, answers) : upgrades;
+        upgrades = upgrades == null ? new Upgrades(context, service, version, answers) : upgrades;
         return upgrades;
     }
 
@@ -116,6 +116,8 @@ public final class ClusterRequests implements LoopPart {
             lost(from);
         } else if (change == null) {
             unknown(from, Reason.FAILED);
+        } else if (version.isReplaying(featureOf(request.kind()))) {
+            lost(from);
         } else if (request.kind() == ClusterRequestKind.CHANGE
                 || request.kind() == ClusterRequestKind.CHANGE_OF_LEARNERS) {
             change(from, change);
@@ -132,8 +134,17 @@ public final class ClusterRequests implements LoopPart {
         }
     }
 
+    private static int featureOf(ClusterRequestKind kind) {
+        return switch (kind) {
+            case CHANGE_OF_LEARNERS, READMIT -> Features.GENERATIONS;
+            case RESET_TIME -> Features.TIME_RESETS;
+            case HOLD_UPGRADE -> Features.UPGRADES;
+            default -> 0;
+        };
+    }
+
     private void change(TrackedRequest from, MembershipChange change) {
-        if (!change.learners().isEmpty() && isAnyTooEarly(Requester.NONE)) {
+        if (!change.learners().isEmpty() && !version.has(Features.GENERATIONS)) {
             refused(from, ClusterRefusal.EARLIER_RELEASE);
         } else {
             changer = begin(changer, from, context.raft().members().change(change));
@@ -144,20 +155,11 @@ public final class ClusterRequests implements LoopPart {
         Raft raft = context.raft();
         if (member == raft.envelope().nodeId()) {
             done(from);
-        } else if (isAnyTooEarly(member)) {
+        } else if (!version.has(Features.GENERATIONS)) {
             refused(from, ClusterRefusal.EARLIER_RELEASE);
         } else {
             changer = begin(changer, from, raft.members().readmit(member));
         }
-    }
-
-    /** Whether a member may pass over what is new in a configuration. {@code exempt} need not have been heard. */
-    private boolean isAnyTooEarly(int exempt) {
-        Raft raft = context.raft();
-        return versions.isAnyBefore(Features.GENERATIONS, raft)
-                || !raft.members().needLaterRelease()
-                        && raft.membership().voters().stream()
-                                .anyMatch(voter -> voter.id() != exempt && versions.of(voter.id(), raft) == 0);
     }
 
     private void transfer(TrackedRequest from, int target) {

@@ -2,8 +2,6 @@ package io.balsa.internal.request;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.balsa.api.Member;
-import io.balsa.api.Membership;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.CodeReportDecoder;
 import io.balsa.codec.CodeReportEncoder;
@@ -40,8 +38,6 @@ final class CodeReports {
     private final AnnouncedCode announced;
     private final Service service;
 
-    private @Nullable Membership membership;
-    private int[] memberIds = {};
     private boolean isOutdated;
     private long nextAtNs;
 
@@ -286,14 +282,7 @@ final class CodeReports {
         return member == raft.envelope().nodeId();
     }
 
-    /** Learners included. */
-    @SuppressWarnings("ReferenceEquality")
     private int[] memberIds() {
-        Membership present = raft.membership();
-        if (present != membership) {
-            membership = present;
-            memberIds = present.all().stream().mapToInt(Member::id).sorted().toArray();
-        }
-        return memberIds;
+        return wire.idsOf(raft);
     }
 }

@@ -22,13 +22,13 @@ final class CursorRequests {
 
     private final LoopContext context;
     private final Service service;
-    private final MemberVersions versions;
+    private final ClusterVersion version;
     private final Answers answers;
 
-    CursorRequests(LoopContext context, Service service, MemberVersions versions, Answers answers) {
+    CursorRequests(LoopContext context, Service service, ClusterVersion version, Answers answers) {
         this.context = context;
         this.service = service;
-        this.versions = versions;
+        this.version = version;
         this.answers = answers;
     }
 
@@ -60,7 +60,6 @@ final class CursorRequests {
             answer(from, verdict, new byte[Long.BYTES]);
             return null;
         }
-        context.raft().members().requireVersion(Features.FEED_MODES);
         return new CursorRequest(CursorChange.KEEP_EVENTS, "", 0);
     }
 
@@ -80,10 +79,7 @@ final class CursorRequests {
                     since.putLong(cursor == null ? 0 : cursor.ownerSince()).array());
             return null;
         }
-        boolean namesOwner = request.reader() != 0
-                && ((cursors != null && cursors.hasOwners()) || whyNotBegin(Features.CURSOR_OWNERS) == null);
-        context.raft().members().requireVersion(namesOwner ? Features.CURSOR_OWNERS : Features.FEED);
-        return namesOwner ? request : request.withoutClaim();
+        return request.reader() != 0 && version.has(Features.CURSOR_OWNERS) ? request : request.withoutClaim();
     }
 
     /** A deposed leader may not know the present owner, so a commit is refused only when its entry is applied. An open is simply repeated. */
@@ -123,33 +119,16 @@ final class CursorRequests {
         return cursors.has(request.name()) || cursors.size() < context.limits().maxClients() ? null : Verdict.TOO_MANY;
     }
 
-    /**
-     * A member of an earlier release stops at the first entry of that version. The configuration has to be committed, or a truncation could bring
-     * back a member that was not heard.
-     */
-    private @Nullable Verdict whyNotBegin(int version) {
-        Raft raft = context.raft();
-        if (versions.isAnyBefore(version, raft)) {
-            return Verdict.EARLIER_RELEASE;
+    private @Nullable Verdict whyNotBegin(int feature) {
+        if (version.has(feature)) {
+            return null;
         }
-        boolean mayBegin =
-                raft.members().configurationIndex() <= raft.commitIndex() && versions.areAllFrom(version, raft);
-        return mayBegin ? null : Verdict.MEMBER_NOT_HEARD;
+        return version.isAnyMemberBefore(feature) ? Verdict.EARLIER_RELEASE : Verdict.MEMBER_NOT_HEARD;
     }
 
     private void answer(Requester to, Verdict verdict, byte[] rest) {
         ResultBuffer result = new ResultBuffer(1 + rest.length);
         result.putByte((byte) verdict.ordinal()).putBytes(rest, 0, rest.length);
         answers.applied(to, context.raft().commitIndex(), context.raft().term(), result);
-    }
-
-    /** Once a turn. */
-    void poll() {
-        Cursors cursors = service.feed().cursors();
-        if (service.feed().events().isRequested()) {
-            context.raft().members().requireVersion(Features.FEED_MODES);
-        } else if (cursors != null) {
-            context.raft().members().requireVersion(cursors.hasOwners() ? Features.CURSOR_OWNERS : Features.FEED);
-        }
     }
 }

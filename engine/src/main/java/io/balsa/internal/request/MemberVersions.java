@@ -4,40 +4,30 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.core.Raft;
-import java.util.List;
-import java.util.function.IntUnaryOperator;
 import org.agrona.collections.Int2IntHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Which version of the schema each member spoke last, so that nobody is sent what it does not know. Loop thread. */
 public final class MemberVersions {
     private static final int UNKNOWN = 0;
 
     private final Int2IntHashMap versions = new Int2IntHashMap(UNKNOWN);
-    private int lowest = MessageHeaderEncoder.SCHEMA_VERSION;
-    private IntUnaryOperator hosts = _ -> UNKNOWN;
 
-    /** On a host, what the process of a member speaks can be known before its replica has said anything. */
-    public void useHosts(IntUnaryOperator versionsOfHosts) {
-        hosts = versionsOfHosts;
-    }
+    /** The version with which each member was last refused; null until one is. */
+    private @Nullable Int2IntHashMap refused;
 
-    /** Whether a member's host may speak an earlier version than that. */
-    boolean isAnyHostBefore(int version, Raft raft) {
-        for (Member member : raft.membership().all()) {
-            int ofHost = hosts.applyAsInt(member.id());
-            if (ofHost != UNKNOWN && ofHost < version) {
-                return true;
-            }
-        }
-        return false;
-    }
+    private @Nullable Membership membership;
+    private int[] ids = {};
 
     /** A member was heard. */
     public void onHeard(int member, int version) {
-        if (versions.get(member) != version) {
-            versions.put(member, version);
-            lowest = Math.clamp(version, 1, lowest);
-        }
+        versions.put(member, version);
+    }
+
+    /** Whether a member is refused for the first time with its present version. */
+    boolean isFirstRefusal(int member) {
+        refused = refused == null ? new Int2IntHashMap(UNKNOWN) : refused;
+        return refused.put(member, versions.get(member)) != versions.get(member);
     }
 
     /** A life of a member spoke that is not listened to. It tells what the machine runs, unless something better is known. */
@@ -47,41 +37,37 @@ public final class MemberVersions {
         }
     }
 
-    /** The lowest version that this process has ever heard from a member, or its own. */
-    int lowest() {
-        return lowest;
-    }
-
     /** What a node speaks, which may be this one; 0 when it was not heard, or there is none. */
     public int of(int node, Raft raft) {
         return node == raft.envelope().nodeId() ? MessageHeaderEncoder.SCHEMA_VERSION : versions.get(node);
     }
 
-    /** Whether a member was heard that speaks an earlier version than that. */
-    boolean isAnyBefore(int version, Raft raft) {
-        for (Member member : raft.membership().all()) {
-            int spoken = of(member.id(), raft);
-            if (spoken != UNKNOWN && spoken < version) {
+    /** The lowest version of the members, this node included. One that was not heard counts as {@code unheard}. Allocates nothing. */
+    int lowest(Raft raft, int unheard) {
+        int lowest = MessageHeaderEncoder.SCHEMA_VERSION;
+        for (int id : idsOf(raft)) {
+            lowest = Math.min(lowest, of(id, raft) == UNKNOWN ? unheard : of(id, raft));
+        }
+        return lowest;
+    }
+
+    boolean isAnySilent(Raft raft) {
+        for (int id : idsOf(raft)) {
+            if (raft.members().isSilent(id)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Whether every member was heard, and speaks that version or a later one. Allocates nothing. */
-    boolean areAllFrom(int version, Raft raft) {
-        Membership members = raft.membership();
-        return areAllFrom(version, members.voters(), raft)
-                && areAllFrom(version, members.outgoing(), raft)
-                && areAllFrom(version, members.learners(), raft);
-    }
-
-    private boolean areAllFrom(int version, List<Member> members, Raft raft) {
-        for (int i = 0; i < members.size(); i++) {
-            if (of(members.get(i).id(), raft) < version) {
-                return false;
-            }
+    /** In ascending order, learners included. */
+    @SuppressWarnings("ReferenceEquality")
+    int[] idsOf(Raft raft) {
+        Membership present = raft.membership();
+        if (present != membership) {
+            membership = present;
+            ids = present.all().stream().mapToInt(Member::id).sorted().toArray();
         }
-        return true;
+        return ids;
     }
 }

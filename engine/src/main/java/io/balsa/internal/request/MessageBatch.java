@@ -67,6 +67,15 @@ final class MessageBatch {
         isDue = true;
     }
 
+    /** The client learns how many messages there were, and so of a gap, in a frame before the one that ends its session. */
+    void tellLast(long sent) {
+        if (sent > heard) {
+            tell(sent);
+            seal();
+            heard = sent;
+        }
+    }
+
     /** The log up to that index has sent so many messages. */
     void completeUpTo(long sent, long index) {
         tell(sent);

@@ -44,7 +44,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     /** Of the request that is being handled. */
     private final Requester from = new Requester();
 
-    public final SessionClock sessionClock;
+    public final SessionExpiry expiry;
 
     private final LoopContext context;
     private final Raft raft;
@@ -54,6 +54,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     private final Queries queries;
     private final ClusterRequests cluster;
     private final ProbeAnswers probes;
+    private final ClusterVersion clusterVersion;
     private final SessionRequests sessions;
     private final StageTimes stages;
     private final CallerIds callerIds;
@@ -79,7 +80,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             Queries queries,
             ClusterRequests cluster,
             ProbeAnswers probes,
-            MemberVersions versions,
+            ClusterVersion clusterVersion,
             StageTimes stages) {
         this.context = context;
         this.raft = context.raft();
@@ -89,11 +90,12 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         this.queries = queries;
         this.cluster = cluster;
         this.probes = probes;
-        this.sessionClock = new SessionClock(context, service, versions);
-        this.sessions = new SessionRequests(context, service, versions, sessionClock);
+        this.clusterVersion = clusterVersion;
+        this.expiry = new SessionExpiry(context, service);
+        this.sessions = new SessionRequests(context, service, clusterVersion, expiry);
         this.stages = stages;
-        this.callerIds = new CallerIds(context, service, versions);
-        this.cursors = new CursorRequests(context, service, versions, answers);
+        this.callerIds = new CallerIds(context, clusterVersion);
+        this.cursors = new CursorRequests(context, service, clusterVersion, answers);
         this.space = new SpaceGate(context, service);
     }
 
@@ -198,6 +200,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         long session = sessionOf(request);
         long sequence = request.sequence();
         int count = isBatch(kind) ? CommandBatch.count(payload, offset) : 1;
+        long lastIndex = raft.lastIndex();
         if (!raft.takesCommands()
                 || upgradeIfDue() == Raft.NOT_LEADER
                 || (isBatch(kind) && raft.maxBatchLength() == 0)) {
@@ -223,6 +226,17 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             } else if (order != CommandOrder.NONE) {
                 seen.onAppended(raft.term(), CommandNumber.number(sequence) + count);
             }
+        }
+        if (raft.lastIndex() == lastIndex && isOnce(kind)) {
+            onRefused(session);
+        }
+    }
+
+    /** Rule 77: a client that is refused still lives. */
+    private void onRefused(long session) {
+        Identity caller = context.authorizer().callerOf(from);
+        if (caller == null || service.isOpenTo(session, caller)) {
+            expiry.onRefused(session);
         }
     }
 
@@ -257,13 +271,18 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         }
         if (space.refuses(request.count() > 1, request.buffer(), request.offset(), request.length())) {
             answers.notAppended(from, Reason.DISK_FULL);
+            onRefused(session);
             return true;
         }
         if (stages.isDue()) {
             stages.begin(request.calledAtNs());
         }
-        return appendCommands(
-                request.wireKind(), session, sequence, request.buffer(), request.offset(), request.length());
+        if (appendCommands(
+                request.wireKind(), session, sequence, request.buffer(), request.offset(), request.length())) {
+            return true;
+        }
+        onRefused(session);
+        return false;
     }
 
     private boolean appendCommands(
@@ -365,13 +384,16 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             answers.notAppended(from, isOlderSender && isNewReason ? Reason.FAILED : refusal);
             return;
         }
-        long index = append(EntryType.SESSION, 0, 0, sessions.entry(), 0, sessions.entryLength());
+        long index = append(EntryType.SESSION, 0, expiry.takeElapsedMs(), sessions.entry(), 0, sessions.entryLength());
         if (index > 0) {
             return;
         }
         SessionChange change = sessions.requested();
-        if (isOutOfSpace(index) && (change == SessionChange.KEEP_ALIVE || change == SessionChange.RESUME)) {
-            raft.diskSpace().onKeepAliveRefused();
+        if (change == SessionChange.KEEP_ALIVE || change == SessionChange.RESUME) {
+            onRefused(sessions.session());
+            if (isOutOfSpace(index) && !service.hasLeaderExpiry()) {
+                raft.diskSpace().onKeepAliveRefused();
+            }
         }
         Reason withoutSpace = switch (change) {
             // An older sender's commands then leave without a session, and each gets its own refusal.
@@ -422,20 +444,16 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         return cluster.hasUpgrades() ? upgrades().entries.beforeRequest() : 0;
     }
 
-    /** Appends the version and schema of the state machine, the wire version of an older member, and the switch to managed sessions, if they are due. */
-    public void proposeSchema() {
+    /** Appends the version and schema of the state machine, and the cluster's version, if they are due. */
+    public void proposeUpgrades() {
         if (cluster.hasUpgrades()) {
             upgrades().poll();
         }
-        sessions.recordOlderMember();
-        sessions.switchManagementOn();
+        clusterVersion.poll(cluster.hasUpgrades() && upgrades().isHeld());
     }
 
     /** Counts what this turn appended. */
     public void endTurn() {
-        callerIds.poll();
-        cursors.poll();
-        sessions.poll();
         space.publish();
         context.clientMemory().results.update(service.retainedBytes());
         if (commandsInTurn > 0) {

@@ -29,7 +29,7 @@ final class SchemaEntries {
     private final Raft raft;
     private final Service service;
     private final StoredSchemas schemas;
-    private final MemberVersions versions;
+    private final ClusterVersion version;
     private final Upgrades upgrades;
 
     private long term;
@@ -49,12 +49,12 @@ final class SchemaEntries {
 
     private boolean hasWarned;
 
-    SchemaEntries(LoopContext context, Service service, MemberVersions versions, Upgrades upgrades) {
+    SchemaEntries(LoopContext context, Service service, ClusterVersion version, Upgrades upgrades) {
         this.context = context;
         this.raft = context.raft();
         this.service = service;
         this.schemas = service.schemas();
-        this.versions = versions;
+        this.version = version;
         this.upgrades = upgrades;
     }
 
@@ -90,9 +90,6 @@ final class SchemaEntries {
 
     /** Once a turn, so that an idle cluster is upgraded too. */
     void poll() {
-        if (schemas.hasAny()) {
-            raft.members().requireVersion(Features.SCHEMAS);
-        }
         if (hasAppliedEarlierTerms()) {
             beforeRequest();
         }
@@ -130,7 +127,7 @@ final class SchemaEntries {
             return dropRemovedCommands(own, lastSchema);
         }
         Change change = own.changeFrom(lastSchema);
-        if (change == Change.NARROWS && !versions.isAnyBefore(Features.UPGRADES, raft)) {
+        if (change == Change.NARROWS && !version.isAnyMemberBefore(Features.UPGRADES)) {
             return append(own.text());
         }
         if (!upgrades.isSchemaHeld() && upgrades.reports().isSchemaCommon()) {
@@ -149,7 +146,7 @@ final class SchemaEntries {
             upgrades.warnOfBreakingChange();
         }
         if ((service.version().isHeld() || upgrades.reports().isAnyBehind())
-                && !versions.isAnyBefore(Features.UPGRADES, raft)
+                && !version.isAnyMemberBefore(Features.UPGRADES)
                 && own.withoutCommands(last) instanceof String text) {
             return text.equals(last) ? 0 : append(text);
         }
@@ -178,8 +175,8 @@ final class SchemaEntries {
         if (isBeforeSchemas()) {
             return 0;
         }
-        if (!mayBegin(own)) {
-            return (own.isRequired() || isNewLog()) && !hasWaited() ? Raft.NOT_LEADER : 0;
+        if (!version.has(Features.SCHEMAS)) {
+            return own.isRequired() && !hasWaited() ? Raft.NOT_LEADER : 0;
         }
         if (awaitsReports()) {
             return Raft.NOT_LEADER;
@@ -201,22 +198,7 @@ final class SchemaEntries {
     }
 
     private boolean isBeforeSchemas() {
-        return !schemas.hasAny() && versions.isAnyBefore(Features.SCHEMAS, raft);
-    }
-
-    /**
-     * A member of an earlier release stops at the first schema, so every member must have been heard. Only a log that this release began
-     * does not wait for a member that never ran.
-     */
-    private boolean mayBegin(StateMachineSchema own) {
-        boolean isNewLog = isNewLog();
-        return (isNewLog && (own.isRequired() || hasWaited()))
-                || ((isNewLog || raft.members().configurationIndex() <= raft.commitIndex())
-                        && versions.areAllFrom(Features.SCHEMAS, raft));
-    }
-
-    private boolean isNewLog() {
-        return isFirstLeader() || service.begunWith() >= Features.SCHEMAS;
+        return !version.has(Features.SCHEMAS) && version.isAnyMemberBefore(Features.SCHEMAS);
     }
 
     private boolean isFirstLeader() {
@@ -229,7 +211,8 @@ final class SchemaEntries {
 
     private boolean hasWaited() {
         long waitNs = WAIT_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
-        return context.clock().nowNs() - termBeganNs >= (isNewLog() ? Math.min(waitNs, MAX_NEW_LOG_WAIT_NS) : waitNs);
+        return context.clock().nowNs() - termBeganNs
+                >= (lastSchema == null || isFirstLeader() ? Math.min(waitNs, MAX_NEW_LOG_WAIT_NS) : waitNs);
     }
 
     private long append(String text) {
@@ -252,7 +235,6 @@ final class SchemaEntries {
             if (index < 0) {
                 return index;
             }
-            raft.members().requireVersion(Features.SCHEMAS);
             remaining -= length;
         }
         return 0;

@@ -22,8 +22,11 @@ import org.jspecify.annotations.Nullable;
  * Messages to anybody else are dropped here, as every other node has them too. Loop thread.
  */
 public final class SessionMessages implements Outbox, LoopPart {
-    private final Long2ObjectHashMap<MessageBatch> bySession = new Long2ObjectHashMap<>();
-    private final Long2ObjectHashMap<MessageBatch> byLink = new Long2ObjectHashMap<>();
+    /** In place of both maps until a client listens, because most groups of a host have none. It stays empty. */
+    private static final Long2ObjectHashMap<MessageBatch> NONE = new Long2ObjectHashMap<>();
+
+    private Long2ObjectHashMap<MessageBatch> bySession = NONE;
+    private Long2ObjectHashMap<MessageBatch> byLink = NONE;
     private final List<MessageBatch> unsent = new ArrayList<>();
     private final OwnMessages ownMessages = new OwnMessages();
     private final LoopContext context;
@@ -90,12 +93,12 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     /** Once for each link, when this node knows the session: later hellos lag behind what is on its way. */
     private void catchUp(MessageBatch batch) {
-        long session = batch.isCaughtUp || !mayListen(batch) ? 0 : service.publicIdOf(batch.session);
+        long session = batch.isCaughtUp || !mayListen(batch) ? 0 : service.receiverIdOf(batch.session);
         if (session == 0) {
             return;
         }
         batch.isCaughtUp = true;
-        if (history != null && service.messagesTo(batch.session) > batch.heard()) {
+        if (history != null && service.messagesEverTo(batch.session) > batch.heard()) {
             history.replay(session, batch.session, batch::add);
         }
     }
@@ -137,6 +140,10 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     private MessageBatch add(long link, long session) {
         MessageBatch batch = new MessageBatch(session, link, context, service.messageQueueBytes());
+        if (byLink.isEmpty()) {
+            byLink = new Long2ObjectHashMap<>();
+            bySession = new Long2ObjectHashMap<>();
+        }
         byLink.put(link, batch);
         // A client's new link replaces its earlier one. It cannot take the place of another principal's.
         unlist(session, earlier -> Objects.equals(principalOf(earlier), principalOf(batch)));
@@ -173,6 +180,9 @@ public final class SessionMessages implements Outbox, LoopPart {
         long sent = mayListen(batch) ? messagesTo(batch.session) : ENDED;
         if (sent == ENDED || sent > batch.heard()) {
             boolean isEviction = batch.knowsEvictions && mayListen(batch) && service.wasEvicted(batch.session);
+            if (isEviction) {
+                batch.tellLast(service.messagesEverTo(batch.session));
+            }
             batch.tell(isEviction ? SessionMessage.EVICTED : sent);
             list(batch);
         }
@@ -214,7 +224,7 @@ public final class SessionMessages implements Outbox, LoopPart {
             haveSessionsChanged = true;
         } else if (haveSessionsChanged) {
             haveSessionsChanged = false;
-            byLink.values().forEach(this::compare);
+            byLink.forEachLong((_, batch) -> compare(batch));
             compareOwn();
         }
         if (ownMessages.ordered() != null && ownMessages.session() == own.id() && !service.isFenced()) {
@@ -239,7 +249,7 @@ public final class SessionMessages implements Outbox, LoopPart {
     public void releaseBuffers() {
         if (mayHoldBuffers) {
             mayHoldBuffers = !unsent.isEmpty();
-            byLink.values().forEach(MessageBatch::releaseBuffers);
+            byLink.forEachLong((_, batch) -> batch.releaseBuffers());
         }
     }
 
@@ -267,6 +277,7 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     private void reportEviction(long session) {
         if (session != 0 && service.wasEvicted(session)) {
+            ownMessages.onNewest(session, service.messagesEverTo(session));
             ownMessages.onEvicted(session);
         }
     }

@@ -14,7 +14,7 @@ final class TimeResets {
     private final List<TrackedRequest> waiting = new ArrayList<>();
     private final LoopContext context;
     private final Answers answers;
-    private final MemberVersions versions;
+    private final ClusterVersion version;
     private final ClockMonitor clocks;
     private final Reply reply;
     private long index;
@@ -26,10 +26,10 @@ final class TimeResets {
         void send(TrackedRequest to, @Nullable ClusterRefusal refusal);
     }
 
-    TimeResets(LoopContext context, Answers answers, MemberVersions versions, ClockMonitor clocks, Reply reply) {
+    TimeResets(LoopContext context, Answers answers, ClusterVersion version, ClockMonitor clocks, Reply reply) {
         this.context = context;
         this.answers = answers;
-        this.versions = versions;
+        this.version = version;
         this.clocks = clocks;
         this.reply = reply;
     }
@@ -63,7 +63,7 @@ final class TimeResets {
         if (!raft.takesCommands()) {
             return ClusterRefusal.TRANSFER_UNDER_WAY;
         }
-        if (!versions.areAllFrom(Features.TIME_RESETS, raft)) {
+        if (!version.has(Features.TIME_RESETS)) {
             return ClusterRefusal.EARLIER_RELEASE;
         }
         if (!clocks.hasMajority()) {

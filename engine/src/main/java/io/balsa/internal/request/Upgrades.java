@@ -30,7 +30,7 @@ public final class Upgrades {
     private final LoopContext context;
     private final Raft raft;
     private final Service service;
-    private final MemberVersions wire;
+    private final ClusterVersion version;
     private final Answers answers;
     private final MemberCode own;
 
@@ -43,15 +43,15 @@ public final class Upgrades {
     /** A request to hold or release, whose entry is not applied yet. */
     private record Hold(long index, long term, TrackedRequest from, TimeResets.Reply reply) {}
 
-    Upgrades(LoopContext context, Service service, MemberVersions wire, Answers answers) {
+    Upgrades(LoopContext context, Service service, ClusterVersion version, Answers answers) {
         this.context = context;
         this.raft = context.raft();
         this.service = service;
-        this.wire = wire;
+        this.version = version;
         this.answers = answers;
         StateMachineSchema schema = service.schemas().own();
         this.own = MemberCode.of(service.version().own(), schema == null ? null : schema.text());
-        this.entries = new SchemaEntries(context, service, wire, this);
+        this.entries = new SchemaEntries(context, service, version, this);
         service.explainUpgradesWith(this::obstacle);
     }
 
@@ -68,15 +68,12 @@ public final class Upgrades {
     }
 
     CodeReports reports() {
-        reports = reports == null ? new CodeReports(context, service, wire, own) : reports;
+        reports = reports == null ? new CodeReports(context, service, version.members, own) : reports;
         return reports;
     }
 
     /** Once a turn, before requests are taken. */
     void poll() {
-        if (service.version().isInUse()) {
-            raft.members().requireVersion(Features.UPGRADES);
-        }
         boolean hasLog = context.isLeader() || raft.commitIndex() > 1;
         if (service.isOutdated() || (hasLog && !isOwnCommitted())) {
             reports().announce();
@@ -126,18 +123,14 @@ public final class Upgrades {
     /** Appends an {@code UPGRADE} entry, and returns as {@link Raft#append} does. */
     long append(DirectBuffer payload) {
         raft.origin(0, 0, context.clock().nowMs());
-        long index = raft.append(EntryType.UPGRADE, payload, 0, payload.capacity());
-        if (index > 0) {
-            raft.members().requireVersion(Features.UPGRADES);
-        }
-        return index;
+        return raft.append(EntryType.UPGRADE, payload, 0, payload.capacity());
     }
 
     /** Takes the operator's request on the leader. */
     void hold(TrackedRequest from, boolean isHeld, TimeResets.Reply reply) {
         if (!raft.takesCommands()) {
             reply.send(from, ClusterRefusal.TRANSFER_UNDER_WAY);
-        } else if (!canAllReadHolds()) {
+        } else if (!version.has(Features.UPGRADES)) {
             reply.send(from, ClusterRefusal.EARLIER_RELEASE);
         } else {
             long index = append(VersionInForce.hold(isHeld));
@@ -147,13 +140,6 @@ public final class Upgrades {
                 holds.add(new Hold(index, raft.term(), from, reply));
             }
         }
-    }
-
-    /** The strict order came with the same release, so a log that has it need not wait for a member that is down. */
-    private boolean canAllReadHolds() {
-        return service.version().isInUse()
-                || (service.hasStrictOrder() && !wire.isAnyBefore(Features.UPGRADES, raft))
-                || wire.areAllFrom(Features.UPGRADES, raft);
     }
 
     /** Answers the requests whose entries are applied, or whose leadership has ended. */

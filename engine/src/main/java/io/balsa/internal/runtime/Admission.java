@@ -14,6 +14,7 @@ import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.KnownIncarnations.Verdict;
+import io.balsa.internal.request.ClusterVersion;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.wire.Envelope;
@@ -24,6 +25,7 @@ import io.balsa.node.LoopCounters;
 import io.balsa.spi.Plausible;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gate every frame passes before anything is decoded, allocated or changed for it: envelope, members, incarnations, and
@@ -62,12 +64,18 @@ public final class Admission {
     private final LoopCounters counters;
     private final Events events;
     private final MemberVersions versions = new MemberVersions();
+    private @Nullable ClusterVersion clusterVersion;
     private int[] memberIds = new int[0];
 
     public Admission(Envelope envelope, LoopCounters counters, Events events) {
         this.envelope = envelope;
         this.counters = counters;
         this.events = events;
+    }
+
+    /** From now on, members that are older than the cluster's version are refused. */
+    void require(ClusterVersion version) {
+        clusterVersion = version;
     }
 
     /** What the members speak. */
@@ -111,7 +119,9 @@ public final class Admission {
         if (template < 0 || !isOfThisLife(sender)) {
             return -1;
         }
-        versions.onHeard(sender, received.version());
+        if (clusterVersion != null && !clusterVersion.admits(sender, received.version())) {
+            return drop(DropReason.SCHEMA);
+        }
         events.onHeard(sender);
         return template;
     }
@@ -248,6 +258,9 @@ public final class Admission {
             events.onRefused(sender, refusalOf(verdict));
             return refuse(DropReason.SENDER_INCARNATION);
         }
+        // From any frame that ends the wait of Rule 35, so that a new log begins with the version of every member that
+        // has answered.
+        versions.onHeard(sender, received.version());
         return isForThisLife(sender);
     }
 

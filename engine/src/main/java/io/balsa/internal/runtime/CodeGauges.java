@@ -1,6 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.api.StateMachineSchema;
+import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.metrics.Metric;
 import java.util.ArrayList;
@@ -36,6 +37,12 @@ public final class CodeGauges {
     /** Counts the replicas whose own version or schema is not the one in force. Absent before 0.5.0. */
     public static final String PENDING = "upgrade_pending";
 
+    /** The cluster's version; on a host the lowest of its replicas. Absent before 0.6.0. */
+    public static final String CLUSTER_VERSION = "cluster_version";
+
+    /** That of this release. */
+    public static final String WIRE_VERSION = "wire_version";
+
     private static final String RELEASE =
             Objects.requireNonNullElse(CodeGauges.class.getPackage().getImplementationVersion(), "unknown");
 
@@ -51,6 +58,7 @@ public final class CodeGauges {
     private final Set<String> membersBehind = new TreeSet<>();
     private final Set<String> interim = new TreeSet<>();
     private final Set<String> withoutCommands = new TreeSet<>();
+    private int clusterVersion = MessageHeaderEncoder.SCHEMA_VERSION;
     private int held;
     private int deferred;
     private int deferredAndHeld;
@@ -69,6 +77,7 @@ public final class CodeGauges {
                 nameOf(service.schemas().committed()));
         replicas.put(code, replicas.getOrDefault(code, 0) + 1);
         pending += code.subList(1, 3).equals(code.subList(3, 5)) ? 0 : 1;
+        clusterVersion = Math.min(clusterVersion, loop.clusterVersion());
         held += service.version().isHeld() ? 1 : 0;
         outdated += service.isOutdated() ? 1 : 0;
         for (int member : loop.membersBehind()) {
@@ -97,6 +106,10 @@ public final class CodeGauges {
         return schema == null ? "none" : HexFormat.of().toHexDigits(schema.hashCode());
     }
 
+    public int clusterVersion() {
+        return clusterVersion;
+    }
+
     public boolean isOutdated() {
         return outdated > 0;
     }
@@ -111,6 +124,8 @@ public final class CodeGauges {
             }
             values.put(NAMES.get(i), String.join(",", distinct));
         }
+        values.put(CLUSTER_VERSION, Integer.toString(clusterVersion));
+        values.put(WIRE_VERSION, Integer.toString(MessageHeaderEncoder.SCHEMA_VERSION));
         values.put("upgrade_held", Integer.toString(held));
         values.put("members_behind", String.join(",", membersBehind));
         values.put("outdated", Integer.toString(outdated));

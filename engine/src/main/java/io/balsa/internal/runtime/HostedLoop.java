@@ -3,9 +3,9 @@ package io.balsa.internal.runtime;
 import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
 import io.balsa.internal.request.Authorizer;
+import io.balsa.internal.request.ClusterVersion;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
-import java.util.function.IntUnaryOperator;
 import org.agrona.DirectBuffer;
 
 /** The operations between turns with which a host schedules a loop that it does not turn all the time. Nodes use none of them. */
@@ -21,15 +21,15 @@ public record HostedLoop(NodeLoop loop) {
         loop.parts.proposals.refuseCommandsWhile(isOverloaded);
     }
 
-    /** Sets the source of each host's wire version, which is 0 while unknown. Before the first turn. */
-    public void useHostVersions(IntUnaryOperator versions) {
-        loop.parts.admission.versions().useHosts(versions);
+    /** Before the first turn. */
+    public ClusterVersion clusterVersion() {
+        return loop.parts.version;
     }
 
     /** Before each turn of a loop that is not turned all the time. */
     public void onResumed(long nowNs, long hostLeapsNs, boolean hasSlept) {
         loop.parts.clocks.onResumed(nowNs, hostLeapsNs, hasSlept);
-        loop.parts.proposals.sessionClock.onResumed(nowNs, hostLeapsNs);
+        loop.parts.proposals.expiry.onResumed(nowNs, hostLeapsNs, hasSlept);
         loop.parts.failureDetector.onResumed(nowNs);
     }
 

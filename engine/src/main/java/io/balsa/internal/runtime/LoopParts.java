@@ -23,9 +23,9 @@ import io.balsa.internal.request.CallIntake;
 import io.balsa.internal.request.Clients;
 import io.balsa.internal.request.ClockMonitor;
 import io.balsa.internal.request.ClusterRequests;
+import io.balsa.internal.request.ClusterVersion;
 import io.balsa.internal.request.Forwards;
 import io.balsa.internal.request.LoopContext;
-import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.ProbeAnswers;
 import io.balsa.internal.request.Proposals;
@@ -55,6 +55,7 @@ final class LoopParts {
     final Journal journal;
     final FailureDetector failureDetector;
     final CatchUp catchUp;
+    final ClusterVersion version;
     final Admission admission;
     final PendingCalls pendingCalls;
     final OwnSession session;
@@ -92,7 +93,7 @@ final class LoopParts {
         clock = new LoopClock(setup.clocks.monotonic(), setup.clocks.wall());
         context = newContext(setup);
         admission = new Admission(raft.envelope(), counters, events);
-        MemberVersions versions = admission.versions();
+        version = new ClusterVersion(context, service, admission.versions());
         pendingCalls = newPendingCalls(setup);
         session = new OwnSession(pendingCalls);
         Sender sender = new Sender(pendingCalls, session, raft.envelope(), process, setup.limits);
@@ -102,16 +103,16 @@ final class LoopParts {
         answers = add(new Answers(context, sender, clients));
         stages = new StageTimes(context, setup.clocks.monotonic(), setup.latencies());
         clocks = new ClockMonitor(context, setup.listener);
-        cluster = add(new ClusterRequests(context, answers, versions, clocks, service));
+        cluster = add(new ClusterRequests(context, answers, version, clocks, service));
         int maxResult = setup.limits.maxResultLength();
         var machine = new GuardedStateMachine(service, maxResult, counters, pendingCalls.interrupts(), setup.pool);
         queries = add(new Queries(context, machine, new ResultBuffer(maxResult, setup.pool), answers));
         grants = add(new ReadGrants(context));
         probes = new ProbeAnswers(context, queries, answers);
-        proposals = add(new Proposals(context, service, pending, answers, queries, cluster, probes, versions, stages));
+        proposals = add(new Proposals(context, service, pending, answers, queries, cluster, probes, version, stages));
         forwards = add(new Forwards(context, pendingCalls, sender, session, proposals, pending));
         intake = add(new CallIntake(pendingCalls, sender, queries));
-        var divergence = add(new DivergenceMonitor(context, machine, journal, setup.listener, versions));
+        var divergence = add(new DivergenceMonitor(context, machine, journal, setup.listener, version.members));
         applier = add(new Applier(context, journal, machine, pending, answers, divergence, setup.restored()));
         messages = add(new SessionMessages(context, service, session, applier::appliedIndex));
         snapshots = addSnapshots(setup, names);
@@ -191,6 +192,7 @@ final class LoopParts {
     }
 
     private void connectCore(CoreEvents events) {
+        admission.require(version);
         raft.limitBatches(PendingCalls.batchLimit(context.limits()));
         events.connect(raft, admission, pending, grants);
         events.onTruncation(forwards::onTruncated);

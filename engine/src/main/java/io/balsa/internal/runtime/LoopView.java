@@ -19,6 +19,9 @@ public interface LoopView {
     /** On a leader, milliseconds until the state machine's next timer is due; else, and without one, {@link Long#MAX_VALUE}. */
     long msUntilTimer();
 
+    /** The wire version that every member supports. Loop thread. */
+    int clusterVersion();
+
     /** Numbers about this loop; any thread. */
     Counters counters();
 

@@ -17,6 +17,7 @@ import io.balsa.internal.eventloop.StatusBoard;
 import io.balsa.internal.feed.Feed;
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Requester;
+import io.balsa.internal.request.SessionExpiry;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
@@ -128,18 +129,19 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         int leader = raft.leaderId();
         parts.session.poll(nowNs, leader == 0 ? 0 : parts.admission.versions().of(leader, raft));
         parts.messages.followSession();
-        parts.proposals.proposeSchema();
+        parts.proposals.proposeUpgrades();
         work += parts.intake.take(nowNs);
         work += parts.forwards.send();
         parts.queries.ask();
+        parts.proposals.expiry.poll();
         advanceTimeForTimers();
     }
 
-    /** A timer fires, and a session expires, only when an entry carries the time. An entry in flight carries one too, and may cancel the timer. */
+    /** A timer fires only when an entry carries the time. An entry in flight carries one too, and may cancel the timer. */
     private void advanceTimeForTimers() {
         if (raft.takesCommands()
                 && parts.applier.appliedIndex() == raft.lastIndex()
-                && parts.proposals.sessionClock.msUntilEntry() <= 0) {
+                && parts.proposals.expiry.msUntilNoOp() <= 0) {
             raft.origin(0, 0, clock.nowMs());
             raft.append(EntryType.NO_OP, NO_PAYLOAD, 0, 0);
         }
@@ -319,9 +321,15 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     @Override
     public long msUntilTimer() {
+        SessionExpiry expiry = parts.proposals.expiry;
         return parts.context.isLeader()
-                ? Math.min(parts.proposals.sessionClock.msUntilEntry(), parts.cluster.msUntilUpgrade())
+                ? Math.min(Math.min(expiry.msUntilNoOp(), expiry.msUntilEvent()), parts.cluster.msUntilUpgrade())
                 : Long.MAX_VALUE;
+    }
+
+    @Override
+    public int clusterVersion() {
+        return parts.version.inForce();
     }
 
     /** The status between two turns. Loop thread. */
@@ -441,7 +449,6 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     /** Checks the clocks, whether members answer, and whether the state machine and the disks keep up. */
     private void watchCluster(long nowNs) {
         parts.clocks.poll(parts.applier.clusterTimeMs());
-        parts.proposals.sessionClock.poll(parts.applier.appliedIndex(), parts.applier.clusterTimeMs());
         parts.failureDetector.look(raft.envelope().nodeId(), nowNs);
         if (raft.backfillTarget() != null) {
             parts.failureDetector.watchVoters(raft.repair().latest());

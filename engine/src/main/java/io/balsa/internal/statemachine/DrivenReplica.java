@@ -94,7 +94,7 @@ public final class DrivenReplica implements Outbox {
         define(caller);
         Client client = new Client(applier.index() + 1, caller);
         clients.put(client.id, client);
-        changeSession(client, SessionChange.BEGIN_MANAGED, 1, NEVER_MS);
+        changeSession(client, SessionChange.BEGIN_LEADER_EXPIRY, 1, NEVER_MS);
         return client;
     }
 
@@ -103,12 +103,12 @@ public final class DrivenReplica implements Outbox {
         changeSession(client, SessionChange.CLOSE, client.commands + 1, 0);
     }
 
-    /** Resumes the session with the shortest timeout, which the state machine does not notice. */
     public void expire(Client client) {
         requireOpen(client);
-        changeSession(client, SessionChange.RESUME, client.id, 1);
         now = now.plusMillis(1);
-        append(EntryType.NO_OP, NO_PAYLOAD);
+        append(
+                EntryType.EXPIRY,
+                SessionDeadlines.ending(Objects.requireNonNull(applier.service.findSession(client.id))));
     }
 
     private void changeSession(Client client, SessionChange change, long command, long idleMs) {

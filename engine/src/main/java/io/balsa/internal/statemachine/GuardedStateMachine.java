@@ -13,6 +13,7 @@ import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
+import io.balsa.internal.wire.UnknownEntryException;
 import io.balsa.node.Counter;
 import io.balsa.node.LoopCounters;
 import io.balsa.node.StateMachineException;
@@ -220,9 +221,12 @@ public final class GuardedStateMachine {
         try {
             service.applyOther(entry, results.reset());
         } catch (Exception | StackOverflowError | LinkageError e) {
-            if (entry.typeRaw() != EntryType.SESSION.value()
-                    && entry.typeRaw() != EntryType.RESTORED.value()
-                    && entry.typeRaw() != EntryType.UPGRADE.value()) {
+            if (e instanceof UnknownEntryException
+                    || (entry.typeRaw() != EntryType.SESSION.value()
+                            && entry.typeRaw() != EntryType.EXPIRY.value()
+                            && entry.typeRaw() != EntryType.CLUSTER_VERSION.value()
+                            && entry.typeRaw() != EntryType.RESTORED.value()
+                            && entry.typeRaw() != EntryType.UPGRADE.value())) {
                 throw e;
             }
             throw new StateMachineException(entry.index(), entry.term(), e);

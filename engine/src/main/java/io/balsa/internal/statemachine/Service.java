@@ -13,6 +13,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.Features;
+import io.balsa.internal.wire.UnknownEntryException;
 import io.balsa.spi.BackupSessions;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotStore;
@@ -55,8 +56,8 @@ public final class Service {
     private boolean isDiscarded;
     private boolean isFenced;
     private boolean isPaused;
-    private long begunWith = -1;
-    private long lowestVersion;
+    private int clusterVersion;
+    private int assumedVersion;
     private boolean hasKeptLog;
     private long codeVersion;
 
@@ -211,6 +212,7 @@ public final class Service {
         nowMs = Math.max(nowMs, TimeStamps.millis(stamp));
         reachedIndex = entry.index();
         reachedTerm = entry.term();
+        sessions.onEntry(entry);
         boolean isStep = entry.typeRaw() == EntryType.CLOCK_STEP.value();
         if (isStep) {
             timers.onClockStep(sessionTimeBeforeMs + entry.sequence() - nowMs);
@@ -218,7 +220,7 @@ public final class Service {
         if (stamp > reachedStamp || isStep) {
             // Not at the entry that opens a term, which still has the time of the term before.
             reachedStamp = Math.max(reachedStamp, stamp);
-            sessions.onTerm(entry.term(), sessionTimeMs());
+            sessions.onTerm(sessionTimeMs());
         }
         if (sessions.hasEvicted()) {
             sessions.takeEvicted().forEach(session -> reportEnded(session, SessionEnd.EVICTED));
@@ -327,6 +329,33 @@ public final class Service {
         effects.outbox.onSessionsChanged();
     }
 
+    /** The log decides where events begin, so that a replica which replays older entries agrees with one that applied them earlier. */
+    void switchEventsOn() {
+        if (!sessions.hasEvents()) {
+            sessions.switchEventsOn(reachedTerm);
+            sessions.allOpen().forEach(this::reportOpened);
+        }
+    }
+
+    /** Whether an entry has left the end of sessions to the leader (Rule 77). Until then they follow the cluster time. */
+    public boolean hasLeaderExpiry() {
+        return sessions.hasLeaderExpiry();
+    }
+
+    /** For a leader that has applied the earlier terms: its deadlines at that time. Null unless {@link #hasLeaderExpiry}. */
+    public @Nullable SessionDeadlines deadlines(long nowNs, long minCheckpointNs) {
+        if (sessions.deadlines != null && sessions.deadlines.term == reachedTerm) {
+            sessions.deadlines.nowNs = nowNs;
+        } else if (hasLeaderExpiry()) {
+            sessions.deadlines = new SessionDeadlines(sessions, reachedTerm, nowNs, minCheckpointNs);
+        }
+        return sessions.deadlines;
+    }
+
+    public void dropDeadlines() {
+        sessions.deadlines = null;
+    }
+
     /** Whether an entry has switched session events on (Rule 44). */
     public boolean hasSessionEvents() {
         return sessions.hasEvents();
@@ -345,17 +374,12 @@ public final class Service {
     /** How long after that cluster time an entry would end a session, or forget an ended one; exact if not positive. */
     public long msUntilSessionEnds(long clockMs) {
         long timeMs = clockMs + timers.setBackMs();
-        return sessions.nextEndMs(timeMs) - timeMs;
+        return hasLeaderExpiry() ? Long.MAX_VALUE : sessions.nextEndMs(timeMs) - timeMs;
     }
 
     /** Whether the state machine overrides a method for session events. Only a leader may ask: nothing replicated depends on it. */
     public boolean wantsSessionEvents() {
         return wantsSessionEvents;
-    }
-
-    /** Whether an entry that defines a caller was ever applied to this state. */
-    public boolean hasCallers() {
-        return !sessions.callers.isEmpty();
     }
 
     /** Who sent the commands of an entry; null if nobody was authenticated. */
@@ -377,7 +401,7 @@ public final class Service {
         if (session == null || !session.isOpen() || !session.claim(caller)) {
             return null;
         }
-        session.touch(sessionTimeMs());
+        sessions.touch(session, sessionTimeMs());
         return session;
     }
 
@@ -397,12 +421,29 @@ public final class Service {
         } else if (entry.typeRaw() == EntryType.RESTORED.value()) {
             hasKeptLog = true;
             sessions.evictAll().forEach(session -> reportEnded(session, SessionEnd.EVICTED));
+        } else if (entry.typeRaw() == EntryType.EXPIRY.value()) {
+            SessionDeadlines.apply(entry, sessions, session -> sessions.expire(session, sessionTimeMs(), onExpired));
+        } else if (entry.typeRaw() == EntryType.CLUSTER_VERSION.value()) {
+            raiseVersion(UnknownEntryException.checkVersion(entry.sequence()));
         } else if (entry.index() == 1) {
-            begunWith = entry.sequence();
-            lowestVersion = begunWith < Features.STRICT_ORDER ? 0 : begunWith;
+            onFounded(UnknownEntryException.checkVersion(entry.sequence()));
         } else if (entry.typeRaw() == EntryType.NO_OP.value() && entry.sequence() > 0) {
-            lowestVersion = Math.min(lowestVersion, entry.sequence());
+            // A leader of 0.4.0 or 0.5.0 has heard an older member.
+            assumedVersion = (int) Math.min(assumedVersion, entry.sequence());
         }
+    }
+
+    /** An earlier release passes this entry, so it switches nothing on. Releases before 0.4.0 did not record their older members. */
+    private void onFounded(int version) {
+        clusterVersion = version >= Features.CLUSTER_VERSION ? version : 0;
+        assumedVersion = version >= Features.STRICT_ORDER ? version : Math.min(version, Features.SESSIONS);
+    }
+
+    /** At an entry at which every earlier release stops. */
+    void raiseVersion(int version) {
+        clusterVersion = Math.max(clusterVersion, version);
+        switchEventsOn();
+        sessions.switchLeaderExpiryOn(sessionTimeMs());
     }
 
     private void applyUpgrade(EntryFrame entry) {
@@ -438,7 +479,7 @@ public final class Service {
         }
     }
 
-    /** Sessions know only durations, so they go by a time that neither a reset nor a step of the clocks moves. */
+    /** What sessions go by until the leader expires them: the cluster time, without its resets and the steps that 0.5.0 has logged. */
     private long sessionTimeMs() {
         return nowMs + timers.setBackMs();
     }
@@ -454,19 +495,37 @@ public final class Service {
         }
     }
 
-    /** Version of the schema that the cluster's first leader spoke; 0 when an early release began the log; -1 unless this process applied entry 1. */
-    public long begunWith() {
-        return begunWith;
+    /** The cluster's version, as the log and snapshots store it (Rule 80); 0 while a release that stores none may be a member. */
+    public int clusterVersion() {
+        return clusterVersion;
     }
 
-    /** The lowest version that any leader has heard from a member; 0 if an earlier release began the log, or after a snapshot. */
-    public long lowestVersion() {
-        return lowestVersion;
+    /** What the founders of a log without a stored version supported; 0 after a snapshot. */
+    public int assumedVersion() {
+        return assumedVersion;
     }
 
-    /** Whether this process has applied the entry that ends a log kept by a restore. Snapshots do not record it. */
-    public boolean hasKeptLog() {
-        return hasKeptLog;
+    /** The version that the entries of earlier releases prove, because an older member has stopped at them. */
+    public int provenVersion() {
+        Cursors cursors = feed.cursors();
+        if (sessions.areManaged()) {
+            return Features.MANAGED_SESSIONS;
+        } else if (sessions.hasStrictOrder() || version().isInUse()) {
+            return Features.STRICT_ORDER;
+        } else if (hasKeptLog || feed.events().isRequested()) {
+            return Features.FEED_MODES;
+        } else if (sessions.hasOrder()) {
+            return Features.ORDER;
+        } else if (schemas.hasAny() || (cursors != null && cursors.hasOwners())) {
+            return Features.SCHEMAS;
+        } else if (sessions.hasEvents() || cursors != null) {
+            return Features.SESSION_EVENTS;
+        } else if (!sessions.callers.isEmpty()) {
+            return Features.CALLERS;
+        } else if (era > 0 || sessions.hasBatches()) {
+            return Features.TIME_RESETS;
+        }
+        return sessions.size() > 0 ? Features.SESSIONS : 0;
     }
 
     /** Gives up the blocks that are kept for future results. */
@@ -492,6 +551,18 @@ public final class Service {
     public long messagesTo(long session) {
         Session known = sessions.find(session);
         return known == null || !known.isOpen() ? Outbox.ENDED : known.messages();
+    }
+
+    /** As {@link #messagesTo}, but also for a session that has ended and is remembered; else 0. */
+    public long messagesEverTo(long session) {
+        Session known = sessions.find(session);
+        return known == null ? 0 : known.messages();
+    }
+
+    /** As {@link #publicIdOf}, but also for an evicted session, whose client is still owed its last messages. */
+    public long receiverIdOf(long session) {
+        Session known = sessions.find(session);
+        return known != null && known.wasEvicted ? known.publicId : publicIdOf(session);
     }
 
     /** Whether the state machine has ended that session. An ended session is remembered for its timeout. */
@@ -574,9 +645,11 @@ public final class Service {
             inspector.enablePauses();
         }
         StateSnapshot state = stateMachine.snapshot();
-        return state == null
-                ? null
-                : new ServiceSnapshot(state, schemas.before(feed.before(sessions.toBytes())), timers.toBytes());
+        if (state == null) {
+            return null;
+        }
+        byte[] versioned = BackupSessions.withVersion(clusterVersion, sessions.toBytes());
+        return new ServiceSnapshot(state, schemas.before(feed.before(versioned)), timers.toBytes());
     }
 
     /** As {@link StateMachine#canRestoreBeside}. */
@@ -604,7 +677,9 @@ public final class Service {
         Runnable state = schemas.restoreState(stateMachine, content);
         Runnable restoredSchemas = schemas.restore(content.sessions());
         byte[] kept = BackupSessions.withoutSchemas(content.sessions());
-        Sessions restoredSessions = Sessions.of(FeedState.sessionsIn(kept));
+        byte[] versioned = FeedState.sessionsIn(kept);
+        int restoredVersion = UnknownEntryException.checkVersion(BackupSessions.versionIn(versioned));
+        Sessions restoredSessions = Sessions.of(BackupSessions.withoutVersion(versioned));
         FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(kept, restoredSessions.callers);
         Timers restoredTimers = Timers.of(content.timers());
         if (restoredSessions == null || restoredFeed == null || restoredTimers == null) {
@@ -615,7 +690,8 @@ public final class Service {
             restoredSchemas.run();
             isDiscarded = false;
             remaining = 0;
-            lowestVersion = 0;
+            clusterVersion = restoredVersion;
+            assumedVersion = 0;
             sessions = restoredSessions;
             feed = restoredFeed;
             timers = restoredTimers;

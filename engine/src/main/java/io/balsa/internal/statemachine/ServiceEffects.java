@@ -150,7 +150,7 @@ final class ServiceEffects implements Effects {
         if (!canManageSessions() && service.sessions() > 0) {
             LOG.warn(
                     "the state machine cannot list, end or send to all sessions after index " + service.reachedIndex()
-                            + ", because the leader had not heard every member run Balsa 0.5.0 or later;"
+                            + ", because a member may run a release before Balsa 0.5.0;"
                             + " check Effects.canManageSessions() (see docs/sessions.md)",
                     ++earlyCalls);
         }

@@ -12,6 +12,8 @@ final class Session {
     private static final int TERMS_LENGTH = 3 * Long.BYTES + 2 * Integer.BYTES;
     private static final int ORDER_LENGTH = Long.BYTES + 1 + Integer.BYTES;
 
+    private static final int ACTIVITY_LENGTH = 3 * Long.BYTES;
+
     // Flags in a snapshot.
     private static final int HAS_CHAIN = 1;
     private static final int IS_EVICTED = 2;
@@ -19,8 +21,16 @@ final class Session {
 
     final long id;
     final RetainedResults results;
-    /** Its key in the queue of {@link Sessions}: never later than {@link #endsAtMs}. Not replicated. */
-    long queuedEndMs;
+    /** Its key in the queue of {@link Sessions}, or else of the leader's deadlines, in their time: never later than it is due. Not replicated. */
+    long queuedAt;
+
+    // The entry of its last activity, and the silence since then that leaders have logged (Rule 77).
+    long activeIndex;
+    long activeTerm;
+    long silentMs;
+
+    /** By the leader's clock. Not replicated. */
+    long silentSinceNs;
 
     /** The first authenticated caller that used it; null while there was none. Only its name counts. */
     @Nullable
@@ -167,9 +177,14 @@ final class Session {
         messages = sent;
     }
 
+    /** How long it lasts without activity, or is remembered if it has ended. */
+    long allowedSilenceMs() {
+        return isKeptAlive() ? idleMs : timeoutMs;
+    }
+
     /** When it ends unless the client sends something, or is forgotten if it has ended. Never decreases. */
     long endsAtMs() {
-        return activeMs + (isKeptAlive() ? idleMs : timeoutMs);
+        return activeMs + allowedSilenceMs();
     }
 
     /** Most bytes that {@link #write} takes. */
@@ -178,6 +193,7 @@ final class Session {
                 + results.maxLength()
                 + TERMS_LENGTH
                 + ORDER_LENGTH
+                + ACTIVITY_LENGTH
                 + (held == null ? 0 : held.maxLength())
                 + keptBytes();
     }
@@ -224,6 +240,17 @@ final class Session {
         hasChain = (flags & HAS_CHAIN) != 0;
         isEvicted = (flags & IS_EVICTED) != 0;
         wasEvicted = (flags & WAS_EVICTED) != 0;
+    }
+
+    /** Follows its held numbers once the leader expires sessions. */
+    void writeActivity(ByteBuffer into) {
+        into.putLong(activeIndex).putLong(activeTerm).putLong(silentMs);
+    }
+
+    void readActivity(ByteBuffer from) {
+        activeIndex = from.getLong();
+        activeTerm = from.getLong();
+        silentMs = from.getLong();
     }
 
     /** Only for the cache of the last session. */

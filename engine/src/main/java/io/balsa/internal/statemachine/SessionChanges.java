@@ -5,6 +5,7 @@ import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryDecoder;
 import io.balsa.codec.SessionTermsDecoder;
+import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.EntryFrame;
@@ -49,7 +50,7 @@ final class SessionChanges {
         SessionChange kind = change.change();
         if (kind.value() >= SessionChange.BEGIN.value() && entry.length() >= WITH_TERMS) {
             readTerms();
-            switchEventsOn();
+            service.switchEventsOn();
             if (kind.value() >= SessionChange.ORDER.value()) {
                 sessions.switchOrderOn();
             }
@@ -59,10 +60,14 @@ final class SessionChanges {
             if (kind.value() >= SessionChange.MANAGE.value()) {
                 sessions.switchManagementOn();
             }
+            if (kind.value() >= SessionChange.BEGIN_LEADER_EXPIRY.value()) {
+                service.raiseVersion(Features.LEADER_EXPIRY);
+            }
         }
+        sessions.countedMs += entry.sequence();
         switch (kind) {
             case OPEN -> open();
-            case BEGIN, BEGIN_ORDERED, BEGIN_STRICT, BEGIN_MANAGED -> reply(open(), result);
+            case BEGIN, BEGIN_ORDERED, BEGIN_STRICT, BEGIN_MANAGED, BEGIN_LEADER_EXPIRY -> reply(open(), result);
             case SETTLE, RESOLVE -> settle(claim(sessions.find(change.session())), result);
             case KEEP_ALIVE -> reply(keepAlive(claim(sessions.find(change.session()))), result);
             case CLOSE -> reply(close(claim(sessions.find(change.session()))), result);
@@ -83,14 +88,6 @@ final class SessionChanges {
         check = terms.check();
         idleMs = terms.idleMs();
         bound = terms.bound();
-    }
-
-    /** The log decides where events begin, so that a replica which replays older entries agrees with one that applied them earlier. */
-    private void switchEventsOn() {
-        if (!sessions.hasEvents()) {
-            sessions.switchEventsOn(entry.term());
-            sessions.allOpen().forEach(service::reportOpened);
-        }
     }
 
     /** Rule 40: to a caller, the session of another identity does not exist. */
@@ -124,7 +121,7 @@ final class SessionChanges {
 
     private @Nullable Session keepAlive(@Nullable Session session) {
         if (session != null && session.isOpen()) {
-            session.touch(nowMs);
+            sessions.touch(session, nowMs);
         }
         return session;
     }
@@ -223,8 +220,9 @@ final class SessionChanges {
         result.bytes().getBytes(0, encoded);
         KeptOutcomes kept = session.kept == null ? new KeptOutcomes() : session.kept;
         long before = session.keptBytes();
-        kept.add(number, encoded, nowMs + session.timeoutMs);
-        kept.trim(nowMs, bound);
+        long timeMs = sessions.hasLeaderExpiry() ? sessions.countedMs : nowMs;
+        kept.add(number, encoded, timeMs + session.timeoutMs);
+        kept.trim(timeMs, bound);
         session.kept = kept;
         sessions.addKeptBytes(session.keptBytes() - before);
     }

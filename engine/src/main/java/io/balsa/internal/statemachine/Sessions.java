@@ -2,9 +2,11 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.api.Identity;
 import io.balsa.spi.BackupSessions;
+import io.balsa.spi.EntryFrame;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -42,14 +44,17 @@ final class Sessions {
 
     /** With the id as well, so that all replicas end sessions in the same order. */
     private static final Comparator<Session> BY_END =
-            Comparator.<Session>comparingLong(session -> session.queuedEndMs).thenComparingLong(session -> session.id);
+            Comparator.<Session>comparingLong(session -> session.queuedAt).thenComparingLong(session -> session.id);
+
+    /** Shared, and always empty. */
+    private static final PriorityQueue<Session> NO_QUEUE = new PriorityQueue<>(1, BY_END);
 
     private final Long2ObjectHashMap<Session> byId = new Long2ObjectHashMap<>();
     /**
-     * Every session, by the time at which it would have ended when it was queued. A command only moves that time on, so it does not touch
-     * the queue: a session that reaches the head and is still alive is queued again.
+     * Until the leader expires sessions: each, by the time at which it would have ended when it was queued. A command only moves that time on,
+     * so it does not touch the queue: a session that reaches the head and is still alive is queued again.
      */
-    private final PriorityQueue<Session> byEnd = new PriorityQueue<>(1, BY_END);
+    private PriorityQueue<Session> byEnd = NO_QUEUE;
 
     /** The open sessions that were resumed, by their public ids; null until there is one. */
     private @Nullable Long2ObjectHashMap<Session> resumed;
@@ -70,6 +75,18 @@ final class Sessions {
     private boolean hasOrder;
     private boolean hasStrictOrder;
     private boolean areManaged;
+    private boolean hasLeaderExpiry;
+
+    /** Null unless this replica leads, and expires sessions. */
+    @Nullable
+    SessionDeadlines deadlines;
+
+    /** What kept outcomes age by once the leader expires sessions: it advances by the time that leaders have counted. */
+    long countedMs;
+
+    // The entry that is being applied.
+    private long entryIndex;
+    private long entryTerm;
 
     /** Of the last entry, once events are on. */
     private long term;
@@ -99,9 +116,9 @@ final class Sessions {
         return hasEvents;
     }
 
-    void switchEventsOn(long entryTerm) {
+    void switchEventsOn(long sinceTerm) {
         hasEvents = true;
-        term = entryTerm;
+        term = sinceTerm;
     }
 
     /** Whether the order of commands is enforced (Rule 60). Implies {@link #hasEvents}. */
@@ -129,6 +146,51 @@ final class Sessions {
 
     void switchManagementOn() {
         areManaged = true;
+    }
+
+    /** Whether sessions end by {@code EXPIRY} entries, and not by the time stamps of all entries (Rule 77). Implies {@link #areManaged}. */
+    boolean hasLeaderExpiry() {
+        return hasLeaderExpiry;
+    }
+
+    /** Every session gets a whole timeout from here. */
+    void switchLeaderExpiryOn(long nowMs) {
+        if (!hasLeaderExpiry) {
+            hasLeaderExpiry = true;
+            areManaged = true;
+            hasStrictOrder = true;
+            hasOrder = true;
+            countedMs = nowMs;
+            byEnd = NO_QUEUE;
+            forEach(session -> touch(session, nowMs));
+        }
+    }
+
+    /** An entry begins. */
+    void onEntry(EntryFrame entry) {
+        entryIndex = entry.index();
+        entryTerm = entry.term();
+    }
+
+    /** The entry that is being applied is an activity of that session. */
+    void touch(Session session, long nowMs) {
+        session.touch(nowMs);
+        session.activeIndex = entryIndex;
+        session.activeTerm = entryTerm;
+        session.silentMs = 0;
+        if (deadlines != null) {
+            session.silentSinceNs = deadlines.nowNs;
+        }
+    }
+
+    /** The ended ones too, in any order. */
+    void forEach(Consumer<Session> action) {
+        byId.forEachLong((_, session) -> action.accept(session));
+    }
+
+    /** How many there are, with the ended ones. */
+    int count() {
+        return byId.size();
     }
 
     /** The lowest public id above that one, of a session that is open and not evicted; 0 for none. */
@@ -188,9 +250,10 @@ final class Sessions {
     }
 
     private List<Session> inOrder() {
-        return byId.values().stream()
-                .sorted(Comparator.comparingLong(session -> session.id))
-                .toList();
+        List<Session> all = new ArrayList<>(count());
+        forEach(all::add);
+        all.sort(Comparator.comparingLong(session -> session.id));
+        return all;
     }
 
     /** The open session that the state machine knows by this id. */
@@ -221,7 +284,11 @@ final class Sessions {
     }
 
     Session open(Session session, long nowMs) {
+        touch(session, nowMs);
         add(session);
+        if (deadlines != null) {
+            deadlines.add(session);
+        }
         nextLookMs = Math.min(nextLookMs, nowMs + TRIM_INTERVAL_MS);
         return session;
     }
@@ -246,7 +313,7 @@ final class Sessions {
     /** An open session takes no more commands. {@code successor}: the id of the session that resumes it, or 0. */
     void end(Session session, long successor, long nowMs) {
         session.holder = successor;
-        session.touch(nowMs);
+        touch(session, nowMs);
         unlist(session);
         listEnded(session);
         if (resumed != null) {
@@ -299,7 +366,7 @@ final class Sessions {
     }
 
     /** No client could keep its session alive while there was no leader, so a new term gives each a whole timeout. */
-    void onTerm(long entryTerm, long nowMs) {
+    void onTerm(long nowMs) {
         if (hasEvents && entryTerm != term) {
             term = entryTerm;
             byEnd.stream().filter(Session::isKeptAlive).forEach(session -> session.touch(nowMs));
@@ -318,7 +385,7 @@ final class Sessions {
         List<Session> open = allOpen();
         byId.values().forEach(this::discardResults);
         byId.clear();
-        byEnd.clear();
+        byEnd = NO_QUEUE;
         resumed = null;
         ended = null;
         listed = null;
@@ -332,8 +399,11 @@ final class Sessions {
     }
 
     private void enqueue(Session session) {
-        session.queuedEndMs = session.endsAtMs();
-        byEnd.add(session);
+        if (!hasLeaderExpiry) {
+            session.queuedAt = session.endsAtMs();
+            byEnd = byEnd.isEmpty() ? new PriorityQueue<>(1, BY_END) : byEnd;
+            byEnd.add(session);
+        }
     }
 
     /** Ends the sessions whose time is over. @return whether there were any */
@@ -348,46 +418,50 @@ final class Sessions {
         }
         int before = size();
         while (nextEndMs(nowMs) <= nowMs && !byEnd.isEmpty()) {
-            Session first = byEnd.remove();
             visits++;
-            boolean wasOpen = first.isOpen();
-            if (first.isKeptAlive()) {
-                end(first, 0, nowMs);
-                enqueue(first);
-            } else {
-                forget(first);
-            }
-            if (wasOpen) {
-                onExpired.accept(first);
-            }
+            expire(byEnd.remove(), nowMs, onExpired);
         }
         if (nowMs - trimmedAtMs >= TRIM_INTERVAL_MS) {
             trimmedAtMs = nowMs;
             visits += byId.size();
-            byEnd.forEach(session -> session.results.trim());
+            forEach(session -> session.results.trim());
         }
         nextLookMs = Math.min(nextEndMs(), trimmedAtMs + TRIM_INTERVAL_MS);
         return size() < before;
     }
 
+    /** The time of a session is over. One that was kept alive is still remembered for its timeout. */
+    void expire(Session session, long nowMs, Consumer<Session> onExpired) {
+        boolean wasOpen = session.isOpen();
+        if (session.isKeptAlive()) {
+            end(session, 0, nowMs);
+            enqueue(session);
+        } else {
+            forget(session);
+        }
+        if (wasOpen) {
+            onExpired.accept(session);
+        }
+    }
+
     /** Gives up the blocks that are kept for future results, and spare slots. Of very many sessions only {@link #reach} trims, now and then. */
     void releaseBuffers() {
         pool.clear();
-        if (byEnd.size() <= MAX_TRIMMED_ON_RELEASE) {
-            byEnd.forEach(session -> session.results.trim());
+        if (byId.size() <= MAX_TRIMMED_ON_RELEASE) {
+            forEach(session -> session.results.trim());
         }
     }
 
     /** No session ends before this time. */
     long nextEndMs() {
         Session first = byEnd.peek();
-        return first == null ? Long.MAX_VALUE : first.queuedEndMs;
+        return first == null ? Long.MAX_VALUE : first.queuedAt;
     }
 
     /** As {@link #nextEndMs()}, and exact if it is not after {@code nowMs}. Changes nothing that is replicated. */
     long nextEndMs(long nowMs) {
         for (Session first = byEnd.peek();
-                first != null && first.queuedEndMs <= nowMs && first.queuedEndMs < first.endsAtMs();
+                first != null && first.queuedAt <= nowMs && first.queuedAt < first.endsAtMs();
                 first = byEnd.peek()) {
             enqueue(byEnd.remove());
             visits++;
@@ -409,7 +483,7 @@ final class Sessions {
         List<Session> sent =
                 open.stream().filter(session -> session.messages() > 0).toList();
         long length = BackupSessions.MARK_LENGTH
-                + Long.BYTES
+                + 2 * Long.BYTES
                 + open.stream().mapToLong(Session::maxLength).sum();
         long messagesLength = Long.BYTES + (long) sent.size() * MESSAGES_LENGTH;
         byte[] identities = callers.isEmpty() ? new byte[0] : callersToBytes(open);
@@ -418,18 +492,10 @@ final class Sessions {
             BackupSessions.mark(bytes, mark());
             bytes.putLong(term);
         }
-        for (Session session : open) {
-            session.write(bytes);
-            if (hasEvents) {
-                session.writeTerms(bytes);
-            }
-            if (hasOrder) {
-                session.writeOrder(bytes);
-            }
-            if (hasStrictOrder) {
-                HeldNumbers.write(session.held, bytes);
-            }
+        if (hasLeaderExpiry) {
+            bytes.putLong(countedMs);
         }
+        open.forEach(session -> write(session, bytes));
         if (!sent.isEmpty() || identities.length > 0) {
             bytes.putLong(MESSAGES);
             sent.forEach(session -> bytes.putLong(session.id).putLong(session.messages()));
@@ -441,9 +507,25 @@ final class Sessions {
         return Arrays.copyOf(bytes.array(), bytes.position());
     }
 
+    private void write(Session session, ByteBuffer bytes) {
+        session.write(bytes);
+        if (hasEvents) {
+            session.writeTerms(bytes);
+        }
+        if (hasOrder) {
+            session.writeOrder(bytes);
+        }
+        if (hasStrictOrder) {
+            HeldNumbers.write(session.held, bytes);
+        }
+        if (hasLeaderExpiry) {
+            session.writeActivity(bytes);
+        }
+    }
+
     private long mark() {
         if (areManaged) {
-            return BackupSessions.MANAGED;
+            return hasLeaderExpiry ? BackupSessions.LEADER_EXPIRY : BackupSessions.MANAGED;
         }
         if (hasStrictOrder) {
             return BackupSessions.STRICT_ORDER;
@@ -452,7 +534,8 @@ final class Sessions {
     }
 
     private void readMark(byte[] content) {
-        areManaged = BackupSessions.hasMark(content, BackupSessions.MANAGED);
+        hasLeaderExpiry = BackupSessions.hasMark(content, BackupSessions.LEADER_EXPIRY);
+        areManaged = hasLeaderExpiry || BackupSessions.hasMark(content, BackupSessions.MANAGED);
         hasStrictOrder = areManaged || BackupSessions.hasMark(content, BackupSessions.STRICT_ORDER);
         hasOrder = hasStrictOrder || BackupSessions.hasMark(content, BackupSessions.ORDER);
     }
@@ -491,6 +574,7 @@ final class Sessions {
                 sessions.switchEventsOn(
                         bytes.position(BackupSessions.MARK_LENGTH).getLong());
             }
+            sessions.countedMs = sessions.hasLeaderExpiry ? bytes.getLong() : 0;
             boolean areMessages = false;
             while (bytes.hasRemaining()) {
                 long id = bytes.getLong();
@@ -523,6 +607,9 @@ final class Sessions {
         }
         if (hasStrictOrder) {
             session.held = HeldNumbers.read(from, pool);
+        }
+        if (hasLeaderExpiry) {
+            session.readActivity(from);
         }
         add(session);
     }

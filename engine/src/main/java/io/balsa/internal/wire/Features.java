@@ -94,14 +94,17 @@ public final class Features {
     /** A node reports changes of its members and leader to clients that subscribe in their hello. */
     public static final int IDLE_CLIENTS = 14;
 
-    /** {@code CLOCK_STEP} entries. */
-    public static final int CLOCK_STEPS = 15;
-
     /** A {@code SnapshotRequest} for no bytes asks a member to keep its log. */
     public static final int LOG_HOLDS = 15;
 
     /** The state machine lists and ends sessions, and {@code Messages} reports an eviction. */
     public static final int MANAGED_SESSIONS = 15;
+
+    /** The log and snapshots store the cluster's version. */
+    public static final int CLUSTER_VERSION = 16;
+
+    /** {@code EXPIRY} entries. */
+    public static final int LEADER_EXPIRY = 16;
 
     private Features() {}
 }

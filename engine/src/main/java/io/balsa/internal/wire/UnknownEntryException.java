@@ -1,6 +1,7 @@
 package io.balsa.internal.wire;
 
 import io.balsa.codec.EntryType;
+import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.spi.EntryFrame;
 
 /**
@@ -16,15 +17,25 @@ public final class UnknownEntryException extends RuntimeException {
                 + " the others'");
     }
 
+    private UnknownEntryException(long clusterVersion) {
+        super("the cluster's version is " + clusterVersion + ", and this release of Balsa has wire version "
+                + MessageHeaderEncoder.SCHEMA_VERSION + ": start a release on this node that is as new as the others'");
+    }
+
+    /** @throws UnknownEntryException if this release is older than that version of the cluster */
+    public static int checkVersion(long clusterVersion) {
+        if (clusterVersion > MessageHeaderEncoder.SCHEMA_VERSION) {
+            throw new UnknownEntryException(clusterVersion);
+        }
+        return (int) clusterVersion;
+    }
+
     /** @throws UnknownEntryException unless this release knows the type of that whole entry */
     public static void checkType(EntryFrame entry) {
         int type = entry.typeRaw();
         if ((type < EntryType.NO_OP.value() || type > EntryType.CALLER.value())
                 && type != EntryType.CURSOR.value()
-                && type != EntryType.SCHEMA.value()
-                && type != EntryType.UPGRADE.value()
-                && type != EntryType.CLOCK_STEP.value()
-                && type != EntryType.RESTORED.value()) {
+                && (type < EntryType.SCHEMA.value() || type > EntryType.EXPIRY.value())) {
             throw new UnknownEntryException(entry.index(), type);
         }
     }

@@ -20,7 +20,7 @@ class AbsentFounderTest {
     enum Start {
         NEW,
         RESTARTED,
-        /** Restarted from snapshots, which do not say which release began the log. */
+        /** Restarted from snapshots. */
         COMPACTED
     }
 
@@ -28,10 +28,8 @@ class AbsentFounderTest {
     private final TurnedCluster nodes = cluster.nodes;
     private final LossyRequests losses = new LossyRequests();
     private final ReplicatedStateMachine caller;
-    private final Start start;
 
     AbsentFounderTest(Start start, boolean isRemote) {
-        this.start = start;
         if (start != Start.NEW) {
             nodes.leader();
             cluster.pass(200);
@@ -72,7 +70,7 @@ class AbsentFounderTest {
     }
 
     @Test
-    void commandsArePipelinedIfTheLogIsKnownToBeNew() {
+    void commandsArePipelined() {
         var raft = nodes.leader().loop.raft();
         long before = raft.lastIndex();
         nodes.nodes.values().forEach(node -> node.journal.holdDurability(true));
@@ -81,6 +79,6 @@ class AbsentFounderTest {
             cluster.pass(3);
         }
 
-        assertThat(raft.lastIndex() - before).isEqualTo(start == Start.COMPACTED ? 1 : 5);
+        assertThat(raft.lastIndex() - before).isEqualTo(5);
     }
 }

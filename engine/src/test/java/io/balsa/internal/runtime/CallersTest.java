@@ -190,6 +190,7 @@ class CallersTest {
     }
 
     private static Node restartFollowerAsVersion(SecuredCluster cluster, int version) {
+        cluster.nodes.beginLogWith(version);
         Node follower = cluster.nodes.follower();
         cluster.nodes.kill(follower);
         cluster.nodes.aroundTransports = EarlierRelease.speaking(version);

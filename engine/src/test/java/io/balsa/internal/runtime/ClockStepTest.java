@@ -8,7 +8,6 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.internal.client.SessionCalls.Name;
 import io.balsa.internal.runtime.SessionCluster.Remote;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.TimeStamps;
 import java.time.Duration;
 import java.util.List;
@@ -152,21 +151,6 @@ class ClockStepTest {
 
         assertThat(first.isLeader()).isTrue();
         assertEvents(plainSession, OPENED);
-    }
-
-    /** It would stop at the entry. */
-    @Test
-    void noStepIsRecordedWhileAMemberRunsAnEarlierRelease() {
-        Node old = nodes.follower();
-        nodes.kill(old);
-        nodes.aroundTransports = EarlierRelease.speaking(Features.CLOCK_STEPS - 1);
-        nodes.start(old.id);
-        cluster.pass(300);
-
-        nodes.clock.jump(YEAR_MS);
-
-        cluster.pass(SESSION_MS);
-        assertEvents(plainSession, OPENED, "EXPIRED");
     }
 
     @Test

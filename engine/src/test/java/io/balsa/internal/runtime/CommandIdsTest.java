@@ -147,6 +147,7 @@ class CommandIdsTest {
 
     @Test
     void anIdOfAnotherClusterDoesNotMatchASessionFromBeforeTheUpgrade() {
+        nodes.beginLogWith(7);
         nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
         nodes.leader();
         nodes.aroundTransports = EarlierRelease.speaking(7);

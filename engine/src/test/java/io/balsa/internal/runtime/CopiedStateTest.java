@@ -243,6 +243,7 @@ class CopiedStateTest extends DisputeFixture {
 
     @Test
     void aMemberOfTheEarlierReleaseMayBeACopyAndSoDoesNotVote() {
+        cluster.beginLogWith(9);
         dispute(true);
         cluster.aroundTransports = EarlierRelease.speaking(9);
 
@@ -254,6 +255,7 @@ class CopiedStateTest extends DisputeFixture {
 
     @Test
     void aMemberOfTheEarlierReleaseIsShownOnlyDifferencesThatAreDecided() {
+        cluster.beginLogWith(9);
         begin(true);
         cluster.aroundTransports = EarlierRelease.speaking(9);
         restart(2);

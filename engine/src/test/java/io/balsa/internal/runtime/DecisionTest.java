@@ -325,6 +325,7 @@ class DecisionTest extends DisputeFixture {
 
     @Test
     void itIsRefusedDuringAnUpgrade() {
+        cluster.beginLogWith(13);
         dispute(true);
         cluster.aroundTransports = EarlierRelease.speaking(13);
         copyTo(3);

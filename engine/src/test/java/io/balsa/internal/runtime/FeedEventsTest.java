@@ -163,6 +163,7 @@ class FeedEventsTest {
         long session = cluster.leader().adder.session;
         fire(2);
         cluster.ageSessions(Duration.ofHours(2));
+        cluster.turn();
         add(20);
         cluster.clock.jump(-2 * HOUR_MS);
         cluster.turns(100);

@@ -398,6 +398,7 @@ class FeedTest {
 
     @Test
     void noCursorIsWrittenWhileAMemberRunsAnEarlierRelease() {
+        cluster.beginLogWith(7);
         Node old = cluster.follower();
         cluster.kill(old);
         cluster.aroundTransports = EarlierRelease.speaking(7);

@@ -49,6 +49,7 @@ class InspectedStateTest {
 
     @Test
     void aMemberThatKnowsNoFormatsIsSentNoSuchHashes() {
+        cluster.beginLogWith(9);
         start(_ -> 7, null);
         int id = cluster.follower().id;
         cluster.kill(cluster.follower());

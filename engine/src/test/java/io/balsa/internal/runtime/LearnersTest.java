@@ -174,6 +174,8 @@ class LearnersTest {
 
     @Test
     void thereIsNoLearnerBesideAnEarlierRelease() {
+        cluster.beginAnewWith(Features.GENERATIONS - 1);
+        cluster.turns(LONG);
         Node follower = cluster.follower();
         cluster.aroundTransports = EarlierRelease.speaking(Features.GENERATIONS - 1);
         cluster.join(4);

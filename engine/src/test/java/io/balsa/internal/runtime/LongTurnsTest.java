@@ -137,8 +137,8 @@ class LongTurnsTest {
         });
         assertThat(cluster.leader().loop.raft().term()).isEqualTo(term);
         assertThat(cluster.leader().loop.raft().lastIndex())
-                .as("the step of the clocks, and one entry for all")
-                .isEqualTo(last + 2);
+                .as("one entry for all")
+                .isEqualTo(last + 1);
     }
 
     /** Replicas are equal where an entry ends. A reader that goes on to another node must not see less there than before. */

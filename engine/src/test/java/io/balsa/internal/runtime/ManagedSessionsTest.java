@@ -22,13 +22,15 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 78: the state machine lists its sessions, sends to all of them, and ends them. */
 class ManagedSessionsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration UPGRADE_WAIT = Duration.ofSeconds(1);
 
-    private final SessionCluster cluster = new SessionCluster();
+    private final SessionCluster cluster = new SessionCluster(TestConfigs.withUpgradeWait(UPGRADE_WAIT));
     private final TurnedCluster nodes = cluster.nodes;
 
     private void assertListed(Name... expected) {
@@ -135,7 +137,7 @@ class ManagedSessionsTest {
         victim.isPaused = false;
         cluster.pass(1_000);
 
-        assertThat(victim.heard.numbers).containsSubsequence(GREETING, EVICTED, MISSED);
+        assertThat(victim.heard.numbers).startsWith(GREETING, MISSED, EVICTED, MISSED);
     }
 
     @Test
@@ -164,6 +166,33 @@ class ManagedSessionsTest {
                 .hasSizeBetween(10, 20);
         nodes.nodes.values().forEach(node -> node.sessions.evictsEverySession = false);
         assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 2", "true, 10", "false, 2", "false, 10"})
+    void aFarewellAtTheOpeningArrivesBeforeTheEviction(boolean isKeptAlive, long delayMs) {
+        nodes.nodes.values().forEach(node -> node.sessions.evictsEverySession = true);
+        Remote client = isKeptAlive ? cluster.keptAlive() : cluster.client();
+        client.transport.delayed(Duration.ofMillis(delayMs).toNanos(), nodes.clock::nowNs);
+        new CallMethods(client.calls).submit(Adder.add(1), LONG).isDone();
+
+        cluster.until("the eviction", () -> client.heard.numbers.contains(EVICTED));
+
+        assertThat(client.heard.numbers).startsWith(GREETING, EVICTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFarewellReachesANode(boolean isLeader) {
+        nodes.nodes.values().forEach(node -> node.sessions.evictsEverySession = true);
+        Node node = isLeader ? nodes.leader() : nodes.follower();
+        Heard heard = new Heard();
+        node.loop.deliverTo(heard);
+        node.add(1).isDone();
+
+        cluster.until("the eviction", () -> heard.numbers.contains(EVICTED));
+
+        assertThat(heard.numbers).startsWith(GREETING);
     }
 
     @Test
@@ -195,6 +224,7 @@ class ManagedSessionsTest {
 
     @Test
     void itBeginsOnceTheLastMemberIsUpgradedWithoutANewSession() {
+        nodes.beginLogWith(Features.MANAGED_SESSIONS - 1);
         Node old = nodes.follower();
         nodes.kill(old);
         nodes.aroundTransports = EarlierRelease.speaking(Features.MANAGED_SESSIONS - 1);
@@ -214,7 +244,7 @@ class ManagedSessionsTest {
         assertListed();
 
         nodes.start(old.id);
-        cluster.pass(300);
+        cluster.pass(UPGRADE_WAIT.toMillis() + 300);
         assertListed(session);
         client.submit(broadcastAndEnd(2, 0)).asLong();
         cluster.pass(200);

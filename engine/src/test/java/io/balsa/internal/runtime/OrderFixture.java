@@ -37,6 +37,9 @@ abstract class OrderFixture {
         cluster.nodes.sessionConfig = sessions;
         cluster.nodes.aroundTransports = losses;
         cluster.restartAll();
+        if (version < Features.STRICT_ORDER) {
+            cluster.nodes.beginLogWith(version);
+        }
         cluster.nodes.kill(cluster.nodes.nodes.values().stream().toList().getLast());
         leader = cluster.nodes.leader();
         forms = isRemote ? cluster.client().calls : cluster.nodes.follower().calls;

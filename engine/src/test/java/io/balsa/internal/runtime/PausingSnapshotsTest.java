@@ -161,6 +161,8 @@ class PausingSnapshotsTest {
 
     @Test
     void aMemberOfAnEarlierReleaseIsNotAwaited() {
+        cluster.beginAnewWith(13);
+        start();
         Node old = cluster.follower();
         cluster.kill(old);
         cluster.aroundTransports = EarlierRelease.speaking(13);

@@ -234,6 +234,8 @@ class ReadmissionTest {
 
     @Test
     void nobodyIsReadmittedBesideAnEarlierReleaseAndNoneJoinsAfterwards() {
+        cluster.beginAnewWith(Features.GENERATIONS - 1);
+        cluster.turns(LONG);
         int lost = followers().getFirst();
         int other = followers().getLast();
         cluster.aroundTransports = EarlierRelease.speaking(Features.GENERATIONS - 1);

@@ -235,6 +235,7 @@ class SessionEventsTest {
 
     @Test
     void aLaterLeaderWaitsForAnOlderMemberThatIsDown() {
+        nodes.beginLogWith(7);
         nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
         nodes.leader();
         nodes.aroundTransports = EarlierRelease.speaking(7);
@@ -257,6 +258,7 @@ class SessionEventsTest {
 
     @Test
     void eventsWaitForEveryMemberAndThenBeginWithTheOpenSessions() {
+        nodes.beginLogWith(7);
         nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
         nodes.leader();
         nodes.aroundTransports = EarlierRelease.speaking(7);
@@ -272,14 +274,13 @@ class SessionEventsTest {
         nodes.aroundTransports = UnaryOperator.identity();
         nodes.start(3);
         cluster.pass(300);
-        long switchedAt = nodes.leader().loop.raft().lastIndex();
         Name after = cluster.keptAlive().session();
 
         assertEvents(before, OPENED);
         assertThat(nodes.leader().sessions.events)
                 .containsExactly(
-                        new SessionRecorder.Event(before.id(), OPENED, switchedAt),
-                        new SessionRecorder.Event(neverClosed.id(), OPENED, switchedAt),
+                        new SessionRecorder.Event(before.id(), OPENED, after.id()),
+                        new SessionRecorder.Event(neverClosed.id(), OPENED, after.id()),
                         new SessionRecorder.Event(after.id(), OPENED, after.id()));
     }
 }

@@ -169,6 +169,7 @@ class SessionsTest {
         cluster.openSession(caller);
         cluster.openSession(cluster.leader());
         cluster.ageSessions(Duration.ofHours(2));
+        cluster.turn();
         assertThat(cluster.outcome(caller.add(3)).asLong()).isEqualTo(3);
         assertThat(cluster.outcome(cluster.leader().add(4)).asLong()).isEqualTo(7);
     }

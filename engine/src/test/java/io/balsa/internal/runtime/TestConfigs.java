@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Small limits and short times. */
@@ -27,6 +28,20 @@ public final class TestConfigs {
                 .maxUncommittedBytes(maxUncommittedBytes)
                 .tailBytes(1 << 20)
                 .tailEntries(8192)
+                .build();
+    }
+
+    static RaftConfig withUpgradeWait(Duration wait) {
+        RaftConfig.Changes usual = raft().changes();
+        return raft().toBuilder()
+                .changes(new RaftConfig.Changes(
+                        usual.learnerTimeoutNs(),
+                        usual.learnerSilenceNs(),
+                        usual.priorityDelayNs(),
+                        usual.learnerStartNs(),
+                        usual.slowDiskNs(),
+                        usual.bootstrapWaitNs(),
+                        wait.toNanos()))
                 .build();
     }
 

@@ -183,6 +183,7 @@ class TimeResetTest {
 
     @Test
     void itIsRefusedWhileAMemberRunsAnEarlierRelease() {
+        cluster.beginAnewWith(4);
         Node leader = cluster.leader();
         Node old = cluster.follower();
         cluster.kill(old);

@@ -95,6 +95,7 @@ final class TurnedCluster {
     private final Latencies latencies = new Latencies();
     private final int size;
     private int lives;
+    private int firstVersion;
     private long operatorMs = Duration.ofDays(20_000).toMillis();
     private final Map<Integer, MemorySnapshotStore> stores = new TreeMap<>();
     private @Nullable SnapshotConfig snapshots;
@@ -138,6 +139,9 @@ final class TurnedCluster {
                 assembly.bufferPool(pool).sharedDisk().sharedLatencies(latencies);
             }
             this.loop = assembly.listener(listeners.apply(id)).assemble();
+            if (firstVersion > 0) {
+                loop.raft().members().beginLogWith(() -> firstVersion);
+            }
             this.calls = loop.pendingCalls().forms();
             this.cluster = new ClusterCalls(calls);
         }
@@ -201,6 +205,21 @@ final class TurnedCluster {
 
     private Clocks skewed(int id, Clocks right) {
         return new Clocks(right.monotonic(), () -> right.wall().time() + skewMs.getOrDefault(id, 0L), right.random());
+    }
+
+    /** Before the first turn: the log begins as if that wire version's release had written its first entry. */
+    void beginLogWith(int version) {
+        firstVersion = version;
+        nodes.values().forEach(node -> node.loop.raft().members().beginLogWith(() -> version));
+    }
+
+    /** All nodes start anew with empty directories, and then as {@link #beginLogWith}. */
+    void beginAnewWith(int version) {
+        List<Node> all = List.copyOf(nodes.values());
+        all.forEach(this::kill);
+        all.forEach(node -> empty(node.id));
+        all.forEach(node -> start(node.id));
+        beginLogWith(version);
     }
 
     /** All nodes start anew, with journals that keep notes. */
@@ -345,8 +364,8 @@ final class TurnedCluster {
     void ageSessions(Duration time) {
         for (Node node : nodes.values()) {
             // As on a host that takes back a pause which it has reported.
-            node.loop.parts.proposals.sessionClock.onResumed(clock.nowNs(), time.toNanos());
-            node.loop.parts.proposals.sessionClock.onResumed(clock.nowNs(), 0);
+            node.loop.parts.proposals.expiry.onResumed(clock.nowNs(), time.toNanos(), true);
+            node.loop.parts.proposals.expiry.onResumed(clock.nowNs(), 0, true);
         }
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The log has had members of an earlier release. The leader restarted from a snapshot and has not heard node 3, so the cluster cannot hold reserved ids apart (Rule 71). */
+/** Node 3 has run a release before 0.4.0 and is down, so the cluster cannot hold reserved ids apart (Rule 71). */
 @ParameterizedClass(name = "remote client: {0}")
 @ValueSource(booleans = {false, true})
 class UnheldIdTest {
@@ -32,10 +32,11 @@ class UnheldIdTest {
     UnheldIdTest(boolean isRemote) {
         TurnedCluster nodes = cluster.nodes;
         nodes.sessionConfig = new SessionConfig(Duration.ofHours(1).toNanos(), 16, MAX_COMMANDS, 1 << 16);
-        nodes.aroundTransports = EarlierRelease.speaking(Features.MANAGED_SESSIONS - 1);
+        nodes.aroundTransports = EarlierRelease.speaking(Features.STRICT_ORDER - 1);
         cluster.restartAll();
         nodes.leader();
         nodes.turns(100);
+        nodes.openSession(nodes.leader());
         nodes.aroundTransports = UnaryOperator.identity();
         cluster.restartAll();
         nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));

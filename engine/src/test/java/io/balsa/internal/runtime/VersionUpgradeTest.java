@@ -15,7 +15,6 @@ class VersionUpgradeTest {
     @Test
     void aMemberOfAnEarlierReleaseGetsNeitherAVersionNorAHold() {
         TurnedCluster cluster = new TurnedCluster(3);
-        cluster.outcome(cluster.leader().add(1));
         List.copyOf(cluster.nodes.values()).forEach(cluster::kill);
         cluster.aroundTransports = EarlierRelease.speaking(Features.UPGRADES - 1);
         Node earlier = cluster.start(3);
@@ -28,7 +27,7 @@ class VersionUpgradeTest {
         cluster.turns(3_000);
 
         var hold = leader.cluster.holdUpgrade(true, Duration.ofDays(1));
-        assertThat(cluster.outcome(leader.add(1)).asLong()).isEqualTo(2);
+        assertThat(cluster.outcome(leader.add(1)).asLong()).isEqualTo(1);
         assertThat(hold.join()).isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE));
         assertThat(leader.loop.statusValues())
                 .containsEntry("version_in_force", "0")

@@ -124,6 +124,18 @@ class ModelCheck {
     }
 
     @ParameterizedTest
+    @MethodSource("expiries")
+    void expiryIsSafe(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaExpiry", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("expiryMutants")
+    void expiryThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaExpiry", configuration);
+    }
+
+    @ParameterizedTest
     @MethodSource("erasures")
     void erasureIsSafe(Path configuration) throws IOException, InterruptedException {
         requireSafe("BalsaErasure", configuration);
@@ -209,6 +221,14 @@ class ModelCheck {
 
     static List<Path> repairs() throws IOException {
         return configurations("repairs");
+    }
+
+    static List<Path> expiries() throws IOException {
+        return configurations("expiries");
+    }
+
+    static List<Path> expiryMutants() throws IOException {
+        return configurations("expiry-mutants");
     }
 
     static List<Path> erasures() throws IOException {

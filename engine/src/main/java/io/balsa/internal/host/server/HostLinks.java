@@ -67,6 +67,7 @@ final class HostLinks implements Quiescence.Hosts {
     private long announceAfterNs;
     private boolean isFit = true;
     private boolean refusesReplicas;
+    private boolean holdsUpgrade = true;
     private volatile List<Integer> ids = List.of();
 
     interface Listener {
@@ -103,6 +104,7 @@ final class HostLinks implements Quiescence.Hosts {
 
         boolean saysBusy;
         boolean refusesReplicas;
+        boolean holdsUpgrade = true;
         boolean isHeartbeatOwed;
         long fitSinceNs;
         boolean isUp;
@@ -243,6 +245,8 @@ final class HostLinks implements Quiescence.Hosts {
                 && received.refusesReplicas() == 1;
         boolean hasSyncTime = header.blockLength() >= HostHeartbeatDecoder.syncNsEncodingOffset() + Long.BYTES;
         peer.syncNs = hasSyncTime ? Math.max(0, received.syncNs()) : 0;
+        peer.holdsUpgrade = header.blockLength() <= HostHeartbeatDecoder.holdsUpgradeEncodingOffset()
+                || received.holdsUpgrade() != 0;
     }
 
     private void onChanged(Peer peer, long incarnation, boolean saysFit) {
@@ -387,6 +391,7 @@ final class HostLinks implements Quiescence.Hosts {
                 .hearsReceiver((short) (isHeard ? 1 : 0))
                 .busy((short) (isDelayed(peer) ? 1 : 0))
                 .refusesReplicas((short) (refusesReplicas ? 1 : 0))
+                .holdsUpgrade((short) (holdsUpgrade ? 1 : 0))
                 .syncNs(syncNs)
                 .zone(zone);
         return send(peer.id, HostHeartbeatEncoder.TEMPLATE_ID, HostHeartbeatEncoder.BLOCK_LENGTH);
@@ -494,10 +499,18 @@ final class HostLinks implements Quiescence.Hosts {
         return peer != null && peer.version >= feature;
     }
 
-    /** The wire version with which another host was last heard; 0 if it was not. */
-    int versionOf(int id) {
-        Peer peer = byId.get(id);
-        return peer == null ? 0 : peer.version;
+    /** Whether this host keeps the cluster's version from being raised (Rule 80). The next heartbeats announce it. */
+    void holdUpgrade(boolean holds) {
+        holdsUpgrade = holds;
+    }
+
+    /** Whether any host holds it, or has not said that it does not. */
+    boolean isUpgradeHeld() {
+        boolean isHeld = holdsUpgrade;
+        for (int i = 0; i < peers.size(); i++) {
+            isHeld |= peers.get(i).holdsUpgrade;
+        }
+        return isHeld;
     }
 
     /** See {@link FailedJoins}. The next heartbeats announce it. */

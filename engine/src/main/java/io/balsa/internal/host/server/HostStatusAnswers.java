@@ -2,11 +2,9 @@ package io.balsa.internal.host.server;
 
 import io.balsa.api.Membership;
 import io.balsa.codec.HostReportEncoder;
-import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.core.RaftView;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostValues;
-import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.runtime.CodeGauges;
@@ -129,7 +127,9 @@ final class HostStatusAnswers {
         now.storage().putInto(values);
         StatusValues.addSyncTime(values, shard.disk.syncs.observedNs(), shard.groupConfig);
         now.gauges().code().putInto(values);
-        values.put(LogEnds.WIRE_VERSION, Integer.toString(MessageHeaderEncoder.SCHEMA_VERSION));
+        if (loop.clusterVersion() < now.gauges().code().clusterVersion()) {
+            values.put(CodeGauges.CLUSTER_VERSION, Integer.toString(loop.clusterVersion()));
+        }
         nameUnhealthyGroups(values);
         // Tools would take it for balsa.cluster.group-id.
         values.remove("group_id");

@@ -19,6 +19,7 @@ import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.catalogue.Place;
+import io.balsa.internal.runtime.HostedLoop;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.NodeLoop;
@@ -265,11 +266,7 @@ public final class Replica extends RunQueue.Item {
         }
         long nowNs = shard.nowNs();
         sleep = new GroupSleep(loop, shard.hosts, shard.groupConfig, shard.hostConfig.sleepAfterNs(), nowNs);
-        if (!isCatalogue()) {
-            sleep.hosted.refuseCommandsWhile(shard.load::isOverloaded);
-            loop.raft().members().allowReturns(this::mayLeave);
-        }
-        sleep.hosted.useHostVersions(shard::versionOfHost);
+        connect(sleep.hosted);
         sleep.hosted.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         placeAtNs = nowNs;
         String name = isCatalogue() ? "balsa-catalogue" : "balsa-group-" + spec.name();
@@ -292,6 +289,16 @@ public final class Replica extends RunQueue.Item {
     }
 
     /** Only the host's start waits for the catalogue, and that must not depend on the JDK's scheduler. */
+    private void connect(HostedLoop hosted) {
+        if (isCatalogue()) {
+            hosted.clusterVersion().holdWhile(shard.hosts::isUpgradeHeld);
+        } else {
+            hosted.refuseCommandsWhile(shard.load::isOverloaded);
+            hosted.loop().raft().members().allowReturns(this::mayLeave);
+            hosted.clusterVersion().follow(shard::clusterVersion);
+        }
+    }
+
     private Executor announcer() {
         return isCatalogue() ? Runnable::run : shard.setup.completers();
     }

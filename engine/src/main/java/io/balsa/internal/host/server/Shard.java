@@ -20,7 +20,6 @@ import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeHandle;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
@@ -115,6 +114,11 @@ public final class Shard implements Loop {
 
     private long turns;
 
+    /** The cluster's version that the catalogue had stored in the last round. */
+    private int storedVersion;
+
+    private long holdCheckedAtNs;
+
     public Shard(HostSetup setup) {
         this(setup, ReplicaObserver.NONE);
     }
@@ -135,6 +139,7 @@ public final class Shard implements Loop {
         holdsUntilNs = nowNs;
         disk = new DiskWatchdog(journal, groupConfig, nowNs);
         start = new HostStart(this, nowNs);
+        holdCheckedAtNs = nowNs;
         blocked = new BlockedReplicas(groupConfig.heartbeatIntervalNs());
         queue = new RunQueue<>(hostConfig.wakeRate(), groupConfig.electionTimeoutNs() / 4, nowNs);
         load = new HostLoad(groupConfig, hostConfig.maxTurnDelayNs(), nowNs);
@@ -214,7 +219,34 @@ public final class Shard implements Loop {
         blocked.report();
         balancer.poll(nowNs);
         start.poll(nowNs);
+        pollVersion(nowNs);
         return work + queue.size();
+    }
+
+    /**
+     * Rule 80: the catalogue raises the cluster's version, and the groups follow. A host can only be rolled back as a whole, so a hold on any
+     * group holds the catalogue too.
+     */
+    private void pollVersion(long nowNs) {
+        LoopView loop = storedVersion == MessageHeaderEncoder.SCHEMA_VERSION ? null : catalogueLoop();
+        if (loop != null && loop.service().clusterVersion() > storedVersion) {
+            storedVersion = loop.service().clusterVersion();
+            replicas.all().stream().filter(Replica::leads).forEach(queue::addPaced);
+        } else if (loop != null && nowNs - holdCheckedAtNs >= groupConfig.electionTimeoutNs()) {
+            holdCheckedAtNs = nowNs;
+            // A replica that has not applied its log may not know of its hold.
+            hosts.holdUpgrade(start.awaited() != null || replicas.all().stream().anyMatch(Shard::isHeld));
+        }
+    }
+
+    private static boolean isHeld(Replica replica) {
+        return replica.loop() instanceof LoopView loop
+                && loop.service().version().isHeld();
+    }
+
+    /** The version in force in the catalogue. */
+    int clusterVersion() {
+        return catalogueLoop() instanceof LoopView loop ? loop.clusterVersion() : 0;
     }
 
     private int receive() {
@@ -306,18 +338,6 @@ public final class Shard implements Loop {
     @Nullable
     LoopView catalogueLoop() {
         return catalogueReplica.loop();
-    }
-
-    /**
-     * The wire version of a host. One that this process has not heard counts as an older release, unless the catalogue's log shows that none
-     * is; the result is then 0.
-     */
-    int versionOfHost(int id) {
-        int heard = id == hosts.self() ? MessageHeaderEncoder.SCHEMA_VERSION : hosts.versionOf(id);
-        LoopView loop = catalogueLoop();
-        boolean areAllNew = loop != null
-                && (loop.service().hasManagedSessions() || loop.service().lowestVersion() >= Features.MANAGED_SESSIONS);
-        return heard != 0 || areAllNew ? heard : Features.MANAGED_SESSIONS - 1;
     }
 
     /** All replicas, the catalogue's too. */

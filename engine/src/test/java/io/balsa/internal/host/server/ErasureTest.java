@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ErasureTest {
     private static final int GROUP = 1;
 
-    private final TurnedHosts hosts = new TurnedHosts(5, "", true);
+    private TurnedHosts hosts = new TurnedHosts(5, "", true);
 
     @BeforeEach
     void createGroup() {
@@ -117,10 +117,11 @@ class ErasureTest {
 
     @Test
     void aReplicaIsKeptUntilItsGroupHasALeaderThatCanProveItsRemoval() {
+        hosts = new TurnedHosts(5, "", true);
         hosts.aroundTransports = EarlierRelease.speaking(13);
         hosts.kill(1);
         hosts.start(1);
-        hosts.pass(5_000);
+        createGroup();
         assertThat(replica(1).leads()).isTrue();
         move(3, 4);
         hosts.pass(3_000);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Effects;
+import io.balsa.core.Raft;
 import io.balsa.internal.runtime.EarlierRelease;
 import io.balsa.internal.wire.Features;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rule 78 in a group that is created while one of its hosts is down. */
 class HostManagedSessionsTest {
-    private final TurnedHosts hosts = new TurnedHosts(3, "");
+    private final TurnedHosts hosts = new TurnedHosts(3, "balsa.raft.upgrade-wait = 1s");
 
     @ParameterizedTest
     @CsvSource({"true, false", "false, false", "true, true", "false, true"})
@@ -22,6 +23,11 @@ class HostManagedSessionsTest {
         hosts.kill(3);
         hosts.aroundTransports = EarlierRelease.speaking(Features.MANAGED_SESSIONS - (isOld ? 1 : 0));
         hosts.start(3);
+        // It only passes for an earlier release to the others, and as the leader would write the entries of this one.
+        hosts.await(hosts.host(3).shard.catalogueStarted());
+        ((Raft) requireNonNull(hosts.host(3).shard.catalogueLoop()).raft())
+                .members()
+                .declineLeadership();
         hosts.pass(6_000);
         hosts.kill(3);
         hosts.aroundTransports = UnaryOperator.identity();

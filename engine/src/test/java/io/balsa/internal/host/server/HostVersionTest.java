@@ -1,0 +1,91 @@
+package io.balsa.internal.host.server;
+
+import static io.balsa.internal.host.server.TurnedHosts.ADD;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.ClusterOutcome;
+import io.balsa.codec.MessageHeaderEncoder;
+import io.balsa.internal.client.ClusterCalls;
+import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.runtime.EarlierRelease;
+import io.balsa.internal.runtime.LoopView;
+import io.balsa.internal.wire.Features;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Rule 80 on hosts: the catalogue raises the version, and the groups follow. */
+class HostVersionTest {
+    private static final int OWN = MessageHeaderEncoder.SCHEMA_VERSION;
+
+    private final TurnedHosts hosts = new TurnedHosts(3, "balsa.raft.upgrade-wait = 2s");
+
+    @BeforeEach
+    void beginWithAnOlderHost() {
+        hosts.aroundTransports = EarlierRelease.speaking(Features.CLUSTER_VERSION - 1);
+        restartAll();
+        hosts.aroundTransports = UnaryOperator.identity();
+        create("g1", List.of(1, 2, 3));
+        hosts.await(hosts.host(1).submit(1, ADD)).asLong();
+    }
+
+    private void restartAll() {
+        for (int host = 1; host <= 3; host++) {
+            hosts.kill(host);
+            hosts.start(host);
+        }
+        hosts.pass(1_500);
+    }
+
+    private void create(String name, List<Integer> on) {
+        hosts.await(hosts.host(1).catalogue().create(name, "count", 1_000_000, on.size(), on));
+        hosts.pass(1_500);
+    }
+
+    private LoopView loop(int host, int group) {
+        return requireNonNull(requireNonNull(hosts.host(host).shard.find(group)).loop());
+    }
+
+    private List<Integer> storedOn(int host) {
+        return hosts.host(host).shard.replicas().stream()
+                .map(replica -> requireNonNull(replica.loop()).service().clusterVersion())
+                .toList();
+    }
+
+    private void hold(int host, int group, boolean isHeld) {
+        ClusterCalls calls = new ClusterCalls(loop(host, group).pendingCalls().forms());
+        assertThat(hosts.await(calls.holdUpgrade(isHeld, Duration.ofSeconds(5))))
+                .isInstanceOf(ClusterOutcome.Done.class);
+    }
+
+    @Test
+    void sleepingGroupsFollowTheCatalogue() {
+        assertThat(storedOn(1)).containsExactly(0, 0);
+
+        restartAll();
+        hosts.pass(3_000);
+
+        hosts.untilAsleep();
+        assertThat(storedOn(1)).containsExactly(OWN, OWN);
+    }
+
+    @Test
+    void aHoldOnOneGroupHoldsTheCatalogueAndAllOthersAndNewOnes() {
+        int host = loop(1, Catalogue.GROUP_ID).raft().leaderId() % 3 + 1;
+        create("g2", List.of(host));
+        hold(host, 2, true);
+
+        restartAll();
+        hosts.pass(4_000);
+        create("g3", List.of(1, 2, 3));
+        hosts.await(hosts.host(1).submit(3, ADD)).asLong();
+        assertThat(storedOn(host)).containsExactly(0, 0, 0, 0);
+
+        hold(host, 2, false);
+        hosts.pass(2_000);
+        assertThat(storedOn(host)).containsExactly(OWN, OWN, OWN, OWN);
+    }
+}
