@@ -79,6 +79,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             ReservesKept::new,
             TrueCallers::new,
             SessionsLast::new,
+            SessionsEnd::new,
             ManagedSessions::new,
             SessionEvents::new);
 

@@ -1,10 +1,8 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
-import io.balsa.api.Member;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.Node;
-import io.balsa.simulator.frame.SentFrame;
 import io.balsa.simulator.frame.SessionRenewal;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
@@ -12,21 +10,19 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.collections.IntHashSet;
 import org.agrona.collections.LongHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * 56: a session expires only once its timeout has passed since the entry of its last command or keep-alive, whatever the wall clocks show.
- * Time is that of the simulation, plus all that monotonic clocks have gained on it. The exception is a leader that has not heard a member, which
- * could run an earlier release.
+ * Time is that of the simulation, plus all that monotonic clocks have gained on it.
  */
 final class SessionsLast extends Checker {
     private static final long NS_PER_MS = 1_000_000;
-    /** What each leader may take for noise, besides a hundredth of the timeout. */
-    private static final long NOISE_MS = 250;
+    private static final long ROUNDING_MS = 1;
 
     private final Int2ObjectHashMap<Process> processes = new Int2ObjectHashMap<>();
     /** By term, and by the last index that its leader made in a turn. */
@@ -42,17 +38,15 @@ final class SessionsLast extends Checker {
 
     private final LongHashSet ended = new LongHashSet();
     private long gainedNs;
-    private long unprotectedTurns;
 
     private record Position(long index, long term) {}
 
-    private record Moment(long ms, long unprotectedTurns) {}
+    /** When the entries of a turn were made. */
+    private record Moment(long earliestMs, long latestMs) {}
 
     private static final class Process {
-        private final IntHashSet heard = new IntHashSet();
-        private long incarnation;
         private long offsetNs;
-        private boolean hadHeardAll;
+        private long turnedAtNs;
     }
 
     SessionsLast(ClusterView cluster) {
@@ -62,23 +56,9 @@ final class SessionsLast extends Checker {
     @Override
     void onStart(NodeView view, Recovered recovered) {
         Process process = new Process();
-        process.incarnation = recovered.incarnation();
         Node node = view.node();
         process.offsetNs = node == null ? 0 : node.monotonicNs() - node.virtualTimeNs();
         processes.put(view.id(), process);
-    }
-
-    @Override
-    void onTaken(NodeView view, SentFrame frame) {
-        Process process = processes.get(view.id());
-        if (process == null || process.heard.contains(frame.sender())) {
-            return;
-        }
-        // A node drops the frames of one that is not yet a member, and learns nothing from them.
-        boolean isMember = view.membershipBefore().all().stream().anyMatch(member -> member.id() == frame.sender());
-        if (isMember && frame.kind() != SentFrame.Kind.OTHER && frame.isFor(process.incarnation)) {
-            process.heard.add(frame.sender());
-        }
     }
 
     @Override
@@ -91,14 +71,17 @@ final class SessionsLast extends Checker {
         if (view.becameLeader()
                 || (view.stayedLeader()
                         && view.now().lastIndex() > view.before().lastIndex())) {
-            Moment now = now(view, node, process);
+            long nowMs = nowMs(node);
+            // If the leader has applied an entry in the turn that made it, its deadline began with that turn.
+            boolean isApplied = view.now().applied() > view.before().lastIndex();
+            Moment now = new Moment(isApplied ? process.turnedAtNs / NS_PER_MS : nowMs, nowMs);
             made.computeIfAbsent(view.now().term(), _ -> new TreeMap<>())
                     .put(view.now().lastIndex(), now);
         }
-        process.hadHeardAll = hasHeardAll(view, process);
+        process.turnedAtNs = node.virtualTimeNs() + gainedNs;
     }
 
-    private Moment now(NodeView view, Node node, Process process) {
+    private long nowMs(Node node) {
         for (NodeView other : cluster.nodes()) {
             Process known = processes.get(other.id());
             if (known != null && other.node() instanceof Node machine) {
@@ -107,17 +90,7 @@ final class SessionsLast extends Checker {
                 known.offsetNs = offsetNs;
             }
         }
-        unprotectedTurns += process.hadHeardAll && hasHeardAll(view, process) ? 0 : 1;
-        return new Moment((node.virtualTimeNs() + gainedNs) / NS_PER_MS, unprotectedTurns);
-    }
-
-    private static boolean hasHeardAll(NodeView view, Process process) {
-        for (Member member : view.membership().all()) {
-            if (member.id() != view.id() && !process.heard.contains(member.id())) {
-                return false;
-            }
-        }
-        return true;
+        return (node.virtualTimeNs() + gainedNs) / NS_PER_MS;
     }
 
     @Override
@@ -151,20 +124,14 @@ final class SessionsLast extends Checker {
         Position opening = committedAt(view, session);
         Position renewal = lastRenewal(view, opening, index);
         Position end = committedAt(view, index);
-        Long timeoutMs = timeoutsMs.get(opening);
-        Moment from = madeAt(view, renewal);
-        Moment to = madeAt(view, end);
-        if (timeoutMs == null || from == null || to == null || from.unprotectedTurns() != to.unprotectedTurns()) {
-            count.exempt();
-            return;
-        }
+        long timeoutMs = timeoutsMs.getOrDefault(opening, Long.MAX_VALUE);
+        long silentMs = latestMs(view, end) - earliestMs(renewal);
         count.judge();
-        long noiseMs = (1 + end.term() - renewal.term()) * (NOISE_MS + timeoutMs / 100);
         require(
-                to.ms() - from.ms() >= timeoutMs - noiseMs,
+                silentMs >= timeoutMs - ROUNDING_MS,
                 view,
                 "ends session " + session + " at " + index + ", %d ms after its renewal, though its timeout is %d ms",
-                to.ms() - from.ms(),
+                silentMs,
                 timeoutMs);
     }
 
@@ -185,18 +152,20 @@ final class SessionsLast extends Checker {
         return new Position(index, index <= committed.last() ? committed.termAt(index) : view.termAt(index));
     }
 
-    /** Null if its leader did not outlast the turn in which it made the entry. */
-    private @Nullable Moment madeAt(NodeView view, Position at) {
-        Node node = view.node();
-        Process process = processes.get(view.id());
-        boolean isOfThisTurn = view.now().isLeader()
-                && view.now().term() == at.term()
-                && view.now().lastIndex() < at.index();
-        if (isOfThisTurn && node != null && process != null) {
-            return now(view, node, process);
-        }
+    /** If its leader did not outlast the turn that made the entry, the turn of the entry before. */
+    private long earliestMs(Position at) {
+        TreeMap<Long, Moment> turns = made.getOrDefault(at.term(), new TreeMap<>());
+        Map.Entry<Long, Moment> turn = turns.ceilingEntry(at.index());
+        turn = turn == null ? turns.lastEntry() : turn;
+        return turn == null ? 0 : turn.getValue().earliestMs();
+    }
+
+    /** Now, if the turn that made the entry has not ended. */
+    private long latestMs(NodeView view, Position at) {
         Map.Entry<Long, Moment> turn =
                 made.getOrDefault(at.term(), new TreeMap<>()).ceilingEntry(at.index());
-        return turn == null ? null : turn.getValue();
+        return turn == null
+                ? nowMs(Objects.requireNonNull(view.node()))
+                : turn.getValue().latestMs();
     }
 }

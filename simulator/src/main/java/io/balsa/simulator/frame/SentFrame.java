@@ -9,6 +9,7 @@ import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.ReplyStatus;
+import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryDecoder;
@@ -22,6 +23,7 @@ import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.EntryFrame;
 import java.nio.ByteOrder;
+import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ public final class SentFrame {
     private final AppendEntriesDecoder append = new AppendEntriesDecoder();
     private final AppendReplyDecoder appendReply = new AppendReplyDecoder();
     private final ReadIndexReplyDecoder readIndexReply = new ReadIndexReplyDecoder();
+    private final RequestsDecoder requests = new RequestsDecoder();
     private final RepliesDecoder replies = new RepliesDecoder();
     private final SnapshotOfferDecoder snapshotOffer = new SnapshotOfferDecoder();
     private final SnapshotRequestDecoder snapshotRequest = new SnapshotRequestDecoder();
@@ -108,6 +111,7 @@ public final class SentFrame {
             case APPEND_ENTRIES -> append.wrap(frame, body, block, version);
             case APPEND_REPLY -> appendReply.wrap(frame, body, block, version);
             case READ_INDEX_REPLY -> readIndexReply.wrap(frame, body, block, version);
+            case REQUESTS -> requests.wrap(frame, body, block, version);
             case REPLIES -> replies.wrap(frame, body, block, version);
             case SNAPSHOT_OFFER -> snapshotOffer.wrap(frame, body, block, version);
             case SNAPSHOT_REQUEST -> snapshotRequest.wrap(frame, body, block, version);
@@ -118,12 +122,6 @@ public final class SentFrame {
 
     public Kind kind() {
         return kind;
-    }
-
-    /** False if its sender has not learned yet that the receiver has restarted. */
-    public boolean isFor(long incarnation) {
-        long meant = envelope.receiverIncarnation();
-        return meant == 0 || (meant < 0 ? meant & Integer.MAX_VALUE : meant) == incarnation;
     }
 
     /** Node that sent it; 0 for a client. */
@@ -335,6 +333,25 @@ public final class SentFrame {
     /** Where in the snapshot the bytes begin that are asked for, or come. */
     public long snapshotPosition() {
         return kind == Kind.SNAPSHOT_REQUEST ? snapshotRequest.position() : snapshotChunk.position();
+    }
+
+    /** Of {@link Kind#REQUESTS}: shows the session that each request belongs to, or is about. */
+    public void forEachSession(LongConsumer action) {
+        for (RequestsDecoder.RequestDecoder request : requests.sbeRewind().request()) {
+            if (request.kindRaw() == RequestKind.SESSION.value()) {
+                int at = requests.limit() + RequestsDecoder.RequestDecoder.payloadHeaderLength();
+                action.accept(new SessionEntryDecoder()
+                        .wrap(
+                                requests.buffer(),
+                                at,
+                                SessionEntryDecoder.BLOCK_LENGTH,
+                                SessionEntryDecoder.SCHEMA_VERSION)
+                        .session());
+            } else {
+                action.accept(request.session());
+            }
+            request.skipPayload();
+        }
     }
 
     // Replies to clients, and to followers that asked for them.

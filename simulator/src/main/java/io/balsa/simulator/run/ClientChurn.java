@@ -40,8 +40,7 @@ final class ClientChurn {
         areClocksRight = plan.actions().stream().noneMatch(timed -> timed.action() instanceof ClockAction);
         isOn = plan.parameters().get(Parameter.CLIENT_RESTARTS) != 0;
         if (isOn) {
-            boolean lasts = areClocksRight
-                    && plan.parameters().get(Parameter.SESSION_MS) == 0
+            boolean lasts = plan.parameters().get(Parameter.SESSION_MS) == 0
                     && plan.parameters().get(Parameter.MAX_SESSIONS) == 0;
             simulation.restarts.begin(SESSION_TIMEOUTS * electionMs, lasts);
             stepLater();
@@ -90,14 +89,14 @@ final class ClientChurn {
         }
     }
 
-    /** Once the cluster is healthy. A cluster time that is ahead of the clocks stands still, and ends no session. */
+    /** Once the cluster is healthy. */
     void awaitEndOfSessions() {
         if (simulation.restarts.hasKeptSessions()) {
             Demand.EVERY_SESSION_ENDS.in(simulation).judgeUnless(!areClocksRight);
         }
         long untilNs = simulation.nowNs()
                 + Duration.ofMillis(Liveness.LEADER_WITHIN * electionMs).toNanos();
-        while (areClocksRight && !simulation.restarts.haveSessionsEnded()) {
+        while (!simulation.restarts.haveSessionsEnded()) {
             if (simulation.nowNs() > untilNs || !simulation.step()) {
                 throw new LivenessException(
                         Demand.EVERY_SESSION_ENDS, "the session of a crashed client stays open; " + simulation.where());

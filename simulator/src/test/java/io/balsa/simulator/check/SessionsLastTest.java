@@ -13,7 +13,6 @@ import io.balsa.codec.SessionTermsEncoder;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
-import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import java.time.Duration;
@@ -22,24 +21,21 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A leader takes one frame of its only other member, and then ends a session at once. It is excused only if it had to drop that frame. */
+/** A leader ends a session at once. */
 class SessionsLastTest {
     private final Simulation simulation = new Simulation(1);
     private final ClusterView cluster = new ClusterView(() -> "fabricated");
     private final SessionsLast checker = new SessionsLast(cluster);
     private final Node leader;
-    private final SentFrame frame;
     private final Membership withLearner;
 
     SessionsLastTest() {
-        SentFrames sent = new SentFrames(simulation);
         leader = simulation.leader();
         simulation.advance(Duration.ofMillis(500));
-        frame = sent.last(SentFrame::isAcknowledgement);
         withLearner = new Membership(
                 List.of(SimulationOptions.member(leader.id())),
                 List.of(),
-                List.of(SimulationOptions.member(frame.sender())));
+                List.of(SimulationOptions.member(leader.id() % 3 + 1)));
     }
 
     @AfterEach
@@ -48,35 +44,13 @@ class SessionsLastTest {
     }
 
     @Test
-    void aLeaderThatHasHeardEveryMemberIsJudged() {
-        NodeView view = takeFrame(leader.incarnation(), withLearner);
+    void aLeaderThatHasNotHeardAMemberIsJudgedToo() {
+        NodeView view = cluster.add(leader.id(), leader, withLearner);
+        checker.onStart(view, Recovered.empty(leader.incarnation()));
+        turn(view, RoleName.FOLLOWER, 0);
 
         assertThatExceptionOfType(Violation.class).isThrownBy(() -> expireAtOnce(view));
-    }
-
-    @Test
-    void aFrameForAnEarlierIncarnationIsNotHeard() {
-        long restarted = leader.incarnation() + 1;
-        assertThat(frame.isFor(restarted)).isFalse();
-
-        expireAtOnce(takeFrame(restarted, withLearner));
-
-        assertThat(checker.count.exempted()).isEqualTo(1);
-    }
-
-    @Test
-    void aFrameOfALearnerFromBeforeItWasAddedIsNotHeard() {
-        expireAtOnce(takeFrame(leader.incarnation(), Membership.of(withLearner.voters())));
-
-        assertThat(checker.count.exempted()).isEqualTo(1);
-    }
-
-    private NodeView takeFrame(long incarnation, Membership members) {
-        NodeView view = cluster.add(leader.id(), leader, members);
-        checker.onStart(view, Recovered.empty(incarnation));
-        checker.onTaken(view, frame);
-        turn(view, RoleName.FOLLOWER, 0);
-        return view;
+        assertThat(checker.count.exempted()).isZero();
     }
 
     private void expireAtOnce(NodeView view) {
