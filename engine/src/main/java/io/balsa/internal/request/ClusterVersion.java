@@ -80,7 +80,7 @@ public final class ClusterVersion {
     /** Earlier releases cannot store a version, so theirs follows from the entries that they have written, or from hearing every member. */
     private int unstored() {
         int proven = Math.max(service.provenVersion(), raft.members().needLaterRelease() ? Features.GENERATIONS : 0);
-        int assumed = Math.max(service.assumedVersion(), catalogue == null ? 0 : catalogue.getAsInt());
+        int assumed = catalogue == null ? service.assumedVersion() : catalogue.getAsInt();
         int heard = Math.max(Math.min(assumed, members.lowest(raft, OWN)), lowestOfAll());
         return Math.max(proven, Math.min(heard, Features.CLUSTER_VERSION - 1));
     }

@@ -234,14 +234,18 @@ public final class Shard implements Loop {
             replicas.all().stream().filter(Replica::leads).forEach(queue::addPaced);
         } else if (loop != null && nowNs - holdCheckedAtNs >= groupConfig.electionTimeoutNs()) {
             holdCheckedAtNs = nowNs;
-            // A replica that has not applied its log may not know of its hold.
-            hosts.holdUpgrade(start.awaited() != null || replicas.all().stream().anyMatch(Shard::isHeld));
+            hosts.holdUpgrade(start.awaited() != null || replicas.all().stream().anyMatch(Shard::mayBeHeld));
         }
     }
 
-    private static boolean isHeld(Replica replica) {
-        return replica.loop() instanceof LoopView loop
-                && loop.service().version().isHeld();
+    /** A replica that has not caught up, or failed before it did, may not know of its hold. */
+    private static boolean mayBeHeld(Replica replica) {
+        if (replica.hasEnded() && replica.failure() == null) {
+            return false;
+        }
+        return !(replica.loop() instanceof LoopView loop)
+                || !loop.raft().readiness().hasBeenReady()
+                || loop.service().version().isHeld();
     }
 
     /** The version in force in the catalogue. */

@@ -72,6 +72,26 @@ class HostVersionTest {
         assertThat(storedOn(1)).containsExactly(OWN, OWN);
     }
 
+    /** That is when the operator needs the way back. */
+    @Test
+    void aGroupThatFailsBeforeItHasReplayedItsHoldHoldsTheCatalogue() {
+        create("g2", List.of(1));
+        hosts.await(hosts.host(1).submit(2, ADD)).asLong();
+        hold(1, 2, true);
+
+        for (int host = 1; host <= 3; host++) {
+            hosts.kill(host);
+            hosts.start(host);
+        }
+        hosts.host(1).beforeApply = () -> {
+            throw new IllegalStateException("expected by the test");
+        };
+        hosts.pass(15_000);
+
+        assertThat(requireNonNull(hosts.host(1).shard.find(2)).failure()).isNotNull();
+        assertThat(loop(2, Catalogue.GROUP_ID).service().clusterVersion()).isZero();
+    }
+
     @Test
     void aHoldOnOneGroupHoldsTheCatalogueAndAllOthersAndNewOnes() {
         int host = loop(1, Catalogue.GROUP_ID).raft().leaderId() % 3 + 1;
