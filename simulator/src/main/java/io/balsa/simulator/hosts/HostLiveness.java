@@ -201,9 +201,12 @@ final class HostLiveness {
         if (isMisplaced) {
             return "of hosts " + hosts + " is led by " + leader;
         }
-        return Objects.requireNonNull(leader.loop(groupId)).msUntilTimer() <= LONGEST_TIMER_MS
-                ? "has a timer that did not fire"
-                : null;
+        return hasUnfiredTimer(Objects.requireNonNull(leader.loop(groupId))) ? "has a timer that did not fire" : null;
+    }
+
+    /** Without a timer of the state machine, a near deadline is a checkpoint of a silent session, which only must not be overdue. */
+    private static boolean hasUnfiredTimer(LoopView loop) {
+        return loop.msUntilTimer() <= (loop.service().nextTimerMs() == Long.MAX_VALUE ? 0 : LONGEST_TIMER_MS);
     }
 
     private String describe(int groupId) {
