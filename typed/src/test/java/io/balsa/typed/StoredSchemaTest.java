@@ -489,8 +489,9 @@ class StoredSchemaTest {
         assertThat(await(call)).isInstanceOf(TypedOutcome.Rejected.class);
     }
 
+    /** The snapshots have the cluster's version, so node 3 is known to understand schemas. */
     @Test
-    void theFirstSchemaWaitsForEveryMemberOfAnOlderLog() {
+    void theFirstSchemaDoesNotWaitForAMemberThatIsDown() {
         var binary = Bank.protocol(First.class, true);
         begin(1, Bank.withoutSchema());
         submit(Bank.withoutSchema(), new First.Deposit(100));
@@ -499,12 +500,12 @@ class StoredSchemaTest {
         start(simulation.node(1), first);
         start(simulation.node(2), first);
         simulation.advance(Duration.ofSeconds(5));
-        assertThat(submit(binary, new First.Deposit(1))).isInstanceOf(TypedOutcome.Rejected.class);
+        assertThat(submit(binary, new First.Deposit(1)).result()).isEqualTo(101);
 
         start(simulation.node(3), first);
         settle();
 
-        assertThat(submit(binary, new First.Deposit(1)).result()).isEqualTo(101);
+        assertThat(submit(binary, new First.Deposit(1)).result()).isEqualTo(102);
     }
 
     /** Its schema takes several entries. */

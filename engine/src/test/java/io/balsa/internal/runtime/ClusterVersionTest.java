@@ -86,6 +86,23 @@ class ClusterVersionTest {
         assertThat(nodes.nodes.values()).allMatch(node -> node.loop.service().clusterVersion() == OWN);
     }
 
+    /** A member of that release would stop at the first schema, for example. */
+    @Test
+    void aLogOfAnEarlierReleaseGetsNoLaterFeatureUntilEveryMemberWasHeard() {
+        restart(3, Features.SCHEMAS - 1);
+        nodes.leader();
+        cluster.pass(200);
+        stop(3);
+        restart(1, OWN);
+        restart(2, OWN);
+        cluster.pass(3 * WAIT_MS);
+        assertThat(nodes.leader().loop.clusterVersion()).isLessThan(Features.SCHEMAS);
+
+        restart(3, OWN);
+        cluster.pass(WAIT_MS / 2);
+        assertVersion(EARLIER);
+    }
+
     @Test
     void itWaitsForAMemberThatIsDownBecauseThatMayBeRolledBack() {
         beginUpgrade();
