@@ -203,9 +203,8 @@ class PrefetchTest {
     private static void compare(int seed, int batches) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         Erratic erratic = new Erratic(random.split());
-        List<Replica> replicas = Stream.of(new Plain(), new Helpful(), erratic)
-                .map(Replica::new)
-                .toList();
+        List<Replica> replicas =
+                Stream.of(new Plain(), new Helpful(), erratic).map(Replica::new).toList();
         for (int round = 0; round < batches / 10; round++) {
             compareDuringASnapshot(replicas, random, round % 3 == 2);
         }
