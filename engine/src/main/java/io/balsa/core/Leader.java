@@ -44,6 +44,7 @@ final class Leader extends Role {
 
     private long openingIndex;
     private boolean isGoing;
+    private boolean hasGivenTime;
     private long unfencedAtNs;
     private @Nullable Quorum heardQuorum;
     private long quorumHeardNs;
@@ -78,6 +79,7 @@ final class Leader extends Role {
         space.beginLeadership();
         journalSeenNs = state.nowNs();
         commitStalledNs = 0;
+        hasGivenTime = false;
         unfencedAtNs = state.nowNs();
         roles.present(RoleName.LEADER);
         return this;
@@ -89,6 +91,22 @@ final class Leader extends Role {
         long timeMs = type == EntryType.TIME_ERA ? state.majorityTimeMs.getAsLong() : state.log.clusterTimeMs();
         state.log.origin(0, 0, timeMs);
         return state.log.append(type, state.term(), nothing, 0, 0);
+    }
+
+    /**
+     * As {@link RaftLog#origin}. While sessions follow the cluster time, a {@code CLOCK_STEP} precedes the first time of a leadership, so that
+     * they do not age by an outage (Rule 77). The time stands still while the log has no room for it.
+     */
+    void origin(long session, long sequence, long timeMs) {
+        if (!hasGivenTime && state.sessionsFollowTime.getAsBoolean()) {
+            state.log.origin(0, 0, timeMs);
+            if (append(EntryType.CLOCK_STEP, nothing, 0, 0) < 0) {
+                state.log.origin(session, sequence, state.log.clusterTimeMs());
+                return;
+            }
+        }
+        hasGivenTime = true;
+        state.log.origin(session, sequence, timeMs);
     }
 
     /** Ends a leadership: nothing that it had begun stays behind. */

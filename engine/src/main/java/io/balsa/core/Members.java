@@ -248,6 +248,11 @@ public final class Members implements RaftView.Configuration {
         state.firstVersion = version;
     }
 
+    /** While the condition holds, a new leader records that sessions have not aged since the last entry (Rule 77). */
+    public void skipOutagesWhile(BooleanSupplier sessionsFollowTime) {
+        state.sessionsFollowTime = sessionsFollowTime;
+    }
+
     /** The log has entries that need this version of the schema: no member that speaks an earlier one is added from now on. */
     public void requireVersion(int version) {
         state.leastVersion = Math.max(state.leastVersion, version);

@@ -101,6 +101,9 @@ final class RaftState {
     /** See {@link Members#beginLogWith}. */
     IntSupplier firstVersion = () -> MessageHeaderEncoder.SCHEMA_VERSION;
 
+    /** See {@link Members#skipOutagesWhile}. */
+    BooleanSupplier sessionsFollowTime = () -> false;
+
     private int priority;
     private int stepsBelowHighestPriority;
     IntPredicate isSilent = id -> false;

@@ -47,6 +47,14 @@ public final class ClusterVersion {
         this.raft = context.raft();
         this.service = service;
         raft.members().beginLogWith(this::found);
+        raft.members().skipOutagesWhile(this::sessionsFollowTime);
+    }
+
+    /** Only version 15 has steps of the clocks in its log, and no expiry by the leader. A leader that is replaying may not know its sessions. */
+    private boolean sessionsFollowTime() {
+        return inForce() == Features.LEADER_EXPIRY - 1
+                && !service.hasLeaderExpiry()
+                && (service.sessions() > 0 || service.reachedTerm() != raft.term());
     }
 
     /** A group on a host has the version of the catalogue, unless it is held. Before the first turn. */

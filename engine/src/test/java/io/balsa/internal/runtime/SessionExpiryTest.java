@@ -226,6 +226,23 @@ class SessionExpiryTest {
         assertThat(isOpen(session)).isTrue();
     }
 
+    /** 0.5.0 does not count that time, so its data must open with its sessions. */
+    @Test
+    void theTimeForWhichAClusterOfThePreviousReleaseWasDownEndsNoSession() {
+        nodes.beginLogWith(Features.LEADER_EXPIRY - 1);
+        Remote client = cluster.client();
+        Name session = client.session();
+        cluster.snapshotAll();
+
+        List.copyOf(nodes.nodes.values()).forEach(nodes::kill);
+        nodes.clock.jump(TWO_HOURS_MS);
+        IntStream.rangeClosed(1, 2).forEach(nodes::start);
+        client.submit(Adder.add(1)).asLong();
+
+        assertThat(nodes.leader().loop.service().hasLeaderExpiry()).isFalse();
+        assertThat(isOpen(session)).isTrue();
+    }
+
     @Test
     void theSessionsOfAnUpgradedClusterAreLeftToTheLeaderWithTheVersion() {
         SessionCluster upgraded = new SessionCluster(TestConfigs.withUpgradeWait(Duration.ofSeconds(1)));
