@@ -128,10 +128,15 @@ class UpgradeFromReleaseTest {
         run("upgrade", "release");
         Awaitility.await().atMost(TIMEOUT).until(() -> status().contains(RAISED) && !status().contains("it rises to"));
 
+        awaitHealth();
         stop(3);
-        start(3, previous);
-        member(1).awaitOutput("refuses node 3: it has wire version");
-        member(3).kill();
+        // It stops at the entry that raised the version. If it gets as far as sending a frame, it is refused.
+        Program tooOld = program(3, previous).started();
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .until(() -> tooOld.output().contains("Unknown value")
+                        || member(1).output().contains("refuses node 3: it has wire version"));
+        tooOld.kill();
         start(3, CURRENT);
         awaitHealth();
         run("snapshot");
@@ -165,11 +170,13 @@ class UpgradeFromReleaseTest {
     }
 
     private void start(int id, String classPath) {
+        members.put(id, program(id, classPath).started());
+        member(id).awaitOutput("started");
+    }
+
+    private Program program(int id, String classPath) {
         List<String> arguments = List.of(cluster.file(id).toString(), Boolean.toString(areHosts));
-        Program member =
-                Program.of(JavaCommand.of(classPath, SessionsMember.class.getName(), TestNodes.FLAGS, arguments));
-        members.put(id, member.started());
-        member.awaitOutput("started");
+        return Program.of(JavaCommand.of(classPath, SessionsMember.class.getName(), TestNodes.FLAGS, arguments));
     }
 
     private void stop(int id) throws IOException {
