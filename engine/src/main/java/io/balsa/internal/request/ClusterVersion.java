@@ -50,9 +50,13 @@ public final class ClusterVersion {
         raft.members().skipOutagesWhile(this::sessionsFollowTime);
     }
 
-    /** Only version 15 has steps of the clocks in its log, and no expiry by the leader. A leader that is replaying may not know its sessions. */
+    /**
+     * Only version 15 has steps of the clocks in its log, and no expiry by the leader. A leader that is replaying may not know its sessions,
+     * and one that has applied nothing does not know the version of its log.
+     */
     private boolean sessionsFollowTime() {
-        return inForce() == Features.LEADER_EXPIRY - 1
+        return service.reachedIndex() > 0
+                && inForce() == Features.LEADER_EXPIRY - 1
                 && !service.hasLeaderExpiry()
                 && (service.sessions() > 0 || service.reachedTerm() != raft.term());
     }
