@@ -55,10 +55,9 @@ public final class ClusterVersion {
      * and one that has applied nothing does not know the version of its log.
      */
     private boolean sessionsFollowTime() {
-        return service.reachedIndex() > 0
-                && inForce() == Features.LEADER_EXPIRY - 1
+        return inForce() == Features.LEADER_EXPIRY - 1
                 && !service.hasLeaderExpiry()
-                && (service.sessions() > 0 || service.reachedTerm() != raft.term());
+                && (service.sessions() > 0 || (service.reachedIndex() > 0 && service.reachedTerm() != raft.term()));
     }
 
     /** A group on a host has the version of the catalogue, unless it is held. Before the first turn. */
