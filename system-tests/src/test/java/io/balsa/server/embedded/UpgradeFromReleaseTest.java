@@ -130,18 +130,22 @@ class UpgradeFromReleaseTest {
 
         awaitHealth();
         stop(3);
-        // It stops at the entry that raised the version. If it gets as far as sending a frame, it is refused.
+        assertTooLateToRollBack();
+        start(3, CURRENT);
+        awaitHealth();
+        run("snapshot");
+        rollTo(CURRENT);
+        loads.forEach(Load::finish);
+    }
+
+    /** Member 3 stops at the entry that raised the version. If it gets as far as sending a frame, it is refused. */
+    private void assertTooLateToRollBack() throws InterruptedException {
         Program tooOld = program(3, previous).started();
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .until(() -> tooOld.output().contains("Unknown value")
                         || member(1).output().contains("refuses node 3: it has wire version"));
         tooOld.kill();
-        start(3, CURRENT);
-        awaitHealth();
-        run("snapshot");
-        rollTo(CURRENT);
-        loads.forEach(Load::finish);
     }
 
     private void loadGroups(RaftHostClient hosts) {
