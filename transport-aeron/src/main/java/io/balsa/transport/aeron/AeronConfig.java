@@ -216,6 +216,7 @@ public record AeronConfig(
      * @param retryMinNs the first delay before a failed link reconnects; doubles with every failure
      * @param retryMaxNs the longest such delay
      * @param resolveEveryNs how often the host name of an unreachable member is looked up again
+     * @param resolveTimeoutNs how long a starting node waits until its own host name resolves to an address of this machine
      */
     public record LinkConfig(
             int termLength,
@@ -225,7 +226,8 @@ public record AeronConfig(
             long livenessTimeoutNs,
             long retryMinNs,
             long retryMaxNs,
-            long resolveEveryNs) {
+            long resolveEveryNs,
+            long resolveTimeoutNs) {
         static final int TERM_MIN = 64 * 1024;
         static final int TERM_MAX = 1024 * 1024 * 1024;
         /**
@@ -233,6 +235,8 @@ public record AeronConfig(
          * 50 ms at what that means for the link. The rest is for pauses of either end.
          */
         static final long SHORTEST_LIVENESS_NS = 500_000_000;
+
+        private static final long DEFAULT_RESOLVE_TIMEOUT_NS = 120_000_000_000L;
 
         public LinkConfig {
             new Rules(PATH)
@@ -242,6 +246,28 @@ public record AeronConfig(
                             "links.retry-min",
                             "links.retry-max")
                     .enforce();
+        }
+
+        /** With the default of {@code resolveTimeoutNs}. */
+        public LinkConfig(
+                int termLength,
+                int clientTermLength,
+                int maxFrameLength,
+                int fragmentsPerPoll,
+                long livenessTimeoutNs,
+                long retryMinNs,
+                long retryMaxNs,
+                long resolveEveryNs) {
+            this(
+                    termLength,
+                    clientTermLength,
+                    maxFrameLength,
+                    fragmentsPerPoll,
+                    livenessTimeoutNs,
+                    retryMinNs,
+                    retryMaxNs,
+                    resolveEveryNs,
+                    DEFAULT_RESOLVE_TIMEOUT_NS);
         }
 
         /** The configured timeout, or the shortest at which a living link is not taken for dead. */

@@ -91,6 +91,7 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
                 in.durationNs("links.liveness-timeout", 200 * MS, HOUR),
                 in.durationNs("links.retry-min", MS, MINUTE),
                 in.durationNs("links.retry-max", MS, MINUTE),
-                in.durationNs("links.resolve-every", 10 * MS, HOUR));
+                in.durationNs("links.resolve-every", 10 * MS, HOUR),
+                in.durationNs("links.resolve-timeout", 0, HOUR));
     }
 }

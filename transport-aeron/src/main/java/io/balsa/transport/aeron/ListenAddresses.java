@@ -8,6 +8,8 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
 /**
@@ -34,6 +36,55 @@ final class ListenAddresses {
         this.localAddressFor = localAddressFor;
     }
 
+    /** As {@link #find}, but first waits while the host name is unknown, or still has the address of an earlier pod or machine. */
+    List<InetSocketAddress> await(String bindAddress, AeronConfig.LinkConfig links) {
+        HostAddress own = configured(bindAddress);
+        long deadlineNs = System.nanoTime() + links.resolveTimeoutNs();
+        boolean hasWarned = false;
+        while (true) {
+            boolean isLast = own.isNumeric()
+                    || System.nanoTime() - deadlineNs >= 0
+                    || Thread.currentThread().isInterrupted();
+            if (isLast) {
+                return find(bindAddress);
+            }
+            try {
+                // Name servers may disagree for a while, so the answer that was checked is the one to use.
+                List<InetSocketAddress> found = find(bindAddress);
+                requireLocal(own, found.getFirst());
+                return found;
+            } catch (TransportException e) {
+                if (!hasWarned) {
+                    hasWarned = true;
+                    log.caution(e.getMessage() + ". Retrying for up to "
+                            + TimeUnit.NANOSECONDS.toSeconds(links.resolveTimeoutNs())
+                            + " s (balsa.transport.links.resolve-timeout)");
+                }
+                LockSupport.parkNanos(Math.min(links.resolveEveryNs(), deadlineNs - System.nanoTime()));
+            }
+        }
+    }
+
+    private static void requireLocal(HostAddress name, InetSocketAddress address) {
+        try {
+            new DatagramSocket(0, address.getAddress()).close();
+        } catch (IOException e) {
+            throw new TransportException(
+                    name + " resolves to " + address.getAddress().getHostAddress()
+                            + ", where this machine cannot listen: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    private HostAddress configured(String bindAddress) {
+        HostAddress own = new HostAddress(self.address(), log);
+        if (bindAddress.isBlank()) {
+            return own;
+        }
+        boolean isBare = bindAddress.indexOf(':') >= 0 && !bindAddress.startsWith("[");
+        return new HostAddress((isBare ? "[" + bindAddress + "]" : bindAddress) + ":" + own.port(), log);
+    }
+
     /**
      * The addresses, numeric.
      *
@@ -41,11 +92,9 @@ final class ListenAddresses {
      * @throws TransportException when a host is unknown
      */
     List<InetSocketAddress> find(String bindAddress) {
-        HostAddress own = new HostAddress(self.address(), log);
+        HostAddress own = configured(bindAddress);
         if (!bindAddress.isBlank()) {
-            boolean isBare = bindAddress.indexOf(':') >= 0 && !bindAddress.startsWith("[");
-            String host = isBare ? "[" + bindAddress + "]" : bindAddress;
-            return List.of(new HostAddress(host + ":" + own.port(), log).resolveNow());
+            return List.of(own.resolveNow());
         }
         InetSocketAddress here = own.resolveNow();
         List<InetSocketAddress> remoteMembers = isLocalOnly(here) ? remoteMembers() : List.of();

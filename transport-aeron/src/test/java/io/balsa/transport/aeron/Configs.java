@@ -29,7 +29,7 @@ final class Configs {
             balsa.transport {
               driver { mode = %s, directory = "%s", conduct-every = 100us, close-timeout = 1s }
               udp { loopback-mtu = 8KiB, receive-window = 256KiB }
-              links { term-length = %d, liveness-timeout = %dus, resolve-every = 1s }
+              links { term-length = %d, liveness-timeout = %dus, resolve-every = 1s, resolve-timeout = 0s }
             }
             """.formatted(
                         mode.name().toLowerCase(Locale.ROOT),
