@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,8 @@ public final class AdminServer implements AutoCloseable {
     private final AdminAccess access;
     private final MetricsPage metrics;
     private final Health health;
+    /** A gauge of the application can block every scrape, so scrapes get only half of the connections. */
+    private final Semaphore scrapes;
 
     private AdminServer(
             ServerSocket listener, AdminConfig config, AdminAccess access, MetricsPage metrics, Health health) {
@@ -44,6 +47,7 @@ public final class AdminServer implements AutoCloseable {
         this.guard = new PageGuard(config.names());
         this.metrics = metrics;
         this.health = health;
+        this.scrapes = new Semaphore(Math.max(1, config.maxConnections() / 2));
     }
 
     /**
@@ -137,9 +141,21 @@ public final class AdminServer implements AutoCloseable {
 
     private Answer metricsFor(AdminAccess.Caller caller) {
         String objection = access.objection(caller, Identity.Role.READ);
-        return objection == null
-                ? new Answer(200, PROMETHEUS, metrics.text())
-                : new Answer(403, TEXT, objection + "\n");
+        if (objection != null) {
+            return new Answer(403, TEXT, objection + "\n");
+        }
+        if (!scrapes.tryAcquire()) {
+            return new Answer(
+                    503,
+                    TEXT,
+                    "earlier scrapes hold half of balsa.admin.max-connections; a thread dump shows whether a gauge"
+                            + " blocks\n");
+        }
+        try {
+            return new Answer(200, PROMETHEUS, metrics.text());
+        } finally {
+            scrapes.release();
+        }
     }
 
     private static Answer ofHealth(@Nullable String trouble) {

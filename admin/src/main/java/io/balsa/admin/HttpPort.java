@@ -44,6 +44,9 @@ final class HttpPort implements AutoCloseable {
     /** The first byte of a TLS handshake. No HTTP request starts with it. */
     private static final int TLS_HANDSHAKE = 0x16;
 
+    /** One for a scrape, which may block, and one for a probe. */
+    private static final int FEWEST_CONNECTIONS = 2;
+
     private static final int LONGEST_HEAD = 380 * 1024;
     private static final long ACCEPT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
@@ -124,7 +127,7 @@ final class HttpPort implements AutoCloseable {
     }
 
     private synchronized boolean admit(Connection connection) {
-        if (open.size() >= config.maxConnections()) {
+        if (open.size() >= Math.max(FEWEST_CONNECTIONS, config.maxConnections())) {
             String full = "the admin port has " + open.size() + " connections (balsa.admin.max-connections)";
             Connection idle = open.stream()
                     .filter(other -> !other.isBusy)

@@ -21,10 +21,14 @@ import io.balsa.server.cluster.FreePorts;
 import io.balsa.testing.BusyScheduler;
 import io.balsa.transport.aeron.AeronTransport;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,10 +38,13 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The admin port of a node or host in an embedder's program. */
 @Timeout(180)
@@ -176,6 +183,47 @@ class EmbeddedAdminTest {
             assertThat(node.status().isStalled()).isFalse();
             assertThat(get(admin, "/livez")).startsWith("503").contains("stopped");
             assertThat(get(admin, "/metrics")).startsWith("200");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "64, false", "4, true"})
+    void aBlockedGaugeOrBinderFailsOnlyScrapes(int connections, boolean blocksBinder) throws IOException {
+        CompletableFuture<Integer> orders = new CompletableFuture<>();
+        MeterBinder meters = registry -> {
+            if (blocksBinder) {
+                orders.join();
+            }
+            Gauge.builder("orders", orders::join).register(registry);
+        };
+        try (RaftNode node = node("balsa.admin { request-timeout = 1h, max-connections = " + connections + " }");
+                AdminServer admin = AdminServer.open(node, meters)) {
+            abandonScrape(admin);
+            await().atMost(TIMEOUT).until(() -> orders.getNumberOfDependents() > 0);
+            for (int i = 0; i < connections + 6; i++) {
+                abandonScrape(admin);
+            }
+
+            ConditionFactory soon = await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class);
+            soon.until(() -> get(admin, "/livez").startsWith("200"));
+            soon.until(() -> get(admin, "/readyz").startsWith("200"));
+
+            orders.complete(7);
+            soon.untilAsserted(() -> assertThat(value(admin, "orders")).isEqualTo(7));
+        } finally {
+            orders.complete(0);
+        }
+    }
+
+    /** Gives up after a moment, as Prometheus does at its timeout. */
+    private static void abandonScrape(AdminServer admin) throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.connect(Objects.requireNonNull(admin.address()));
+            socket.setSoTimeout(10);
+            socket.getOutputStream().write("GET /metrics HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(socket.getInputStream().readAllBytes()).asString().doesNotContain("200 OK");
+        } catch (SocketTimeoutException | SocketException unanswered) {
+            // The port may also close a connection to make room.
         }
     }
 
