@@ -1,0 +1,85 @@
+# Three nodes of the image that the Containerfile builds, for Kubernetes 1.28 or later. docs/kubernetes.md explains the settings.
+# After a change of the pod template, replace the pods with "sh rollout.sh balsa".
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: balsa }
+data:
+  node.conf: |
+    balsa {
+      cluster.name = balsa
+      cluster.members = [
+        { id = 1, address = "balsa-1.balsa:9001" }
+        { id = 2, address = "balsa-2.balsa:9001" }
+        { id = 3, address = "balsa-3.balsa:9001" }
+      ]
+      node.id = ${NODE_ID}
+      journal.directory = "/var/lib/balsa/data"
+      admin { address = "0.0.0.0", port = 9187 }
+
+      # The Redis port. Every pod can read and write all data until you turn on TLS or users: see docs/security.md.
+      server { address = "0.0.0.0", port = 6379 }
+    }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: balsa }
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: { app: balsa }
+  ports:
+    - { name: raft, port: 9001, protocol: UDP }
+    - { name: redis, port: 6379 }
+    - { name: admin, port: 9187 }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: balsa }
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: balsa } }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: balsa }
+spec:
+  serviceName: balsa
+  replicas: 3
+  ordinals: { start: 1 }
+  podManagementPolicy: Parallel
+  # RollingUpdate can stop a member while another is down.
+  updateStrategy: { type: OnDelete }
+  selector: { matchLabels: { app: balsa } }
+  template:
+    metadata: { labels: { app: balsa } }
+    spec:
+      terminationGracePeriodSeconds: 30
+      securityContext: { runAsNonRoot: true, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: { matchLabels: { app: balsa } }
+      containers:
+        - name: balsa
+          # Replace this with the name and tag in your registry.
+          image: registry.example/balsa:1
+          env:
+            - name: NODE_ID
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
+          # No liveness or startup probe: a restart would repeat the migration or restore that exceeded its limit.
+          readinessProbe:
+            httpGet: { path: /readyz, port: 9187 }
+            timeoutSeconds: 3
+            periodSeconds: 1
+            failureThreshold: 2
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/balsa }
+            - { name: config, mountPath: /etc/balsa }
+            - { name: shm, mountPath: /dev/shm }
+      volumes:
+        - { name: config, configMap: { name: balsa } }
+        - { name: shm, emptyDir: { medium: Memory, sizeLimit: 256Mi } }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 20Gi } } }
