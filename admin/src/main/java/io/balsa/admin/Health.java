@@ -20,11 +20,11 @@ public sealed interface Health permits NodeHealth, HostHealth {
         return new HostHealth(host);
     }
 
-    /** Why a restart would help, or null while the event loop runs. */
+    /** Why the event loop does not run, or null. A long call of the state machine also counts, and a restart would repeat that. */
     @Nullable
     String whyNotLive();
 
-    /** Why clients should go elsewhere, or null while it is live, knows a leader and has caught up. */
+    /** Why no other member should be stopped now, or null while this one has caught up with its leader, and stores and acknowledges entries. */
     @Nullable
     String whyNotReady();
 

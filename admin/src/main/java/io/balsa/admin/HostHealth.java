@@ -57,6 +57,9 @@ final class HostHealth implements Health {
         if (status.awaited() != null) {
             return "the host is starting: " + status.awaited();
         }
+        if (status.obstacle() != null) {
+            return status.obstacle();
+        }
         if (status.replicas() == 0) {
             return hasLeader ? null : "the catalogue has no leader, or this host cannot reach it";
         }

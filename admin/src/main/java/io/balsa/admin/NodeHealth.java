@@ -3,7 +3,9 @@ package io.balsa.admin;
 import io.balsa.RaftNode;
 import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
+import io.balsa.internal.runtime.StatusDetails;
 import io.balsa.node.Counter;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a node lives, and whether it is ready for clients. Any thread. */
@@ -49,7 +51,23 @@ final class NodeHealth implements Health {
         if (status.leaderId() == 0) {
             return "there is no leader, or this node cannot reach it";
         }
-        return node.statusDetails().isCatchingUp() ? "the node is catching up: " + progress(status) : null;
+        return whyNotInMajority(node.statusDetails(), status);
+    }
+
+    private static @Nullable String whyNotInMajority(StatusDetails details, NodeStatus status) {
+        String catchingUp = details.isCatchingUp() ? "the node is catching up: " + progress(status) : null;
+        return switch (details.obstacle()) {
+            case NONE -> catchingUp;
+            case STOPPING -> "the node is shutting down";
+            case DISK_FULL -> "the node's disk is full";
+            case DISK_HUNG -> "a sync of the node's disk hangs";
+            case NO_VOTE -> "the node may not vote until the other members have accepted it";
+            case LAGGING ->
+                Objects.requireNonNullElse(
+                        catchingUp,
+                        "the node has not acknowledged what the others committed; check its disk and network");
+            case NOT_CAUGHT_UP -> Objects.requireNonNullElse(catchingUp, "the node is catching up with a new leader");
+        };
     }
 
     /** Its own commit index ends with its log, which may be far shorter than the leader's. */

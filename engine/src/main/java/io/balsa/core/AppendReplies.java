@@ -36,6 +36,10 @@ final class AppendReplies {
         acknowledgedIndex = 0;
     }
 
+    long acknowledgedIndex() {
+        return acknowledgedIndex;
+    }
+
     /** Nobody is left to whom a reply is owed. */
     void forget() {
         acceptanceOwed = false;

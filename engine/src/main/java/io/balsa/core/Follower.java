@@ -248,6 +248,11 @@ final class Follower extends Role {
         return leaderCommit;
     }
 
+    /** Last index that was reported to the present leader as durable. */
+    long acknowledgedIndex() {
+        return replies.acknowledgedIndex();
+    }
+
     /** Longest batch that the present leader said it takes; 0 for none. */
     int maxBatchLength() {
         return maxBatchLength;

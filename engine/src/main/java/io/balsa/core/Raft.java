@@ -54,6 +54,7 @@ public final class Raft implements RaftView {
     private final Members members;
     private final Candidacy candidacy;
     private final DiskSpace diskSpace;
+    private final Participation participation;
     private final Quorum.Score presences;
     private final ReceivedFrame received = new ReceivedFrame();
     private final VoteRequestDecoder voteRequest = new VoteRequestDecoder();
@@ -73,6 +74,7 @@ public final class Raft implements RaftView {
         members = new Members(state, roles);
         candidacy = new Candidacy(state, roles);
         diskSpace = new DiskSpace(state, roles);
+        participation = new Participation(state, roles, diskSpace);
         presences = id -> id == state.nodeId || state.lives.wasHeard(id) ? 1 : 0;
         role = roles.follower;
     }
@@ -321,6 +323,11 @@ public final class Raft implements RaftView {
         return state.readiness;
     }
 
+    @Override
+    public Obstacle obstacle() {
+        return participation.obstacle();
+    }
+
     /** Why this node campaigns or does not. */
     public Candidacy candidacy() {
         return candidacy;
@@ -391,6 +398,7 @@ public final class Raft implements RaftView {
         if (!wasReady && state.readiness.isReady() && role == roles.follower) {
             roles.follower.onReady();
         }
+        participation.onApplied(index, knownCommitIndex());
         if (state.log.tail().isElastic()) {
             // A member that is silent must not make the tail of every group grow to its limit.
             long heardSinceNs = state.nowNs() - state.config.electionTimeoutNs();

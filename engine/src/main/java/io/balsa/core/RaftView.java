@@ -38,6 +38,9 @@ public interface RaftView {
 
     ApplyState readiness();
 
+    /** Why this member could not be part of a majority. */
+    Obstacle obstacle();
+
     Envelope envelope();
 
     /** How far the member has applied the log (Rule 75). */

@@ -49,7 +49,7 @@ public final class Readiness implements RaftView.ApplyState {
     }
 
     /** Until a leader has committed an entry of its own term, its commit index may be far below that of its predecessor. */
-    private boolean isOfCurrentTerm(long index) {
+    boolean isOfCurrentTerm(long index) {
         RaftLog log = state.log;
         return state.leaderId() != 0
                 && index >= log.firstIndex() - 1

@@ -31,7 +31,10 @@ public final class MemoryJournal implements Journal {
     private final UnsafeBuffer delivered = new UnsafeBuffer(0, 0);
     private long flushed;
     private long reported;
-    private boolean holdDurability;
+    private volatile boolean holdDurability;
+    private int syncPolls;
+    private int pollsLeft;
+    private long syncing;
     private boolean holdReads;
     private boolean failSync;
     private long spareBytes = UNLIMITED;
@@ -63,7 +66,12 @@ public final class MemoryJournal implements Journal {
         return disk;
     }
 
-    /** While held, nothing becomes durable. */
+    /** Each sync takes so many further polls, and covers only what was flushed when it began. */
+    public void syncPolls(int polls) {
+        syncPolls = polls;
+    }
+
+    /** While held, nothing becomes durable. Any thread. */
     public void holdDurability(boolean hold) {
         holdDurability = hold;
     }
@@ -173,7 +181,14 @@ public final class MemoryJournal implements Journal {
         if (failSync) {
             throw fail("sync of the memory journal failed (injected)");
         }
-        reported = flushed;
+        if (syncing <= reported) {
+            syncing = flushed;
+            pollsLeft = syncPolls;
+        }
+        if (pollsLeft-- > 0) {
+            return 0;
+        }
+        reported = syncing;
         disk.madeDurable(reported);
         events.onDurable(reported);
         return 1;

@@ -1,14 +1,16 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.core.Obstacle;
+
 /**
  * What probes and metrics need besides the status. The loop publishes both together.
  *
  * @param isRejected whether the other members drop this one's frames
  * @param isCatchingUp whether the state machine has yet to reach the leader's commit index, or has fallen behind it (Rule 75)
  */
-public record StatusDetails(boolean isRejected, boolean isCatchingUp, StateGauges gauges) {
+public record StatusDetails(boolean isRejected, boolean isCatchingUp, Obstacle obstacle, StateGauges gauges) {
     /** Shared, because most replicas of a host are never asked. */
-    static final StatusDetails INITIAL = new StatusDetails(false, true, new StateGauges());
+    static final StatusDetails INITIAL = new StatusDetails(false, true, Obstacle.NOT_CAUGHT_UP, new StateGauges());
 
     /** Loop thread. */
     static StatusDetails of(NodeLoop loop) {
@@ -16,6 +18,9 @@ public record StatusDetails(boolean isRejected, boolean isCatchingUp, StateGauge
         gauges.add(loop);
         gauges.code().add(loop);
         return new StatusDetails(
-                loop.parts.router.status.isRejected(), !loop.raft().readiness().isReady(), gauges);
+                loop.parts.router.status.isRejected(),
+                !loop.raft().readiness().isReady(),
+                loop.raft().obstacle(),
+                gauges);
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.internal.host.server;
 
 import io.balsa.api.Member;
 import io.balsa.api.NodeStatus.Divergence.State;
+import io.balsa.core.Obstacle;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.StateGauges;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * sorted, because the shard waits for this.
  *
  * @param groups in the catalogue
- * @param behind replicas that have a leader and are far behind it
+ * @param behind replicas that have a leader and are far behind it, or could not be part of its majority
  * @param awaited see {@link HostStart#awaited}
+ * @param obstacle see {@link HostObstacles}
  * @param someLeaders the names of a few of the {@code leaders}; {@code someMoving} likewise
  */
 public record HostSummary(
@@ -32,6 +34,7 @@ public record HostSummary(
         List<String> stopped,
         int behind,
         @Nullable String awaited,
+        @Nullable String obstacle,
         List<Integer> hostsDown,
         boolean isDrained,
         long turns,
@@ -64,6 +67,7 @@ public record HostSummary(
         for (Replica replica : shard.replicas()) {
             tally.addDivergence(replica);
             tally.addGauges(replica);
+            tally.addObstacle(replica);
             if (!replica.isCatalogue()) {
                 tally.add(replica, replica.hasEnded() && replicas.isLeaving(replica));
             }
@@ -81,6 +85,7 @@ public record HostSummary(
                 tally.stopped,
                 tally.behind,
                 shard.start.awaited(),
+                tally.obstacle,
                 shard.hosts.down().stream()
                         .filter(shard.memberHosts()::contains)
                         .toList(),
@@ -112,11 +117,24 @@ public record HostSummary(
         int fenced;
         int disputed;
 
+        @Nullable
+        String obstacle;
+
         Tally(Shard shard, Totals erased) {
             this.shard = shard;
             this.isAnyReplaced = !shard.catalogue.successors().isEmpty()
                     || shard.catalogue.moves().isUsed();
             this.totals = erased;
+            this.obstacle = HostObstacles.ofHost(shard.disk.syncs, shard.hosts, shard.groupConfig);
+        }
+
+        /** What a replica without turns knows of its group is out of date. */
+        void addObstacle(Replica replica) {
+            LoopView loop = replica.loop();
+            if (obstacle == null && loop != null && !replica.hasEnded() && !replica.isAsleep() && !replica.isBlocked) {
+                String group = replica.isCatalogue() ? "the catalogue" : replica.spec.name();
+                obstacle = HostObstacles.ofReplica(group, loop.raft(), shard.hosts.self());
+            }
         }
 
         void addGauges(Replica replica) {
@@ -165,7 +183,9 @@ public record HostSummary(
 
         private static boolean isBehind(Replica replica) {
             LoopView loop = replica.loop();
-            return loop != null && loop.raft().readiness().isBehind();
+            return loop != null
+                    && (loop.raft().readiness().isBehind()
+                            || (!replica.isAsleep() && loop.raft().obstacle() != Obstacle.NONE));
         }
 
         /** A sleeping follower names its leader until its paced turn comes, also when the leader's host is down. */

@@ -1,0 +1,21 @@
+package io.balsa.core;
+
+/**
+ * Why the other members could not rely on this one for a majority.
+ *
+ * @hidden Internal, not part of the API.
+ */
+public enum Obstacle {
+    NONE,
+    STOPPING,
+    /** Its disk is full, and a majority has room. */
+    DISK_FULL,
+    /** One sync has lasted longer than an election allows for. */
+    DISK_HUNG,
+    /** It has not stored and acknowledged entries that the others committed long ago. */
+    LAGGING,
+    /** It is a voter that the others have not accepted. */
+    NO_VOTE,
+    /** It has no leader, or has not caught up with the present one. */
+    NOT_CAUGHT_UP
+}

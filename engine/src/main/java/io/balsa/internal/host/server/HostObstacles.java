@@ -1,0 +1,43 @@
+package io.balsa.internal.host.server;
+
+import io.balsa.config.RaftConfig;
+import io.balsa.core.Participation;
+import io.balsa.core.RaftView;
+import io.balsa.core.SyncTime;
+import org.jspecify.annotations.Nullable;
+
+/** Why a group could lose its majority if another host stopped, for the readiness probe. Shard thread. */
+final class HostObstacles {
+    /** The hosts begin their syncs at different times, so another disk must be much faster to count. */
+    private static final int FASTER_FACTOR = 4;
+
+    private HostObstacles() {}
+
+    /** Also holds while all groups sleep, because the host then writes probes to its journal. */
+    static @Nullable String ofHost(SyncTime syncs, HostLinks hosts, RaftConfig config) {
+        if (Participation.isHung(syncs, config)) {
+            return "a sync of the host's disk hangs";
+        }
+        long syncNs = syncs.expectedNs();
+        boolean hasPeers = hosts.ids().size() - hosts.down().size() > 1;
+        if (syncNs > config.journalStallNs() && hasPeers && !hosts.areOthersSlow(syncNs / FASTER_FACTOR)) {
+            return "the host's disk is much slower than those of the other hosts";
+        }
+        return null;
+    }
+
+    /** One voter is enough here: its group commits without it, so that group is not broken on every host. */
+    static @Nullable String ofReplica(String group, RaftView raft, int self) {
+        if (!raft.members().quorum().isVoter(self)) {
+            return null;
+        }
+        return switch (raft.obstacle()) {
+            case DISK_FULL -> "the host's disk is full";
+            case LAGGING ->
+                "the replica of " + group
+                        + " has not acknowledged what the others committed; it is catching up, or the disk or network"
+                        + " is slow";
+            case NONE, STOPPING, DISK_HUNG, NO_VOTE, NOT_CAUGHT_UP -> null;
+        };
+    }
+}
