@@ -233,6 +233,8 @@
         <field name="appliedIndex" id="80" type="int64" sinceVersion="14" description="ACCEPTED: the sender's state machine reflects the log up to here; 0 while it has no usable state"/>
         <field name="applyState" id="90" type="ApplyState" sinceVersion="15"/>
         <field name="syncNs" id="91" type="int64" sinceVersion="15" description="How long the sender's current or a recent sync has taken"/>
+        <field name="penaltyNs" id="100" type="int64" sinceVersion="16" description="For so long the sender ranks as slow, because it lost the lead by its condition"/>
+        <field name="heardMembers" id="101" type="int64" sinceVersion="16" description="Bit n: the sender hears every other member whose id is n modulo 64, and there is one"/>
     </sbe:message>
 
     <sbe:message name="ReadIndexRequest" id="5" description="ReadIndex (dissertation 6.4), asked by a follower">

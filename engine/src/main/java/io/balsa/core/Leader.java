@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Appends, replicates and counts (Raft §5.3, §5.4.2). It counts itself only as far as it is durable itself, so any majority
  * commits, with or without its own disk. It gives up when a majority has been silent for an election timeout (check-quorum,
- * dissertation §6.2), or when its own journal makes no progress.
+ * dissertation §6.2), or when its succession is due.
  */
 final class Leader extends Role {
     private final Quorum.Score matches = this::matchOf;
@@ -34,7 +34,8 @@ final class Leader extends Role {
     private final Replicator replicator;
     private final Reconfiguration reconfiguration;
     private final Transfer transfer;
-    final Handovers handovers;
+    final Ranks ranks;
+    final Succession succession;
     private final Lease lease;
     private final SpaceQuorum space;
     private final HistoryNaming naming;
@@ -57,8 +58,9 @@ final class Leader extends Role {
         progress = new ProgressTracker(state.nodeId, state.config);
         space = new SpaceQuorum(state, progress);
         replicator = new Replicator(state, progress, reads, space);
-        transfer = new Transfer(state, progress);
-        handovers = new Handovers(state, progress, transfer);
+        ranks = new Ranks(state, progress);
+        transfer = new Transfer(state, progress, ranks);
+        succession = new Succession(state, progress, ranks, transfer);
         reconfiguration = new Reconfiguration(state, progress, transfer, reads, replicator);
         lease = new Lease(state, progress);
         naming = new HistoryNaming(state);
@@ -70,6 +72,7 @@ final class Leader extends Role {
         if (state.history.id() == HistoryId.EMPTY) {
             state.log.beginHistory(HistoryId.tentative(state.drawName()), state.term());
         }
+        progress.onLed(state.haveLed);
         progress.reset(state.membership(), state.log.lastIndex(), state.nowNs());
         openingIndex = state.configurations.isFromLog() ? appendNoOp() : reconfiguration.append(state.membership());
         replicator.beginLeadership();
@@ -77,6 +80,7 @@ final class Leader extends Role {
         long boundNs = Math.min(state.log.maxSyncDelayNs(), state.config.heartbeatIntervalNs() / 2);
         pacer = boundNs > 0 ? new RoundPacer(state.log, boundNs, state.nowNs()) : null;
         space.beginLeadership();
+        succession.beginLeadership();
         journalSeenNs = state.nowNs();
         commitStalledNs = 0;
         hasGivenTime = false;
@@ -113,6 +117,7 @@ final class Leader extends Role {
     void leave() {
         reconfiguration.forget();
         transfer.leave();
+        succession.endLeadership();
         state.log.release();
         pacer = null;
         isGoing = false;
@@ -158,14 +163,14 @@ final class Leader extends Role {
         if (hasLeftCluster() || givesUpFenced(nowNs) || state.isPauseStalled) {
             return roles.follower.stepDown(0);
         }
-        space.onTick(transfer);
+        space.onTick();
+        boolean isStalled = succession.onTick(isReadStalled(nowNs), space.isFullInMinority());
         transfer.onTick();
         if (space.isNewTermDue() && !transfer.isUnderWay()) {
             return beginNewTerm();
         }
-        handovers.onTick();
         boolean lostQuorum = hasLostQuorum(nowNs);
-        return lostQuorum || isJournalStalled(nowNs) ? roles.follower.stepDown(0) : this;
+        return lostQuorum || isStalled ? roles.follower.stepDown(0) : this;
     }
 
     /** Rule 47: it hands over to itself. That takes one round of votes, and its lease ends before any is asked for. */
@@ -208,20 +213,14 @@ final class Leader extends Role {
         return nowNs - quorumHeardNs > state.config.electionTimeoutNs();
     }
 
-    /** Rule 16. Stepping down helps only if the others can do better (Rule 76). */
-    private boolean isJournalStalled(long nowNs) {
-        // While the whole node stood still, the journal could not report.
-        long elapsedNs = Math.min(nowNs - journalSeenNs, state.config.heartbeatIntervalNs());
-        journalSeenNs = nowNs;
-        boolean isSyncStalled = state.syncs.stalledNs() > state.config.journalStallNs() && handovers.areOthersFaster();
-        return isSyncStalled || isReadStalled(elapsedNs);
-    }
-
     /**
      * Whether nothing commits while a member waits for old entries or a snapshot from this disk. No write shows that the disk hangs then,
      * because back-pressure keeps the journal idle, or because writes end in the page cache.
      */
-    private boolean isReadStalled(long elapsedNs) {
+    private boolean isReadStalled(long nowNs) {
+        // While the whole node stood still, the journal could not report.
+        long elapsedNs = Math.min(nowNs - journalSeenNs, state.config.heartbeatIntervalNs());
+        journalSeenNs = nowNs;
         long commit = state.commitIndex();
         if (commit != seenCommit || commit == state.log.lastIndex()) {
             seenCommit = commit;

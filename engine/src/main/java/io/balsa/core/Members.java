@@ -158,15 +158,14 @@ public final class Members implements RaftView.Configuration {
         return roles.leader.transfer().begin(target);
     }
 
-    /**
-     * Whether a member answers this leader has kept up and is ready, so that a {@link #transfer} to it would be quick.
-     *
-     * @param mayStay whether this leader could as well go on, so that a member with a slow disk is not worth it
-     */
     @Override
-    public boolean mayFollow(int member, boolean mayStay) {
-        checkLeads();
-        return roles.leader.transfer().isReady(member, mayStay);
+    public boolean isHandoverDue() {
+        return roles.present() == RoleName.LEADER && roles.leader.succession.isDue();
+    }
+
+    /** The members run on hosts, which add to their ranks. Before the first turn. */
+    public void rankWith(Condition.Hosts hosts) {
+        roles.leader.ranks.hosts = hosts;
     }
 
     /** This node shuts down. It still votes and replicates, but does not campaign, not even when a leader hands over to it. */
@@ -297,6 +296,11 @@ public final class Members implements RaftView.Configuration {
     /** Other members fell silent or spoke again. {@code isSilent} is kept, and tells of each member whether it was silent for long. */
     public void onSilence(IntPredicate isSilent) {
         state.onSilence(isSilent);
+    }
+
+    /** Which members this node hears, as {@code AppendReply.heardMembers} has them. */
+    public void reportHeard(long members) {
+        state.outbox.reportHeard(members);
     }
 
     /** Applying is paused for a snapshot that has waited so long for the disk; 0 otherwise (Rule 74). */

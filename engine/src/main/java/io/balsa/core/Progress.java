@@ -56,9 +56,16 @@ final class Progress {
     /** It has restarted since it acknowledged {@code matchIndex}, and its journal may have been damaged. */
     boolean mayHaveLostEntries;
 
-    /** How often it was to lead for its priority, and has not led since. Outlives a leadership. */
-    int vainPreferences;
+    /** For handovers to it after which it has not led. Outlives a leadership. */
+    final Penalty failedTakeovers;
 
+    /** Since when it has ranked above this leader. */
+    long betterSinceNs;
+
+    /** The members that it hears, as its last reply said: see {@code AppendReply.heardMembers}. */
+    long heardMembers;
+
+    private long penaltyEndNs;
     private final Window window;
     private final ColdFrames cold = new ColdFrames();
     private boolean isReadingSnapshot;
@@ -80,9 +87,10 @@ final class Progress {
     private long answeredAtNs;
     private long pledgedUntilNs;
 
-    Progress(int id, int windowMessages, int windowBytes) {
+    Progress(int id, RaftConfig config) {
         this.id = id;
-        this.window = new Window(windowMessages, windowBytes);
+        this.window = new Window(config.windowMessages(), config.windowBytes());
+        this.failedTakeovers = new Penalty(config, 1);
     }
 
     /** A leadership begins, and numbers its requests anew. Within one no number comes again, also when a member leaves and comes back. */
@@ -97,6 +105,9 @@ final class Progress {
         appliedIndex = 0;
         applyState = ApplyState.STARTING;
         syncNs = 0;
+        heardMembers = 0;
+        penaltyEndNs = nowNs;
+        betterSinceNs = nowNs;
         spareBytes = Journal.UNLIMITED;
         isPaused = false;
         matchIndex = 0;
@@ -254,6 +265,13 @@ final class Progress {
         boolean isKnown = reported >= ApplyState.READY.value() && reported <= ApplyState.HALTED.value();
         applyState = isKnown ? ApplyState.get(reported) : ApplyState.READY;
         syncNs = Math.max(0, reply.syncNs());
+        penaltyEndNs = answeredAtNs + Math.max(0, reply.penaltyNs());
+        heardMembers = version >= AppendReplyDecoder.heardMembersSinceVersion() ? reply.heardMembers() : 0;
+    }
+
+    /** What is left of its penalty. */
+    long penaltyNs(long nowNs) {
+        return Math.max(penaltyEndNs - nowNs, failedTakeovers.leftNs(nowNs));
     }
 
     /** Whether it should not lead for now, but its next replies may say otherwise. */
@@ -261,9 +279,10 @@ final class Progress {
         return applyState == ApplyState.STARTING || applyState == ApplyState.BEHIND || hasSlowDisk(config);
     }
 
-    /** Whether an election of it would outlast a transfer. */
+    /** Whether its syncs take half of what would cost it the lead, or its election would outlast a transfer. */
     boolean hasSlowDisk(RaftConfig config) {
-        return syncNs >= config.electionTimeoutNs() / 2;
+        long limitNs = config.changes().slowDiskNs();
+        return syncNs >= config.electionTimeoutNs() / 2 || (limitNs > 0 && syncNs >= limitNs / 2);
     }
 
     /** Its host stands in for a reply that load delays (Rule 64). */

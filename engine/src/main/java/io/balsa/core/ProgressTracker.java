@@ -6,10 +6,14 @@ import io.balsa.api.PeerState;
 import io.balsa.config.RaftConfig;
 import java.util.ArrayList;
 import java.util.List;
+import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Progress} of every member but the leader itself, ordered by id. */
 final class ProgressTracker {
+    /** Election timeouts after which every follower's failure detector has noticed that a member is gone. */
+    private static final int DETECTION_TIMEOUTS = 6;
+
     private final int self;
     private final RaftConfig config;
     /** Everybody who ever was a member: a read of the journal for one of them may still be under way when it comes back. */
@@ -30,6 +34,30 @@ final class ProgressTracker {
             peer.beginLeadership();
         }
         follow(membership, lastIndex, nowNs);
+    }
+
+    /** These members have led since the last call, so they can win an election. Empties the set. */
+    void onLed(IntHashSet leaders) {
+        for (Progress peer : known) {
+            if (leaders.contains(peer.id)) {
+                peer.failedTakeovers.clear();
+            }
+        }
+        leaders.clear();
+    }
+
+    /** Whether a member answers this leader, or has long stopped doing so while a follower still hears it (Rule 76). */
+    boolean isAlive(Progress peer, long nowNs) {
+        boolean isHeardOf = false;
+        for (Progress witness : members) {
+            isHeardOf |= answers(witness, nowNs) && (witness.heardMembers & (1L << peer.id)) != 0;
+        }
+        boolean isLongSilent = nowNs - peer.heardAtNs() > DETECTION_TIMEOUTS * config.electionTimeoutNs();
+        return answers(peer, nowNs) || (isLongSilent && isHeardOf);
+    }
+
+    private boolean answers(Progress peer, long nowNs) {
+        return peer.hasReplied && nowNs - peer.heardAtNs() <= config.electionTimeoutNs();
     }
 
     /** Other members take part from now on. Who stays keeps what is known of it. */
@@ -63,7 +91,7 @@ final class ProgressTracker {
         if (before != null) {
             return before;
         }
-        Progress made = new Progress(id, config.windowMessages(), config.windowBytes());
+        Progress made = new Progress(id, config);
         known.add(made);
         return made;
     }

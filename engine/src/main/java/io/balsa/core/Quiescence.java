@@ -32,9 +32,6 @@ public final class Quiescence {
 
         /** Whether this host is so busy that its leaders save heartbeats, and that host knows it. */
         boolean coversHeartbeatsTo(int id);
-
-        /** Whether recent load on this host may explain a slow sync. */
-        boolean explainsSlowSync();
     }
 
     Quiescence(RaftState state, Roles roles, Hosts hosts) {
@@ -54,6 +51,7 @@ public final class Quiescence {
         if (roles.present() != RoleName.LEADER
                 || roles.leader.transfer().isUnderWay()
                 || roles.leader.reconfiguration().isUnderWay()
+                || roles.leader.succession.isDue()
                 // Only heartbeats tell the leader that a disk has room again.
                 || roles.leader.space().isAnyFull()
                 || !isLogSettledAt(state.log.lastIndex())) {
@@ -112,6 +110,16 @@ public final class Quiescence {
             if (hosts.isUp(peer.id) && dueNs - nextNs < 0) {
                 nextNs = dueNs;
             }
+        }
+        return nextNs;
+    }
+
+    /** Leader: until the next penalty of a member runs out, which may make a handover due; {@link Long#MAX_VALUE} if there is none. */
+    public long nextPenaltyEndNs() {
+        long nextNs = Long.MAX_VALUE;
+        for (Progress peer : roles.leader.progress().all()) {
+            long leftNs = peer.penaltyNs(state.nowNs());
+            nextNs = leftNs > 0 ? Math.min(nextNs, leftNs) : nextNs;
         }
         return nextNs;
     }
@@ -189,7 +197,6 @@ public final class Quiescence {
      * @param savesHeartbeats whether a busy host may leave most of them out
      */
     public void excuseMembers(boolean savesHeartbeats) {
-        roles.leader.handovers.toleratesSlowDisk = hosts.explainsSlowSync();
         for (Progress peer : roles.leader.progress().all()) {
             peer.onHostHeard(hosts.excusedUntilNs(peer.id, peer.answeredAtNs()));
             peer.isCoveredByHost =

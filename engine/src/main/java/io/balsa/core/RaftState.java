@@ -34,6 +34,9 @@ final class RaftState {
     /** The first may be on its way to an earlier life of this node. */
     private static final int HEARTBEATS_OF_GRACE = 2;
 
+    /** The first penalty for a lost leadership, in priority delays. Commands have waited for seconds by then, so it is long. */
+    private static final int PENALTY_DELAYS = 4;
+
     final int nodeId;
     final RaftConfig config;
     final RaftLog log;
@@ -53,6 +56,8 @@ final class RaftState {
     final Contacts contacts;
     final Readiness readiness = new Readiness(this);
     final SyncTime syncs;
+    /** For the leaderships that this node has lost by its condition. It reports that to every later leader. */
+    final Penalty penalty;
 
     private final Setup setup;
     /** See {@link LogRepair}. */
@@ -68,7 +73,7 @@ final class RaftState {
     private long leaderTerm;
     /** Who led last as far as this node knows; 0 for nobody in this life. */
     private int latestLeaderId;
-    /** Who led since {@link Transfer} last looked. */
+    /** Who led since this node last began to lead. */
     final IntHashSet haveLed = new IntHashSet();
 
     /** The node shuts down, and does not campaign any more. */
@@ -135,7 +140,8 @@ final class RaftState {
         }
         outbox.reportSpace(log::spareBytes);
         syncs = new SyncTime(config.heartbeatIntervalNs(), config.electionTimeoutNs());
-        outbox.reportHealth(readiness::report, syncs::expectedNs);
+        penalty = new Penalty(config, PENALTY_DELAYS);
+        outbox.reportHealth(readiness::report, syncs::expectedNs, () -> penalty.leftNs(nowNs));
         incoming = new AppendBatch(log.tail().buffer());
         commitIndex = log.firstIndex() - 1;
         floor = recovered.floor();
@@ -298,10 +304,10 @@ final class RaftState {
         return priority;
     }
 
-    /** Rule 75: a member that replays its log lets the others campaign first. */
+    /** Rule 75: a member that replays its log, or has a penalty, lets the others campaign first. */
     private int stepsBehind() {
-        boolean yields = readiness.isReplaying() && stepsBelowHighestPriority != ElectionTimer.LAST_RESORT;
-        return stepsBelowHighestPriority + (yields ? 1 : 0);
+        int steps = penalty.leftNs(nowNs) > 0 ? 2 : readiness.isReplaying() ? 1 : 0;
+        return (int) Math.min((long) stepsBelowHighestPriority + steps, ElectionTimer.LAST_RESORT);
     }
 
     void resetElectionTimer() {

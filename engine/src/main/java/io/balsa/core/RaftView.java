@@ -62,7 +62,8 @@ public interface RaftView {
 
         int generationOf(int id);
 
-        boolean mayFollow(int member, boolean mayStay);
+        /** Whether this node leads, and is about to hand over to a better member. */
+        boolean isHandoverDue();
 
         boolean isShutOut(int id);
 

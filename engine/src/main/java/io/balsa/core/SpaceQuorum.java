@@ -13,9 +13,6 @@ final class SpaceQuorum {
     /** A short entry that is written alone takes about twice its length on the disk. */
     private static final int OVERHEAD_FACTOR = 2;
 
-    /** Election timeouts from the end of one attempt to hand over to the next, because commands wait during each. */
-    private static final int HANDOVER_PAUSE_TIMEOUTS = 3;
-
     /** The reserves count as used up when a frame of this length does not fit. */
     private static final int SHORT_FRAME_LENGTH = 1024;
 
@@ -30,7 +27,6 @@ final class SpaceQuorum {
     private final Quorum.Score spare = this::spareOf;
     private boolean isAnyFull;
     private boolean isReadOnly;
-    private long handOverAtNs;
     private long cursorBytes;
 
     private boolean isRefusing;
@@ -46,25 +42,22 @@ final class SpaceQuorum {
     }
 
     void beginLeadership() {
-        handOverAtNs = state.nowNs();
         isRefusing = false;
         isTermOver = false;
         update();
     }
 
-    /** Once a turn, after the replies were read and before a transfer can time out. */
-    void onTick(Transfer transfer) {
+    /** Once a turn, after the replies were read. */
+    void onTick() {
         update();
         if (cursorBytes > 0 && hasRoom(CURSOR_BYTES)) {
             cursorBytes = 0;
         }
-        if (transfer.isUnderWay()) {
-            handOverAtNs = state.nowNs() + HANDOVER_PAUSE_TIMEOUTS * state.config.electionTimeoutNs();
-        }
-        if (isAnyFull && !isReadOnly && state.log.isDiskFull() && state.nowNs() - handOverAtNs >= 0) {
-            handOverAtNs = state.nowNs();
-            transfer.begin(Transfer.ANYBODY);
-        }
+    }
+
+    /** Whether the leader's disk is full, while a majority has room. */
+    boolean isFullInMinority() {
+        return isAnyFull && !isReadOnly && state.log.isDiskFull();
     }
 
     private void update() {

@@ -116,8 +116,8 @@ class CheckQuorumTest {
 
     /** Rule 16: while nothing commits, the majority may be waiting for reads from a disk that has no write to stall. */
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void givesUpWhenNothingCommitsAndASnapshotReadHangs(boolean readsEnd) {
+    @CsvSource({"true, true, LEADER", "false, true, FOLLOWER", "false, false, LEADER"})
+    void givesUpWhenNothingCommitsAndASnapshotReadHangs(boolean readsEnd, boolean isThirdUp, RoleName role) {
         Scripted node = Scripted.of(3).leadsEstablished();
         long committed = node.raft.commitIndex();
         node.diskIsFast = true;
@@ -129,10 +129,13 @@ class CheckQuorumTest {
                 node.raft.onSnapshotRead(2, false);
                 node.raft.onSnapshotRead(2, true);
             }
+            if (isThirdUp) {
+                node.hears(3, node.lastAppend(3).accepted(committed));
+            }
             node.hears(2, node.lastAppend(2).accepted(committed)).pass(HEARTBEAT_MS);
         }
         assertThat(node.raft.commitIndex()).isEqualTo(committed);
-        assertThat(node.raft.role()).isEqualTo(readsEnd ? RoleName.LEADER : RoleName.FOLLOWER);
+        assertThat(node.raft.role()).isEqualTo(role);
     }
 
     /** Rule 16: a read that hangs for one member is no reason to give up while the others commit. */

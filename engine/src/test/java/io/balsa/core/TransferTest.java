@@ -186,8 +186,9 @@ class TransferTest {
         hearsAll(node, delayMs + 3 * Scripted.HEARTBEAT_MS);
         assertThat(node.sentTo(2, Message.CampaignNow.class)).isNotEmpty();
 
+        long askedAtNs = node.nowNs - 2 * Scripted.HEARTBEAT_MS * MS;
         campaignsInVain(node);
-        hearsAll(node, 2 * delayMs - Scripted.HEARTBEAT_MS);
+        hearsAll(node, 2 * delayMs - (node.nowNs - askedAtNs) / MS - 2 * Scripted.HEARTBEAT_MS);
         assertThat(node.sent(Message.CampaignNow.class)).isEmpty();
         hearsAll(node, 4 * Scripted.HEARTBEAT_MS);
         assertThat(node.sentTo(2, Message.CampaignNow.class)).isNotEmpty();

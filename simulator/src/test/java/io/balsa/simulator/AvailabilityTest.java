@@ -174,6 +174,20 @@ class AvailabilityTest {
         assertAllAppliedWithin(Duration.ofSeconds(1));
     }
 
+    /** The leader cannot tell the silent member from a dead one, but its follower can. */
+    @Test
+    void aLeaderWithAHungDiskStepsDownForAMemberThatOnlyItsFollowerHears() {
+        start(1);
+        Node leader = simulation.leader();
+        simulation.network().link(follower().id(), leader.id()).cut(true);
+        slowDown(leader, 600_000);
+
+        serve(Duration.ofSeconds(8));
+
+        assertThat(leader.isLeader()).isFalse();
+        assertAllAppliedWithin(Duration.ofSeconds(8));
+    }
+
     @Test
     void theLogAndTheStatusNameTheSlowDiskOfAFollower() {
         start(1);

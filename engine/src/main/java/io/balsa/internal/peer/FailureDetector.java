@@ -151,6 +151,17 @@ public final class FailureDetector {
         return entry != null && entry.answers;
     }
 
+    /** The members that answer, as {@code AppendReply.heardMembers} has them. */
+    public long answering(int self) {
+        long heard = 0;
+        long unheard = 0;
+        for (Entry entry : entries) {
+            heard |= entry.answers ? 1L << entry.id : 0;
+            unheard |= entry.answers || entry.id == self ? 0 : 1L << entry.id;
+        }
+        return heard & ~unheard;
+    }
+
     /** Whether a member fell silent or spoke again since this was asked last. */
     public boolean hasChanged() {
         boolean changed = hasChanged;

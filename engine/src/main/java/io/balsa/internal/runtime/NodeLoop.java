@@ -455,6 +455,8 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         }
         if (parts.failureDetector.hasChanged()) {
             raft.members().onSilence(parts.failureDetector::isSilent);
+            raft.members()
+                    .reportHeard(parts.failureDetector.answering(raft.envelope().nodeId()));
         }
         parts.catchUp.look(raft.readiness().isBehind(), parts.applier.reportedIndex(), raft.knownCommitIndex());
         if (slowDisks != null) {

@@ -42,6 +42,8 @@ public final class Outbox {
     private LongSupplier spareBytes = () -> Journal.UNLIMITED;
     private Supplier<ApplyState> applyState = () -> ApplyState.READY;
     private LongSupplier syncNs = () -> 0;
+    private LongSupplier penaltyNs = () -> 0;
+    private long heardMembers;
 
     public Outbox(Transport transport, Envelope envelope) {
         this.transport = transport;
@@ -68,9 +70,15 @@ public final class Outbox {
     }
 
     /** What replies say from now on of how well this node could serve. */
-    public void reportHealth(Supplier<ApplyState> applying, LongSupplier expectedSyncNs) {
+    public void reportHealth(Supplier<ApplyState> applying, LongSupplier expectedSyncNs, LongSupplier penaltyLeftNs) {
         applyState = applying;
         syncNs = expectedSyncNs;
+        penaltyNs = penaltyLeftNs;
+    }
+
+    /** What replies say from now on in {@code heardMembers}. */
+    public void reportHeard(long members) {
+        heardMembers = members;
     }
 
     /** Most bytes of entries that fit one append. */
@@ -153,6 +161,8 @@ public final class Outbox {
                 .spareBytes(spare)
                 .appliedIndex(0)
                 .applyState(applyState.get())
+                .penaltyNs(penaltyNs.getAsLong())
+                .heardMembers(heardMembers)
                 .syncNs(syncNs.getAsLong())
                 .clockMs(clockMs.getAsLong());
     }

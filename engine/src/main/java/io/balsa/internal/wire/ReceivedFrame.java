@@ -198,6 +198,9 @@ public final class ReceivedFrame {
         if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.applyStateSinceVersion()) {
             return AppendReplyDecoder.applyStateEncodingOffset();
         }
+        if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.penaltyNsSinceVersion()) {
+            return AppendReplyDecoder.penaltyNsEncodingOffset();
+        }
         if (templateId == VoteReplyDecoder.TEMPLATE_ID && version < VoteReplyDecoder.syncNsSinceVersion()) {
             return inVersion(version, templateId, VoteReplyDecoder.syncNsEncodingOffset());
         }

@@ -183,15 +183,15 @@ final class GroupSleep {
                 && hosts.isFit(member);
     }
 
-    /** Until a sleeping replica needs a turn for a timer or a probe; {@link Long#MAX_VALUE} for never. */
+    /** Until a sleeping replica needs a turn for a timer, a probe or the end of a penalty; {@link Long#MAX_VALUE} for never. */
     long msUntilTurn(long nowNs) {
+        long waitNs = raft.role() == RoleName.LEADER ? core.nextPenaltyEndNs() : Long.MAX_VALUE;
         List<Member> voters = raft.membership().voters();
         for (int i = 0; i < voters.size(); i++) {
-            if (isLeftBehind(voters.get(i).id())) {
-                return Math.min(hosted.loop().msUntilTimer(), TimeUnit.NANOSECONDS.toMillis(probeAtNs - nowNs) + 1);
-            }
+            waitNs = isLeftBehind(voters.get(i).id()) ? Math.min(waitNs, probeAtNs - nowNs) : waitNs;
         }
-        return hosted.loop().msUntilTimer();
+        long timerMs = hosted.loop().msUntilTimer();
+        return waitNs == Long.MAX_VALUE ? timerMs : Math.min(timerMs, TimeUnit.NANOSECONDS.toMillis(waitNs) + 1);
     }
 
     /** Rule 64, before a turn. */

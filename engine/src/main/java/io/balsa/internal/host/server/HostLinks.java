@@ -66,6 +66,7 @@ final class HostLinks implements Quiescence.Hosts {
     private long announcedAtNs;
     private long announceAfterNs;
     private boolean isFit = true;
+    private boolean isOpen = true;
     private boolean refusesReplicas;
     private boolean holdsUpgrade = true;
     private volatile List<Integer> ids = List.of();
@@ -299,9 +300,11 @@ final class HostLinks implements Quiescence.Hosts {
     }
 
     /** Sends the heartbeats that are due, and notices silent hosts. After the frames of the round were read. */
-    void poll(boolean isFitNow) {
-        boolean hasChanged = isFitNow != isFit;
+    void poll(boolean isOpenNow, boolean isDiskWorking) {
+        boolean isFitNow = isOpenNow && isDiskWorking;
+        boolean hasChanged = isFitNow != isFit || isOpenNow != isOpen;
         if (hasChanged) {
+            isOpen = isOpenNow;
             isFit = isFitNow;
             listener.onHostChanged(self());
         }
@@ -482,8 +485,7 @@ final class HostLinks implements Quiescence.Hosts {
         return load.isBusy() && isFit && isUp(id) && isUpgraded(id);
     }
 
-    @Override
-    public boolean explainsSlowSync() {
+    boolean explainsSlowSync() {
         return load.explainsSlowSync();
     }
 
@@ -546,6 +548,11 @@ final class HostLinks implements Quiescence.Hosts {
     boolean isFit(int id) {
         Peer peer = byId.get(id);
         return peer == null ? id == self() && isFit : peer.isUp && peer.isFit;
+    }
+
+    /** Whether this host is admitted and not closing, whatever its disk does. */
+    boolean isOpen() {
+        return isOpen;
     }
 
     /** Whether another host has been fit for so long that leaderships return to it. */

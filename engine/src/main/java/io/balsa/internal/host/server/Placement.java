@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader of a group does for its hosts: it moves replicas to the hosts that the catalogue names, and leadership off a host that should not lead or
- * back to the preferred one. Each leader acts on its own host's view of the catalogue. A stale view could
+ * What the leader of a group does for its hosts: it moves replicas to the hosts that the catalogue names.
+ * Each leader acts on its own host's view of the catalogue. A stale view could
  * bring back a replica that is about to be erased, so the catalogue confirms each new member first (Rule 66).
  */
 final class Placement {
@@ -43,11 +43,8 @@ final class Placement {
 
     /** Whether the leader of this group has a step to take. */
     boolean isDue(RaftView raft) {
-        if (raft.envelope().groupId() == Catalogue.GROUP_ID) {
-            // Its members are the hosts themselves, and it may be idle for so long that it never notices a hung disk.
-            return !hosts.isFit(hosts.self()) && nextLeader(raft) != 0;
-        }
-        return replaced(raft, false) != null || missing(raft) != null || abandoned(raft) != 0 || nextLeader(raft) != 0;
+        return raft.envelope().groupId() != Catalogue.GROUP_ID
+                && (replaced(raft, false) != null || missing(raft) != null || abandoned(raft) != 0);
     }
 
     /** Begins that step. The core refuses while the group is not ready for it, so the caller tries again. */
@@ -57,10 +54,7 @@ final class Placement {
         Member missing = missing(raft);
         Member old = replaced(raft, isDisputed);
         int abandoned = abandoned(raft);
-        int next = nextLeader(raft);
-        if (next != 0) {
-            raft.members().transfer(next);
-        } else if (abandoned != 0) {
+        if (abandoned != 0) {
             raft.members()
                     .change(MembershipChange.from(raft.members().configurationIndex())
                             .remove(abandoned));
@@ -152,55 +146,5 @@ final class Placement {
     private boolean isGone(int host) {
         return !hosts.isUp(host)
                 && (!catalogue.takesReplicas(host) || !memberHosts.get().contains(host));
-    }
-
-    /**
-     * The voter that should lead instead of this one; 0 for none. A host that closes, or whose disk hangs, may be unable to bring an eligible
-     * voter up to date. It then hands over to a drained or replaced host, which does that and hands over in turn.
-     */
-    private int nextLeader(RaftView raft) {
-        int next = bestVoter(raft, false);
-        return next != 0 || hosts.isFit(hosts.self()) ? next : bestVoter(raft, true);
-    }
-
-    private int bestVoter(RaftView raft, boolean takesAnyFitHost) {
-        List<Member> voters = raft.membership().voters();
-        boolean mayStay = mayLead(raft, hosts.self());
-        int best = 0;
-        int bestPriority = mayStay ? priorityOfSelf(voters) : -1;
-        // Each group begins elsewhere, so that the leaderships of one host go to all others evenly.
-        int start = Math.floorMod(
-                Integer.rotateLeft(raft.envelope().groupId() * 0x9E3779B9, 16), Math.max(1, voters.size() - 1));
-        int self = indexOfSelf(voters);
-        for (int i = 0; i < voters.size() - 1; i++) {
-            Member voter = voters.get((self + 1 + (start + i) % (voters.size() - 1)) % voters.size());
-            boolean isBetter = voter.priority() > bestPriority
-                    && (takesAnyFitHost ? hosts.isFit(voter.id()) : mayLead(raft, voter.id()))
-                    && (!mayStay || hosts.isSteady(voter.id()))
-                    && raft.members().mayFollow(voter.id(), mayStay);
-            if (isBetter) {
-                best = voter.id();
-                bestPriority = voter.priority();
-            }
-        }
-        return best;
-    }
-
-    private boolean mayLead(RaftView raft, int host) {
-        return hosts.isFit(host) && !catalogue.isDrained(host) && successorOf(raft, host) == host;
-    }
-
-    private int priorityOfSelf(List<Member> voters) {
-        return voters.get(indexOfSelf(voters)).priority();
-    }
-
-    /** 0 for a leader that is being removed. */
-    private int indexOfSelf(List<Member> voters) {
-        for (int i = 0; i < voters.size(); i++) {
-            if (voters.get(i).id() == hosts.self()) {
-                return i;
-            }
-        }
-        return 0;
     }
 }

@@ -266,6 +266,7 @@ public final class Replica extends RunQueue.Item {
         }
         long nowNs = shard.nowNs();
         sleep = new GroupSleep(loop, shard.hosts, shard.groupConfig, shard.hostConfig.sleepAfterNs(), nowNs);
+        loop.raft().members().rankWith(new HostConditions(spec.id(), shard.catalogue, shard.hosts));
         connect(sleep.hosted);
         sleep.hosted.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         placeAtNs = nowNs;
@@ -319,19 +320,15 @@ public final class Replica extends RunQueue.Item {
         isWaiting = false;
         storableBytes = 0;
         sleeping.beforeTurn(nowNs, isHeld, shard.load.isBusy() && !isCatalogue());
-        boolean wasHandingOver = leads() && !running.raft().takesCommands();
         turnLoop(running, sleeping);
         sleeping.watchLeadership();
         forgetStoppedPeers(running);
         Raft raft = running.raft();
         beginReadmission(raft);
         boolean isMisplaced = raft.takesCommands() && shard.placement.isDue(raft);
-        if (isMisplaced && !wasHandingOver && nowNs - placeAtNs >= 0) {
+        if (isMisplaced && !raft.members().isHandoverDue() && nowNs - placeAtNs >= 0) {
             shard.placement.step(raft, running.divergence());
-            // Commands wait during a transfer, so one that fails is not repeated at once, not even after a pause.
-            boolean hasBegun = !raft.takesCommands();
-            placeAtNs = nowNs
-                    + (hasBegun ? 4 * shard.groupConfig.electionTimeoutNs() : shard.groupConfig.heartbeatIntervalNs());
+            placeAtNs = nowNs + shard.groupConfig.heartbeatIntervalNs();
             work++;
         }
         boolean hasSentAppend = transport.takeSentAppend();

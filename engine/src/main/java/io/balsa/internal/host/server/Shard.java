@@ -171,14 +171,14 @@ public final class Shard implements Loop {
                 limits.snapshotBytes());
     }
 
-    /** {@link Placement} returns leadership to the preferred host, and the catalogue sees to it that a group is founded only once. */
+    /** The catalogue sees to it that a group is founded only once. */
     private static RaftConfig ofGroups(RaftConfig config) {
         RaftConfig.Changes changes = config.changes();
         return config.toBuilder()
                 .changes(new RaftConfig.Changes(
                         changes.learnerTimeoutNs(),
                         changes.learnerSilenceNs(),
-                        0,
+                        changes.priorityDelayNs(),
                         changes.learnerStartNs(),
                         changes.slowDiskNs(),
                         0,
@@ -197,7 +197,7 @@ public final class Shard implements Loop {
         long nowNs = nowNs();
         hosts.onTime(nowNs);
         int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted(TASKS_PER_ROUND);
-        hosts.poll(disk.poll(nowNs, hosts) && !isStopping && readmission.isAdmitted());
+        hosts.poll(!isStopping && readmission.isAdmitted(), disk.poll(nowNs, hosts));
         readmission.poll(nowNs);
         replicas.poll(nowNs);
         localCatalogue.poll(nowNs);
@@ -470,7 +470,7 @@ public final class Shard implements Loop {
     @Override
     public void onStopping() {
         isStopping = true;
-        hosts.poll(false);
+        hosts.poll(false, true);
         catalogueReplica.stop();
     }
 
@@ -486,6 +486,7 @@ public final class Shard implements Loop {
                     && !replica.hasEnded()
                     && !replica.isAsleep()
                     && (!loop.pendingCalls().isQuiet()
+                            || loop.raft().members().isHandoverDue()
                             || (replica.leads() && (!loop.raft().takesCommands() || placement.isDue(loop.raft()))));
             if (isBusy) {
                 return false;

@@ -37,7 +37,9 @@ class FailedTransferTest {
         hosts.pause((int) (5 * shard.groupConfig.electionTimeoutNs() / 1_000_000));
         hosts.pass(1);
 
-        assertThat(shard.placement.isDue(raft)).as("the next transfer is due").isTrue();
+        assertThat(raft.members().isHandoverDue())
+                .as("the next transfer is due")
+                .isTrue();
         assertThat(raft.takesCommands()).isTrue();
         hosts.until("the next transfer begins", () -> !raft.takesCommands());
         assertThat(raft.role()).isEqualTo(RoleName.LEADER);

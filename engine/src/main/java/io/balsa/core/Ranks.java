@@ -1,0 +1,114 @@
+package io.balsa.core;
+
+import io.balsa.api.PeerState;
+import io.balsa.codec.ApplyState;
+import io.balsa.internal.membership.Quorum;
+import io.balsa.internal.wire.Features;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ranks a leader's followers by their replies, and picks the best for every kind of handover (Rule 75). A rank is a {@link Condition}, and then
+ * a priority. A silent member has none.
+ */
+final class Ranks {
+    /** Heartbeats that a member leaves unanswered before it counts as closed. */
+    static final int MOST_UNANSWERED = 3;
+
+    /** A disk counts as faster if its syncs take less than the other's divided by this. */
+    static final int FASTER_FACTOR = 2;
+
+    private final Quorum.Score electors = this::elects;
+    private final RaftState state;
+    private final ProgressTracker progress;
+
+    /** Null on a node. */
+    Condition.@Nullable Hosts hosts;
+
+    Ranks(RaftState state, ProgressTracker progress) {
+        this.state = state;
+        this.progress = progress;
+    }
+
+    /** The best of the voters that pass a filter and could take over now. */
+    @Nullable
+    Progress best(Predicate<Progress> filter) {
+        Progress best = null;
+        for (Progress peer : progress.all()) {
+            boolean isCandidate = filter.test(peer) && hasRank(peer) && isPresent(peer) && hasKeptUp(peer);
+            best = isCandidate && (best == null || compare(peer, best) < 0) ? peer : best;
+        }
+        return best;
+    }
+
+    /** Of equal members with equal logs, the one that was heard last is better: a node that has just closed still counts as present. */
+    private int compare(Progress one, Progress other) {
+        int order = conditionOf(one).compareTo(conditionOf(other));
+        order = order != 0 ? order : one.applyState.compareTo(other.applyState);
+        order = order != 0 ? order : Integer.compare(other.priority, one.priority);
+        order = order != 0 ? order : Boolean.compare(isNewcomer(one), isNewcomer(other));
+        order = order != 0 || hosts == null ? order : Integer.compare(hosts.order(one.id), hosts.order(other.id));
+        order = order != 0 ? order : Long.compare(other.matchIndex(), one.matchIndex());
+        return order != 0 ? order : Long.signum(other.heardAtNs() - one.heardAtNs());
+    }
+
+    Condition conditionOf(Progress peer) {
+        long stallNs = Math.max(state.config.journalStallNs(), FASTER_FACTOR * state.syncs.expectedNs());
+        if (peer.applyState != ApplyState.READY || isAsFarBehind(peer) || peer.syncNs > stallNs) {
+            return Condition.UNFIT;
+        }
+        boolean isSlow = (peer.hasSlowDisk(state.config) && !syncsFaster(peer)) || peer.isDiskFull();
+        return onHost(peer.id, isSlow || peer.penaltyNs(state.nowNs()) > 0 ? Condition.SLOW : Condition.FIT);
+    }
+
+    /** The worse of a member's own condition and its host's. */
+    Condition onHost(int member, Condition own) {
+        Condition ofHost = hosts == null ? own : hosts.of(member);
+        return own.isBetterThan(ofHost) ? ofHost : own;
+    }
+
+    /** A follower learns of a commit later than the leader, so it may be as slow and still call itself ready. */
+    private boolean isAsFarBehind(Progress peer) {
+        return state.readiness.isBehind()
+                && (peer.appliedIndex < state.readiness.targetIndex() || peer.appliedIndex <= state.usableIndex);
+    }
+
+    boolean syncsFaster(Progress peer) {
+        return peer.syncNs < state.syncs.stalledNs() / FASTER_FACTOR;
+    }
+
+    /** Whether it is a voter that answers and gets entries, and a majority knows how to elect it. Else commands would wait for nothing. */
+    boolean hasRank(Progress peer) {
+        return peer.priority >= 0
+                && peer.state() == PeerState.REPLICATE
+                && !peer.isPaused
+                && state.nowNs() - peer.heardAtNs() < state.config.electionTimeoutNs()
+                && peer.version >= Features.LEADERSHIP_TRANSFER
+                && !state.isFenced(peer.id)
+                && state.quorum().reached(electors) >= 1;
+    }
+
+    private long elects(int id) {
+        Progress peer = progress.find(id);
+        return peer == null || peer.version >= Features.LEADERSHIP_TRANSFER ? 1 : 0;
+    }
+
+    /** @param peer null for this node */
+    boolean isPresent(@Nullable Progress peer) {
+        return peer == null || state.nowNs() - peer.heardAtNs() <= MOST_UNANSWERED * state.config.heartbeatIntervalNs();
+    }
+
+    /** Commands wait until a successor has what it lacks. So that must be uncommitted, or in memory and no longer than a window. */
+    boolean hasKeptUp(Progress peer) {
+        long match = peer.matchIndex();
+        return match >= state.commitIndex()
+                || (match + 1 >= state.log.tail().firstIndex()
+                        && state.log.bytesAfter(match) <= state.config.windowBytes());
+    }
+
+    /** Whether it came by the change that removed this leader. The others may still be making their links to it, and its election would wait. */
+    private boolean isNewcomer(Progress peer) {
+        return state.configurations.leaves(state.nodeId)
+                && state.configurations.before().outgoing().stream().noneMatch(voter -> voter.id() == peer.id);
+    }
+}

@@ -1,0 +1,136 @@
+package io.balsa.core;
+
+import io.balsa.internal.membership.Quorum;
+import java.util.function.Predicate;
+
+/**
+ * Decides when a leader gives up the lead by itself: for a member that {@link Ranks} puts clearly above it (Rules 75 and 76). What slows the
+ * leader often slows all members, so its own disk counts against it only if a majority could do better without it.
+ */
+final class Succession {
+    /** Election timeouts from the end of one attempt to the next, because commands wait during each. */
+    private static final int PAUSE_TIMEOUTS = 3;
+
+    /** A member has led well once it was fit as the leader for so many times its last penalty. */
+    private static final int PROBATION_PENALTIES = 8;
+
+    private final Predicate<Progress> successors = this::isSuccessor;
+    private final Quorum.Score faster = id -> counts(id, true);
+    private final Quorum.Score heard = id -> counts(id, false);
+    private final RaftState state;
+    private final ProgressTracker progress;
+    private final Ranks ranks;
+    private final Transfer transfer;
+
+    private Condition own = Condition.FIT;
+    private boolean hasServed;
+    private boolean isAttempting;
+    private boolean earnsPenalty;
+    private long attemptedAtNs;
+    private long fitSinceNs;
+
+    Succession(RaftState state, ProgressTracker progress, Ranks ranks, Transfer transfer) {
+        this.state = state;
+        this.progress = progress;
+        this.ranks = ranks;
+        this.transfer = transfer;
+    }
+
+    void beginLeadership() {
+        fitSinceNs = state.nowNs();
+        hasServed = false;
+        earnsPenalty = false;
+    }
+
+    void endLeadership() {
+        if (earnsPenalty) {
+            state.penalty.impose(state.nowNs());
+        }
+    }
+
+    /** Once a turn, before a transfer can time out. @return whether the leader steps down without a successor (Rule 16) */
+    boolean onTick(boolean isReadStalled, boolean isFullInMinority) {
+        long nowNs = state.nowNs();
+        hasServed |= state.readiness.isReady();
+        boolean isStalled = isOutpacedFor(state.config.journalStallNs()) || (isReadStalled && isMajority(heard));
+        Condition health = isStalled || isReadStalled || isFullInMinority ? Condition.UNFIT : health();
+        own = ranks.onHost(state.nodeId, health);
+        if (nowNs - fitSinceNs > PROBATION_PENALTIES * state.penalty.lengthNs()) {
+            state.penalty.clear();
+        }
+        fitSinceNs = health == Condition.FIT ? fitSinceNs : nowNs;
+        for (Progress peer : progress.all()) {
+            peer.betterSinceNs = isBetter(peer) ? peer.betterSinceNs : nowNs;
+        }
+        boolean isAtFault = hasServed && health != Condition.FIT;
+        if (transfer.isUnderWay()) {
+            attemptedAtNs = nowNs;
+        } else if (!isAttempting || nowNs - attemptedAtNs >= PAUSE_TIMEOUTS * state.config.electionTimeoutNs()) {
+            isAttempting = !state.isStopping && transfer.beginWithBestOf(successors);
+            earnsPenalty = isAttempting && isAtFault;
+            attemptedAtNs = nowNs;
+        }
+        earnsPenalty |= isStalled && isAtFault;
+        return isStalled;
+    }
+
+    /** A leader that is behind before it has served is replaying its log, which says nothing about how it will lead later. */
+    private Condition health() {
+        boolean isBehind = state.readiness.isBehind();
+        Condition.Hosts hosts = ranks.hosts;
+        if ((hosts != null && hosts.isDiskStalled() && isMajority(heard)) || (isBehind && !hasServed)) {
+            return Condition.UNFIT;
+        }
+        boolean isDiskSlow = isOutpacedFor(state.config.changes().slowDiskNs())
+                && state.commitIndex() > state.log.durableIndex()
+                && (hosts == null || !hosts.explainsSlowSync());
+        return isDiskSlow || isBehind ? Condition.SLOW : Condition.FIT;
+    }
+
+    private boolean isOutpacedFor(long limitNs) {
+        return limitNs > 0 && state.syncs.stalledNs() > limitNs && isMajority(faster);
+    }
+
+    private boolean isMajority(Quorum.Score score) {
+        return state.quorum().reached(score) >= 1;
+    }
+
+    private long counts(int id, boolean onlyIfFaster) {
+        Progress peer = progress.find(id);
+        return peer != null && progress.isAlive(peer, state.nowNs()) && (!onlyIfFaster || ranks.syncsFaster(peer))
+                ? 1
+                : 0;
+    }
+
+    /** A priority alone is worth a handover only between fit members. */
+    private boolean isBetter(Progress peer) {
+        return own == Condition.FIT
+                ? peer.priority > state.priority() && ranks.hasRank(peer) && ranks.conditionOf(peer) == own
+                : ranks.hasRank(peer) && ranks.conditionOf(peer).isBetterThan(own);
+    }
+
+    /** A leader's condition worsens only after a limit has passed, so only a priority needs a delay here. */
+    private boolean isSuccessor(Progress peer) {
+        long delayNs = state.config.changes().priorityDelayNs();
+        boolean hasLasted = delayNs > 0 && state.nowNs() - peer.betterSinceNs > delayNs;
+        Condition.Hosts hosts = ranks.hosts;
+        return isBetter(peer)
+                && !awaitsChange()
+                && (own != Condition.FIT || (hosts == null ? hasLasted : hosts.isSteady(peer.id)));
+    }
+
+    /** A leader that serves well finishes a change of members first. Its successor might lack the last step, and then lose its election. */
+    private boolean awaitsChange() {
+        return (own == Condition.FIT || own == Condition.AVOIDED) && state.configurations.index() > state.commitIndex();
+    }
+
+    /** Whether a handover waits only for the pause to end, or for the successor's next reply. */
+    boolean isDue() {
+        for (Progress peer : progress.all()) {
+            if (isSuccessor(peer) && ranks.hasKeptUp(peer)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
