@@ -19,7 +19,6 @@ final class Learners {
     private final Replicator replicator;
     private final List<Learner> learners = new ArrayList<>();
     private long sinceNs;
-    private boolean needLaterRelease;
 
     private static final class Learner {
         private final int id;
@@ -42,9 +41,8 @@ final class Learners {
         this.replicator = replicator;
     }
 
-    /** These begin to catch up. Nobody else does any more. {@code leavesLearners}: whether the configuration will have any. */
-    void begin(List<Member> members, boolean leavesLearners) {
-        needLaterRelease = leavesLearners || state.configurations.needLaterRelease();
+    /** These begin to catch up. Nobody else does any more. */
+    void begin(List<Member> members) {
         learners.clear();
         sinceNs = state.nowNs();
         for (Member member : members) {
@@ -130,12 +128,7 @@ final class Learners {
                 2 * state.config.electionTimeoutNs());
     }
 
-    /** It would listen to lives that were retired, and as a leader drop the learners. */
-    private boolean isTooEarly(Progress peer) {
-        return needLaterRelease && wasHeard(peer) && peer.version < Features.GENERATIONS;
-    }
-
-    /** It would stop at the first entry that defines a caller (Rule 42). */
+    /** It is older than the cluster's version (Rule 80). */
     private boolean cannotReadLog(Progress peer) {
         return peer.hasReplied && peer.version < state.leastVersion;
     }
@@ -154,7 +147,7 @@ final class Learners {
             if (peer != null && nowNs - peer.heardAtNs() > patienceNs(peer)) {
                 return ClusterRefusal.SILENT_MEMBER;
             }
-            if (peer != null && (isTooEarly(peer) || lacksBatches(peer) || cannotReadLog(peer))) {
+            if (peer != null && (lacksBatches(peer) || cannotReadLog(peer))) {
                 return ClusterRefusal.EARLIER_RELEASE;
             }
         }

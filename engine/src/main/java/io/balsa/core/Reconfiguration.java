@@ -83,7 +83,7 @@ final class Reconfiguration {
         wanted = plan.voters();
         awaitsApply = allowsReturns || change.removed().stream().anyMatch(present.quorum()::isVoter);
         wantedLearners = plan.learners();
-        learners.begin(plan.catchingUp(), !wantedLearners.isEmpty());
+        learners.begin(plan.catchingUp());
         return null;
     }
 
@@ -218,7 +218,7 @@ final class Reconfiguration {
         if (readmission.end() != null) {
             wanted = null;
             if (learners.isOnly(readmission.member())) {
-                learners.begin(List.of(), false);
+                learners.begin(List.of());
             }
         }
     }
@@ -278,7 +278,7 @@ final class Reconfiguration {
         readmission.leave();
         if (wanted != null) {
             wanted = null;
-            learners.begin(List.of(), false);
+            learners.begin(List.of());
         }
     }
 

@@ -3,6 +3,7 @@ package io.balsa.spi;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The marks at the start of a snapshot's sessions. A restored cluster continues no session of its backup, but a state machine that saw
@@ -46,6 +47,9 @@ public final class BackupSessions {
     /** The cluster's version follows, with its length as an {@code int} before it, and then the sessions. It comes after the feed. */
     public static final long VERSION = -20;
 
+    /** The marks that say which rules the sessions follow, oldest first. */
+    public static final List<Long> RULES = List.of(EVENTS, ORDER, STRICT_ORDER, MANAGED, LEADER_EXPIRY);
+
     private BackupSessions() {}
 
     public static void mark(ByteBuffer into, long mark) {
@@ -53,8 +57,17 @@ public final class BackupSessions {
     }
 
     public static boolean hasMark(byte[] sessions, long mark) {
+        return markOf(sessions) == mark;
+    }
+
+    private static long markOf(byte[] sessions) {
         ByteBuffer bytes = ByteBuffer.wrap(sessions).order(ByteOrder.LITTLE_ENDIAN);
-        return sessions.length >= MARK_LENGTH && bytes.getLong() == 0 && bytes.getLong() == mark;
+        return sessions.length >= MARK_LENGTH && bytes.getLong() == 0 ? bytes.getLong() : 0;
+    }
+
+    /** Of their mark in {@link #RULES}; -1 if the state machine was not told of these sessions. */
+    public static int positionOfRules(byte[] sessions) {
+        return RULES.indexOf(markOf(sessions));
     }
 
     public static byte[] withoutMark(byte[] sessions) {
@@ -75,10 +88,9 @@ public final class BackupSessions {
                 : new byte[0];
     }
 
-    public static byte[] withoutSchemas(byte[] sessions) {
-        return hasMark(sessions, SCHEMAS)
-                ? Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length)
-                : sessions;
+    /** What follows the section {@link #SCHEMAS} or {@link #VERSION}; unchanged unless it begins with that. */
+    public static byte[] without(long mark, byte[] sessions) {
+        return hasMark(sessions, mark) ? Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length) : sessions;
     }
 
     /** Unchanged for version 0, so that earlier releases can read it. */
@@ -99,12 +111,6 @@ public final class BackupSessions {
                 : 0;
     }
 
-    public static byte[] withoutVersion(byte[] sessions) {
-        return hasMark(sessions, VERSION)
-                ? Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length)
-                : sessions;
-    }
-
     private static int sectionEnd(byte[] sessions) {
         return MARK_LENGTH
                 + Integer.BYTES
@@ -114,7 +120,7 @@ public final class BackupSessions {
     /** Without the cursors and the rest of the feed's state. */
     public static byte[] withoutFeed(byte[] sessions) {
         if (hasMark(sessions, SCHEMAS)) {
-            return withSchemas(schemasIn(sessions), withoutFeed(withoutSchemas(sessions)));
+            return withSchemas(schemasIn(sessions), withoutFeed(without(SCHEMAS, sessions)));
         }
         return hasFeed(sessions) ? Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length) : sessions;
     }
@@ -126,19 +132,15 @@ public final class BackupSessions {
     /** What a restored cluster keeps of the sessions in a backup; empty for nothing. */
     public static byte[] afterRestore(byte[] sessions) {
         if (hasMark(sessions, SCHEMAS)) {
-            return withSchemas(schemasIn(sessions), afterRestore(withoutSchemas(sessions)));
+            return withSchemas(schemasIn(sessions), afterRestore(without(SCHEMAS, sessions)));
         }
         if (hasFeed(sessions)) {
             return afterRestore(withoutFeed(sessions));
         }
         if (hasMark(sessions, VERSION)) {
-            return withVersion(versionIn(sessions), afterRestore(withoutVersion(sessions)));
+            return withVersion(versionIn(sessions), afterRestore(without(VERSION, sessions)));
         }
-        if (!hasMark(sessions, EVENTS)
-                && !hasMark(sessions, ORDER)
-                && !hasMark(sessions, STRICT_ORDER)
-                && !hasMark(sessions, MANAGED)
-                && !hasMark(sessions, LEADER_EXPIRY)) {
+        if (positionOfRules(sessions) < 0) {
             return hasMark(sessions, EVICTED) ? sessions : new byte[0];
         }
         ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + sessions.length).order(ByteOrder.LITTLE_ENDIAN);

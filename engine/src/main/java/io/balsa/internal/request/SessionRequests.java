@@ -113,18 +113,18 @@ final class SessionRequests {
                         && context.clientMemory().results.mayOpen(service.sessionConfig()))) {
             return expireSessions() ? Reason.BUSY : Reason.NO_FREE_SESSION;
         }
-        boolean knowsVersion = service.clusterVersion() > 0 || service.hasOrder();
+        boolean knowsVersion = service.clusterVersion() > 0 || service.sessionsHave(Features.ORDER);
         if (!knowsVersion && service.reachedTerm() != raft.term() && !hasUnorderedMember()) {
             // Earlier terms may hold the version, and this entry could not overtake them.
             return Reason.BUSY;
         }
         if (!service.hasLeaderExpiry() && version.has(Features.LEADER_EXPIRY)) {
             encode(request, SessionChange.BEGIN_LEADER_EXPIRY, true);
-        } else if (!service.hasManagedSessions() && version.has(Features.MANAGED_SESSIONS)) {
+        } else if (!service.sessionsHave(Features.MANAGED_SESSIONS) && version.has(Features.MANAGED_SESSIONS)) {
             encode(request, SessionChange.BEGIN_MANAGED, true);
-        } else if (!service.hasStrictOrder() && version.has(Features.STRICT_ORDER)) {
+        } else if (!service.sessionsHave(Features.STRICT_ORDER) && version.has(Features.STRICT_ORDER)) {
             encode(request, SessionChange.BEGIN_STRICT, true);
-        } else if (!service.hasOrder() && version.has(Features.ORDER)) {
+        } else if (!service.sessionsHave(Features.ORDER) && version.has(Features.ORDER)) {
             encode(request, SessionChange.BEGIN_ORDERED, true);
         } else {
             return prepare(request);

@@ -11,6 +11,7 @@ import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.ProcessErrors;
+import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.internal.wire.UnknownEntryException;
@@ -110,7 +111,7 @@ public final class GuardedStateMachine {
         preview.reset();
         session = null;
         isRepeated = false;
-        isGuarded = Guards.isGuarded(entry.orderRaw()) && service.hasStrictOrder();
+        isGuarded = Guards.isGuarded(entry.orderRaw()) && service.sessionsHave(Features.STRICT_ORDER);
         caller = entry.isOnce() || entry.isCommand() ? service.callerOf(entry) : null;
         if (entry.isOnce()) {
             Session known = service.touch(entry.session(), caller);
@@ -127,7 +128,9 @@ public final class GuardedStateMachine {
                 return Reason.DEADLINE;
             }
             int order = isGuarded ? Guards.unguarded(entry.orderRaw()) : entry.orderRaw();
-            if (!isRepeated && service.hasOrder() && !known.advance(order, first, entry.indexCount())) {
+            if (!isRepeated
+                    && service.sessionsHave(Features.ORDER)
+                    && !known.advance(order, first, entry.indexCount())) {
                 return Reason.OUT_OF_ORDER;
             }
             session = known;

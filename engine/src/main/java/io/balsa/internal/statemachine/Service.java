@@ -250,9 +250,9 @@ public final class Service {
         return sessions.hasEvictions();
     }
 
-    /** Whether an entry has let the state machine list and end sessions (Rule 78). */
-    public boolean hasManagedSessions() {
-        return sessions.areManaged();
+    /** Whether an entry has switched that {@linkplain Features feature} of sessions on. */
+    public boolean sessionsHave(int feature) {
+        return sessions.has(feature);
     }
 
     Sessions sessionTable() {
@@ -314,7 +314,7 @@ public final class Service {
     }
 
     private void report(Runnable event) {
-        if (!sessions.hasEvents()) {
+        if (!sessions.has(Features.SESSION_EVENTS)) {
             return;
         }
         effects.begin(reachedIndex);
@@ -330,16 +330,17 @@ public final class Service {
     }
 
     /** The log decides where events begin, so that a replica which replays older entries agrees with one that applied them earlier. */
-    void switchEventsOn() {
-        if (!sessions.hasEvents()) {
-            sessions.switchEventsOn(reachedTerm);
+    void raiseSessionsTo(int version) {
+        if (!sessions.has(Features.SESSION_EVENTS)) {
+            sessions.raiseTo(Features.SESSION_EVENTS, sessionTimeMs());
             sessions.allOpen().forEach(this::reportOpened);
         }
+        sessions.raiseTo(version, sessionTimeMs());
     }
 
     /** Whether an entry has left the end of sessions to the leader (Rule 77). Until then they follow the cluster time. */
     public boolean hasLeaderExpiry() {
-        return sessions.hasLeaderExpiry();
+        return sessions.has(Features.LEADER_EXPIRY);
     }
 
     /** For a leader that has applied the earlier terms: its deadlines at that time. Null unless {@link #hasLeaderExpiry}. */
@@ -356,30 +357,10 @@ public final class Service {
         sessions.deadlines = null;
     }
 
-    /** Whether an entry has switched session events on (Rule 44). */
-    public boolean hasSessionEvents() {
-        return sessions.hasEvents();
-    }
-
-    /** Whether an entry has switched the order of commands on (Rule 60). */
-    public boolean hasOrder() {
-        return sessions.hasOrder();
-    }
-
-    /** Whether an entry has switched guarded batches and held numbers on (Rules 71 and 72). */
-    public boolean hasStrictOrder() {
-        return sessions.hasStrictOrder();
-    }
-
     /** How long after that cluster time an entry would end a session, or forget an ended one; exact if not positive. */
     public long msUntilSessionEnds(long clockMs) {
         long timeMs = clockMs + timers.setBackMs();
         return hasLeaderExpiry() ? Long.MAX_VALUE : sessions.nextEndMs(timeMs) - timeMs;
-    }
-
-    /** Whether the state machine overrides a method for session events. Only a leader may ask: nothing replicated depends on it. */
-    public boolean wantsSessionEvents() {
-        return wantsSessionEvents;
     }
 
     /** Who sent the commands of an entry; null if nobody was authenticated. */
@@ -442,8 +423,7 @@ public final class Service {
     /** At an entry at which every earlier release stops. */
     void raiseVersion(int version) {
         clusterVersion = Math.max(clusterVersion, version);
-        switchEventsOn();
-        sessions.switchLeaderExpiryOn(sessionTimeMs());
+        raiseSessionsTo(Features.LEADER_EXPIRY);
     }
 
     private void applyUpgrade(EntryFrame entry) {
@@ -507,19 +487,19 @@ public final class Service {
 
     /** The version that the entries of earlier releases prove, because an older member has stopped at them. */
     public int provenVersion() {
+        return Math.max(sessions.version(), provenByOtherEntries());
+    }
+
+    private int provenByOtherEntries() {
         Cursors cursors = feed.cursors();
-        if (sessions.areManaged()) {
-            return Features.MANAGED_SESSIONS;
-        } else if (sessions.hasStrictOrder() || version().isInUse()) {
-            return Features.STRICT_ORDER;
+        if (version().isInUse()) {
+            return Features.UPGRADES;
         } else if (hasKeptLog || feed.events().isRequested()) {
             return Features.FEED_MODES;
-        } else if (sessions.hasOrder()) {
-            return Features.ORDER;
         } else if (schemas.hasAny() || (cursors != null && cursors.hasOwners())) {
             return Features.SCHEMAS;
-        } else if (sessions.hasEvents() || cursors != null) {
-            return Features.SESSION_EVENTS;
+        } else if (cursors != null) {
+            return Features.FEED;
         } else if (!sessions.callers.isEmpty()) {
             return Features.CALLERS;
         } else if (era > 0 || sessions.hasBatches()) {
@@ -624,7 +604,7 @@ public final class Service {
 
     /** Whether the state machine needs an entry when a session ends. */
     public boolean needsTimeForSessions() {
-        return wantsSessionEvents && sessions.hasEvents() && sessions.size() > 0;
+        return wantsSessionEvents && sessions.has(Features.SESSION_EVENTS) && sessions.size() > 0;
     }
 
     public StateMachine stateMachine() {
@@ -676,10 +656,10 @@ public final class Service {
     public Runnable restore(SnapshotStore.Content content) throws IOException {
         Runnable state = schemas.restoreState(stateMachine, content);
         Runnable restoredSchemas = schemas.restore(content.sessions());
-        byte[] kept = BackupSessions.withoutSchemas(content.sessions());
+        byte[] kept = BackupSessions.without(BackupSessions.SCHEMAS, content.sessions());
         byte[] versioned = FeedState.sessionsIn(kept);
         int restoredVersion = UnknownEntryException.checkVersion(BackupSessions.versionIn(versioned));
-        Sessions restoredSessions = Sessions.of(BackupSessions.withoutVersion(versioned));
+        Sessions restoredSessions = Sessions.of(BackupSessions.without(BackupSessions.VERSION, versioned));
         FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(kept, restoredSessions.callers);
         Timers restoredTimers = Timers.of(content.timers());
         if (restoredSessions == null || restoredFeed == null || restoredTimers == null) {

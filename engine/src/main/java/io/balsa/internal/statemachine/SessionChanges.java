@@ -50,16 +50,7 @@ final class SessionChanges {
         SessionChange kind = change.change();
         if (kind.value() >= SessionChange.BEGIN.value() && entry.length() >= WITH_TERMS) {
             readTerms();
-            service.switchEventsOn();
-            if (kind.value() >= SessionChange.ORDER.value()) {
-                sessions.switchOrderOn();
-            }
-            if (kind.value() >= SessionChange.STRICT.value()) {
-                sessions.switchStrictOrderOn();
-            }
-            if (kind.value() >= SessionChange.MANAGE.value()) {
-                sessions.switchManagementOn();
-            }
+            service.raiseSessionsTo(versionOf(kind));
             if (kind.value() >= SessionChange.BEGIN_LEADER_EXPIRY.value()) {
                 service.raiseVersion(Features.LEADER_EXPIRY);
             }
@@ -75,6 +66,15 @@ final class SessionChanges {
             case HOLD -> result.withoutLimit().putBoolean(hold(claim(sessions.find(change.session()))));
             default -> {}
         }
+    }
+
+    private static int versionOf(SessionChange kind) {
+        return switch (kind) {
+            case ORDER, BEGIN_ORDERED -> Features.ORDER;
+            case STRICT, BEGIN_STRICT, HOLD -> Features.STRICT_ORDER;
+            case MANAGE, BEGIN_MANAGED, BEGIN_LEADER_EXPIRY -> Features.MANAGED_SESSIONS;
+            default -> Features.SESSION_EVENTS;
+        };
     }
 
     private void readTerms() {
@@ -171,10 +171,10 @@ final class SessionChanges {
                 .putLong(session == null ? 0 : session.holder)
                 .putLong(session == null ? 0 : session.idleMs)
                 .putLong(session == null ? 0 : session.messages());
-        if (sessions.hasOrder()) {
+        if (sessions.has(Features.ORDER)) {
             result.putBoolean(true);
         }
-        if (sessions.hasStrictOrder()) {
+        if (sessions.has(Features.STRICT_ORDER)) {
             result.putBoolean(true);
         }
     }
@@ -213,14 +213,14 @@ final class SessionChanges {
     }
 
     private void keep(Session session, long number, ResultBuffer result) {
-        if (!sessions.hasEvents()) {
+        if (!sessions.has(Features.SESSION_EVENTS)) {
             return;
         }
         byte[] encoded = new byte[result.length()];
         result.bytes().getBytes(0, encoded);
         KeptOutcomes kept = session.kept == null ? new KeptOutcomes() : session.kept;
         long before = session.keptBytes();
-        long timeMs = sessions.hasLeaderExpiry() ? sessions.countedMs : nowMs;
+        long timeMs = sessions.has(Features.LEADER_EXPIRY) ? sessions.countedMs : nowMs;
         kept.add(number, encoded, timeMs + session.timeoutMs);
         kept.trim(timeMs, bound);
         session.kept = kept;

@@ -1,6 +1,7 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.api.Identity;
+import io.balsa.internal.wire.Features;
 import io.balsa.spi.BackupSessions;
 import io.balsa.spi.EntryFrame;
 import java.nio.BufferUnderflowException;
@@ -34,6 +35,14 @@ final class Sessions {
      * not exist, and refuse the snapshot.
      */
     private static final long CALLERS = -2;
+
+    /** The versions that have changed the rules of sessions, in the order of {@link BackupSessions#RULES}. */
+    private static final List<Integer> VERSIONS = List.of(
+            Features.SESSION_EVENTS,
+            Features.ORDER,
+            Features.STRICT_ORDER,
+            Features.MANAGED_SESSIONS,
+            Features.LEADER_EXPIRY);
 
     private static final int MESSAGES_LENGTH = 2 * Long.BYTES;
 
@@ -71,11 +80,8 @@ final class Sessions {
     /** The open sessions that the next entry ends, by their public ids; null for none. */
     private @Nullable TreeMap<Long, Session> evicted;
 
-    private boolean hasEvents;
-    private boolean hasOrder;
-    private boolean hasStrictOrder;
-    private boolean areManaged;
-    private boolean hasLeaderExpiry;
+    /** The wire version whose rules the sessions follow. An entry raises it, so that replicas agree whenever they apply the log. */
+    private int version;
 
     /** Null unless this replica leads, and expires sessions. */
     @Nullable
@@ -111,59 +117,24 @@ final class Sessions {
         hasBatches = true;
     }
 
-    /** Whether the state machine is told of sessions (Rule 44). */
-    boolean hasEvents() {
-        return hasEvents;
+    int version() {
+        return version;
     }
 
-    void switchEventsOn(long sinceTerm) {
-        hasEvents = true;
-        term = sinceTerm;
+    /** Whether an entry has switched that {@linkplain Features feature} on. Each implies the earlier ones. */
+    boolean has(int feature) {
+        return version >= feature;
     }
 
-    /** Whether the order of commands is enforced (Rule 60). Implies {@link #hasEvents}. */
-    boolean hasOrder() {
-        return hasOrder;
-    }
-
-    void switchOrderOn() {
-        hasOrder = true;
-    }
-
-    /** Whether batches can be guarded, and numbers held (Rules 71 and 72). Implies {@link #hasOrder}. */
-    boolean hasStrictOrder() {
-        return hasStrictOrder;
-    }
-
-    void switchStrictOrderOn() {
-        hasStrictOrder = true;
-    }
-
-    /** Whether the state machine may list and end sessions (Rule 78). Implies {@link #hasStrictOrder}. */
-    boolean areManaged() {
-        return areManaged;
-    }
-
-    void switchManagementOn() {
-        areManaged = true;
-    }
-
-    /** Whether sessions end by {@code EXPIRY} entries, and not by the time stamps of all entries (Rule 77). Implies {@link #areManaged}. */
-    boolean hasLeaderExpiry() {
-        return hasLeaderExpiry;
-    }
-
-    /** Every session gets a whole timeout from here. */
-    void switchLeaderExpiryOn(long nowMs) {
-        if (!hasLeaderExpiry) {
-            hasLeaderExpiry = true;
-            areManaged = true;
-            hasStrictOrder = true;
-            hasOrder = true;
+    /** When the leader takes over the expiry, every session gets a whole timeout. */
+    void raiseTo(int raised, long nowMs) {
+        term = version == 0 ? entryTerm : term;
+        if (!has(Features.LEADER_EXPIRY) && raised >= Features.LEADER_EXPIRY) {
             countedMs = nowMs;
             byEnd = NO_QUEUE;
             forEach(session -> touch(session, nowMs));
         }
+        version = Math.max(version, raised);
     }
 
     /** An entry begins. */
@@ -367,7 +338,7 @@ final class Sessions {
 
     /** No client could keep its session alive while there was no leader, so a new term gives each a whole timeout. */
     void onTerm(long nowMs) {
-        if (hasEvents && entryTerm != term) {
+        if (has(Features.SESSION_EVENTS) && entryTerm != term) {
             term = entryTerm;
             byEnd.stream().filter(Session::isKeptAlive).forEach(session -> session.touch(nowMs));
         }
@@ -399,7 +370,7 @@ final class Sessions {
     }
 
     private void enqueue(Session session) {
-        if (!hasLeaderExpiry) {
+        if (!has(Features.LEADER_EXPIRY)) {
             session.queuedAt = session.endsAtMs();
             byEnd = byEnd.isEmpty() ? new PriorityQueue<>(1, BY_END) : byEnd;
             byEnd.add(session);
@@ -488,11 +459,11 @@ final class Sessions {
         long messagesLength = Long.BYTES + (long) sent.size() * MESSAGES_LENGTH;
         byte[] identities = callers.isEmpty() ? new byte[0] : callersToBytes(open);
         ByteBuffer bytes = buffer(new byte[Math.toIntExact(length + messagesLength + identities.length + Long.BYTES)]);
-        if (hasEvents) {
-            BackupSessions.mark(bytes, mark());
+        if (has(Features.SESSION_EVENTS)) {
+            BackupSessions.mark(bytes, BackupSessions.RULES.get(VERSIONS.indexOf(version)));
             bytes.putLong(term);
         }
-        if (hasLeaderExpiry) {
+        if (has(Features.LEADER_EXPIRY)) {
             bytes.putLong(countedMs);
         }
         open.forEach(session -> write(session, bytes));
@@ -509,35 +480,23 @@ final class Sessions {
 
     private void write(Session session, ByteBuffer bytes) {
         session.write(bytes);
-        if (hasEvents) {
+        if (has(Features.SESSION_EVENTS)) {
             session.writeTerms(bytes);
         }
-        if (hasOrder) {
+        if (has(Features.ORDER)) {
             session.writeOrder(bytes);
         }
-        if (hasStrictOrder) {
+        if (has(Features.STRICT_ORDER)) {
             HeldNumbers.write(session.held, bytes);
         }
-        if (hasLeaderExpiry) {
+        if (has(Features.LEADER_EXPIRY)) {
             session.writeActivity(bytes);
         }
     }
 
-    private long mark() {
-        if (areManaged) {
-            return hasLeaderExpiry ? BackupSessions.LEADER_EXPIRY : BackupSessions.MANAGED;
-        }
-        if (hasStrictOrder) {
-            return BackupSessions.STRICT_ORDER;
-        }
-        return hasOrder ? BackupSessions.ORDER : BackupSessions.EVENTS;
-    }
-
-    private void readMark(byte[] content) {
-        hasLeaderExpiry = BackupSessions.hasMark(content, BackupSessions.LEADER_EXPIRY);
-        areManaged = hasLeaderExpiry || BackupSessions.hasMark(content, BackupSessions.MANAGED);
-        hasStrictOrder = areManaged || BackupSessions.hasMark(content, BackupSessions.STRICT_ORDER);
-        hasOrder = hasStrictOrder || BackupSessions.hasMark(content, BackupSessions.ORDER);
+    private static int versionOf(byte[] content) {
+        int position = BackupSessions.positionOfRules(content);
+        return position < 0 ? 0 : VERSIONS.get(position);
     }
 
     private byte[] callersToBytes(List<Session> open) {
@@ -562,19 +521,17 @@ final class Sessions {
     static @Nullable Sessions of(byte[] content) {
         Sessions sessions = new Sessions();
         if (BackupSessions.hasMark(content, BackupSessions.EVICTED)) {
-            sessions.hasEvents = true;
-            sessions.readMark(BackupSessions.withoutMark(content));
+            sessions.version = versionOf(BackupSessions.withoutMark(content));
             sessions.backup = content;
             return of(BackupSessions.withoutMark(content)) == null ? null : sessions;
         }
         ByteBuffer bytes = buffer(content);
         try {
-            sessions.readMark(content);
-            if (sessions.hasOrder || BackupSessions.hasMark(content, BackupSessions.EVENTS)) {
-                sessions.switchEventsOn(
-                        bytes.position(BackupSessions.MARK_LENGTH).getLong());
+            sessions.version = versionOf(content);
+            if (sessions.has(Features.SESSION_EVENTS)) {
+                sessions.term = bytes.position(BackupSessions.MARK_LENGTH).getLong();
             }
-            sessions.countedMs = sessions.hasLeaderExpiry ? bytes.getLong() : 0;
+            sessions.countedMs = sessions.has(Features.LEADER_EXPIRY) ? bytes.getLong() : 0;
             boolean areMessages = false;
             while (bytes.hasRemaining()) {
                 long id = bytes.getLong();
@@ -598,17 +555,17 @@ final class Sessions {
 
     private void readSession(long id, ByteBuffer from) {
         Session session = Session.read(id, from, pool);
-        if (hasEvents) {
+        if (has(Features.SESSION_EVENTS)) {
             session.readTerms(from);
             addKeptBytes(session.keptBytes());
         }
-        if (hasOrder) {
+        if (has(Features.ORDER)) {
             session.readOrder(from);
         }
-        if (hasStrictOrder) {
+        if (has(Features.STRICT_ORDER)) {
             session.held = HeldNumbers.read(from, pool);
         }
-        if (hasLeaderExpiry) {
+        if (has(Features.LEADER_EXPIRY)) {
             session.readActivity(from);
         }
         add(session);

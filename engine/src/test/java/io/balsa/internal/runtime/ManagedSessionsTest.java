@@ -269,7 +269,8 @@ class ManagedSessionsTest {
         nodes.leader();
 
         assertEvents(session, "EVICTED");
-        assertThat(nodes.leader().loop.service().hasManagedSessions()).isTrue();
+        assertThat(nodes.leader().loop.service().sessionsHave(Features.MANAGED_SESSIONS))
+                .isTrue();
         assertListed(cluster.client().session());
     }
 }

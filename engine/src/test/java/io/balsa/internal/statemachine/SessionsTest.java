@@ -2,6 +2,7 @@ package io.balsa.internal.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.internal.wire.Features;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -14,9 +15,7 @@ class SessionsTest {
     @Test
     void retainedBytesAreCountedUntilReleasedAlsoAfterARestore() {
         Sessions sessions = new Sessions();
-        sessions.switchEventsOn(1);
-        sessions.switchOrderOn();
-        sessions.switchStrictOrderOn();
+        sessions.raiseTo(Features.STRICT_ORDER, 0);
         Session session = sessions.open(1, 1000, 0);
         sessions.hold(session, 3);
         sessions.hold(session, 4);

@@ -289,7 +289,6 @@ public final class Replica extends RunQueue.Item {
         announcer().execute(() -> started.complete(made));
     }
 
-    /** Only the host's start waits for the catalogue, and that must not depend on the JDK's scheduler. */
     private void connect(HostedLoop hosted) {
         if (isCatalogue()) {
             hosted.clusterVersion().holdWhile(shard.hosts::isUpgradeHeld);
@@ -300,6 +299,7 @@ public final class Replica extends RunQueue.Item {
         }
     }
 
+    /** Only the host's start waits for the catalogue, and that must not depend on the JDK's scheduler. */
     private Executor announcer() {
         return isCatalogue() ? Runnable::run : shard.setup.completers();
     }
