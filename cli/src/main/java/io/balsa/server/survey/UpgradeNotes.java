@@ -1,5 +1,7 @@
 package io.balsa.server.survey;
 
+import io.balsa.internal.host.HostReport.Groups;
+import io.balsa.internal.host.HostValues;
 import io.balsa.internal.runtime.CodeGauges;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +48,13 @@ public final class UpgradeNotes {
                     + " balsa.raft.upgrade-wait and there is no hold, which ends the rollback of Balsa");
         } else if (!member.text(CodeGauges.CLUSTER_VERSION).isEmpty()) {
             notes.add("cluster version " + member.number(CodeGauges.CLUSTER_VERSION));
+        }
+        Groups holding = Groups.in(member.fields(), HostValues.HOLDING_VERSION);
+        if (holding.count() > 0) {
+            int more = holding.count() - holding.names().size();
+            notes.add("host " + member.number("node_id") + " holds the cluster's version for replicas that are held,"
+                    + " or have not caught up since its start: " + String.join(", ", holding.names())
+                    + (more > 0 ? " and " + more + " more" : ""));
         }
         for (String schema : member.list(CodeGauges.INTERIM_SCHEMAS)) {
             notes.add("schema " + schema + " is an interim schema: the earlier one without the commands that the newer"

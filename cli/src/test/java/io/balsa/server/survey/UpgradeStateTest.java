@@ -42,6 +42,15 @@ class UpgradeStateTest {
     }
 
     @Test
+    void theReplicasThatHoldTheClustersVersionAreNamed() {
+        assertThat(UpgradeNotes.of(member("node_id=2", "holding_version=3", "holding_version_0=orders")))
+                .singleElement()
+                .asString()
+                .startsWith("host 2 holds the cluster's version")
+                .endsWith("orders and 2 more");
+    }
+
+    @Test
     void aLateHoldSaysThatThereIsNoWayBack() {
         assertThat(state(member("version=1", "version_in_force=1")).describe(true))
                 .startsWith("version 1 is in force; a rollback past that version is impossible");

@@ -19,6 +19,9 @@ public final class HostValues {
     /** Why no replicas move to a host; absent if they do. */
     public static final String REFUSES_REPLICAS = "refuses_replicas";
 
+    /** The groups whose replicas on a host keep the cluster's version from rising. */
+    public static final String HOLDING_VERSION = "holding_version";
+
     private HostValues() {}
 
     public static Map<String, String> of(HostReport report) {

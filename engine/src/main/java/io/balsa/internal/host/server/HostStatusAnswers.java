@@ -130,6 +130,7 @@ final class HostStatusAnswers {
         if (loop.clusterVersion() < now.gauges().code().clusterVersion()) {
             values.put(CodeGauges.CLUSTER_VERSION, Integer.toString(loop.clusterVersion()));
         }
+        HostReport.Groups.of(shard.groupsHoldingVersion()).putInto(values, HostValues.HOLDING_VERSION);
         nameUnhealthyGroups(values);
         // Tools would take it for balsa.cluster.group-id.
         values.remove("group_id");

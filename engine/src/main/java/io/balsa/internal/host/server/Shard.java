@@ -234,8 +234,16 @@ public final class Shard implements Loop {
             replicas.all().stream().filter(Replica::leads).forEach(queue::addPaced);
         } else if (loop != null && nowNs - holdCheckedAtNs >= groupConfig.electionTimeoutNs()) {
             holdCheckedAtNs = nowNs;
-            hosts.holdUpgrade(start.awaited() != null || replicas.all().stream().anyMatch(Shard::mayBeHeld));
+            hosts.holdUpgrade(start.awaited() != null || !groupsHoldingVersion().isEmpty());
         }
+    }
+
+    /** Empty once the version is that of this release. */
+    List<String> groupsHoldingVersion() {
+        return replicas.all().stream()
+                .filter(replica -> storedVersion < MessageHeaderEncoder.SCHEMA_VERSION && mayBeHeld(replica))
+                .map(replica -> replica.isCatalogue() ? "the catalogue" : replica.spec.name())
+                .toList();
     }
 
     /** A replica that has not caught up, or failed before it did, may not know of its hold. */

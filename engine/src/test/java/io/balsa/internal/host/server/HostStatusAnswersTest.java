@@ -22,8 +22,13 @@ class HostStatusAnswersTest {
         TurnedHosts hosts = new TurnedHosts(3, "balsa.snapshots.min-free-space = 1000", true);
         hosts.pass(3_000);
         hosts.store(1).ofGroup(Catalogue.GROUP_ID).leaveFree(999);
+
+        assertThat(statusOf(hosts, 1)).contains("kind:host", "disk_free:999", "disk_free_limit:1000");
+    }
+
+    static List<String> statusOf(TurnedHosts hosts, int host) {
         MemoryClientTransport client = hosts.network.client();
-        client.connect(MemoryNetwork.address(1));
+        client.connect(MemoryNetwork.address(host));
         UnsafeBuffer request = new UnsafeBuffer(new byte[StatusFrames.REQUEST_LENGTH]);
         StatusFrames.writeRequest(request, new Envelope(new NodeIdentity("", 0, 0), 0), NONCE);
         List<String> replies = new ArrayList<>();
@@ -35,6 +40,6 @@ class HostStatusAnswersTest {
                     (frame, offset, length) -> replies.add(StatusFrames.readReply(frame, offset, length, NONCE)), 1);
         }
 
-        assertThat(replies.getFirst().lines()).contains("kind:host", "disk_free:999", "disk_free_limit:1000");
+        return replies.getFirst().lines().toList();
     }
 }

@@ -90,6 +90,8 @@ class HostVersionTest {
 
         assertThat(requireNonNull(hosts.host(1).shard.find(2)).failure()).isNotNull();
         assertThat(loop(2, Catalogue.GROUP_ID).service().clusterVersion()).isZero();
+        assertThat(HostStatusAnswersTest.statusOf(hosts, 1)).anyMatch(line -> line.matches("holding_version_.:g2"));
+        assertThat(HostStatusAnswersTest.statusOf(hosts, 2)).contains("holding_version:0");
     }
 
     @Test
