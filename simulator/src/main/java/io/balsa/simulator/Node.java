@@ -469,6 +469,16 @@ public final class Node {
         return loop == null ? null : loop.raft();
     }
 
+    /**
+     * The cluster's version that is in force on this node.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public int clusterVersion() {
+        NodeLoop loop = loop();
+        return loop == null ? 0 : loop.clusterVersion();
+    }
+
     private @Nullable NodeLoop loop() {
         Incarnation process = host.process();
         return process == null ? null : process.loop();

@@ -31,6 +31,8 @@ final class CheckerTable {
     private static final Map<String, String> NOT_ON_HOSTS = Map.of(
             "RoundsInTime",
             "a shared journal may refuse any write, so every held entry is exempt",
+            "VersionAgreed",
+            "only nodes play an upgrade; HostVersionTest covers hosts",
             "OneHistory",
             "only nodes play operator errors",
             Demand.A_LEADER_ELECTED.word(),

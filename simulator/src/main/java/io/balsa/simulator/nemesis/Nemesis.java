@@ -27,6 +27,7 @@ public final class Nemesis {
     private static final int LEARNERS = 1 << 14;
     private static final int EXPIRY = 1 << 15;
     private static final int PROVISIONING = 1 << 16;
+    private static final int UPGRADE = PROVISIONING + 8_000;
     private static final int RECOVERY = PROVISIONING + 80;
     private static final int SLOWNESS = PROVISIONING + 75;
     private static final int MISTYPED_ADDRESSES = 1 << 20;
@@ -105,6 +106,7 @@ public final class Nemesis {
                 SnapshotTrouble.withLosses(new Chance(seed).branch(LOST_SNAPSHOTS), drawLastingSessions(seed, nodes));
         plan = plan.and(MemberMistakes.draw(new Chance(seed).branch(MISTYPED_ADDRESSES), plan));
         plan = withProvisioningMistake(plan, new Chance(seed).branch(PROVISIONING));
+        plan = withUpgrade(plan, new Chance(seed).branch(UPGRADE));
         plan = withRecovery(plan, new Chance(seed).branch(RECOVERY));
         plan = withSlowness(plan, new Chance(seed).branch(SLOWNESS));
         plan = withFeed(plan, new Chance(seed).branch(FEED));
@@ -184,6 +186,11 @@ public final class Nemesis {
     /** In one plan of eight. */
     private static Plan withSlowness(Plan plan, Chance chance) {
         return plan.with(plan.parameters().with(Parameter.SLOWNESS, chance.below(8) == 0 ? 1 + chance.below(2) : 0));
+    }
+
+    /** In one plan of twelve. */
+    private static Plan withUpgrade(Plan plan, Chance chance) {
+        return plan.with(plan.parameters().with(Parameter.UPGRADE, chance.below(12) == 0 ? 1 : 0));
     }
 
     /** In one plan of four. */

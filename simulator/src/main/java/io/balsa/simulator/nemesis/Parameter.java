@@ -89,6 +89,8 @@ public enum Parameter {
     PROVISIONING(0, 0, 4),
     /** 1: after the run, another cluster loses machines for good, and the others are recovered. */
     RECOVERY(0, 0, 1),
+    /** 1: after the run, another cluster of nodes is upgraded from an earlier release, and raises its version. */
+    UPGRADE(0, 0, 1),
     /** After the run, another cluster must serve although 1: a member replays a long log; 2: its disks are slow. */
     SLOWNESS(0, 0, 2),
     /** 1: the state machine discards its state before it reads another member's snapshot. */
@@ -142,6 +144,7 @@ public enum Parameter {
         APART.add(BOOTSTRAP_WAIT_TIMES);
         APART.add(PROVISIONING);
         APART.add(RECOVERY);
+        APART.add(UPGRADE);
         APART.add(SLOWNESS);
         APART.add(DISCARDS_STATE);
         APART.add(SNAPSHOT_PAUSES);

@@ -36,6 +36,7 @@ public final class Jury {
                 MajorityServes.NAME,
                 FeedTruth.NAME,
                 ReplayTruth.NAME,
+                VersionAgreed.NAME,
                 ORACLE,
                 LINEARIZABILITY,
                 DETERMINISM));

@@ -116,6 +116,9 @@ public final class Run {
                 if (plan.parameters().get(Parameter.SLOWNESS) != 0 && jury.includes(MajorityServes.NAME)) {
                     mistakeHash ^= SlowMembers.playOnNodes(plan, onAnother);
                 }
+                if (plan.parameters().get(Parameter.UPGRADE) != 0) {
+                    mistakeHash ^= ReleaseUpgrade.play(plan, jury, onAnother);
+                }
             } catch (RuntimeException | AssertionError e) {
                 failure = failureOf(e);
             }
