@@ -3,6 +3,7 @@ package io.balsa.simulator.check;
 import io.balsa.simulator.Node;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
+import java.util.BitSet;
 import java.util.List;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -29,6 +30,9 @@ final class SnapshotTruth extends Checker {
 
     /** By node: the part before its log that a snapshot covered when a damaged journal was recovered. */
     private final Long2LongHashMap coveredAtStart = new Long2LongHashMap(UNKNOWN);
+
+    /** Committed indexes that hold no configuration, so that each snapshot does not search the whole log again. */
+    private final BitSet withoutConfiguration = new BitSet();
 
     SnapshotTruth(ClusterView cluster) {
         super(cluster);
@@ -93,7 +97,8 @@ final class SnapshotTruth extends Checker {
         long index = head.index();
         Ledger.@Nullable Entry entry = entryAt(index);
         while (entry != null && !entry.isConfiguration) {
-            index--;
+            withoutConfiguration.set((int) index);
+            index = withoutConfiguration.previousClearBit((int) index);
             entry = entryAt(index);
         }
         UnsafeBuffer payload = new UnsafeBuffer(head.configuration());
