@@ -19,10 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Option;
         synopsisHeading = "usage: ",
         customSynopsis = {
             "balsa simulate [--seeds N] [--from S] [--nodes K] [--minutes M]",
+            "       balsa simulate --record FILE [--seeds N] [--host-seeds N] [--from S]",
             "       balsa simulate --replay SEED [--nodes K] [--messages] [--trace FILE]",
             "       balsa simulate --plan 'PLAN' [--messages] [--trace FILE]",
             "       balsa simulate --hosts [--seeds N] [--from S] [--minutes M]",
@@ -57,6 +60,9 @@ public final class Simulate {
     private static final int LINES_BETWEEN = 15;
     private static final long DEFAULT_SEEDS = 1_000;
     private static final int MAX_NODES = 7;
+
+    /** A record takes about 2 KB for each seed, and is read into one string. */
+    private static final long MOST_RECORDED_SEEDS = 250_000;
 
     /** Printed before a plan, and accepted before one, so that the whole line can be copied. */
     private static final String PLAN = "plan: ";
@@ -97,6 +103,18 @@ public final class Simulate {
     @Option(names = "--hosts", arity = "0", description = "simulates hosts with many groups in place of single nodes")
     private boolean hosts;
 
+    @Option(
+            names = "--record",
+            paramLabel = "FILE",
+            description = "records the seeds that pass, skips those recorded, and lists failures without stopping")
+    private @Nullable String recordFile;
+
+    @Option(
+            names = "--host-seeds",
+            paramLabel = "N",
+            description = "with --record: how many seeds of hosts to run (default: a fifth of --seeds)")
+    private @Nullable Long hostSeeds;
+
     private final PrintStream out;
     private final boolean isTerminal;
     private int lastLength;
@@ -128,16 +146,36 @@ public final class Simulate {
         requireRange("--seeds", seeds, Long.MAX_VALUE);
         requireRange("--nodes", nodes, MAX_NODES);
         requireRange("--minutes", minutes, Integer.MAX_VALUE);
+        if (recordFile != null) {
+            return runRecorded(expand("--record", recordFile));
+        }
+        if (hostSeeds != null) {
+            throw new UsageException("--host-seeds needs --record FILE");
+        }
         if (hosts) {
             return runHosts();
         }
         Plan plan = planText == null ? null : parsePlan(planText);
-        Path trace = traceFile == null ? null : expand(traceFile);
+        Path trace = traceFile == null ? null : expand("--trace", traceFile);
         requireOneMode();
         if (replay != null) {
             return tell(Campaign.draw(replay, nodeCount()), trace);
         }
         return plan == null ? runMany() : tell(plan, trace);
+    }
+
+    private int runRecorded(Path file) throws InterruptedException {
+        if (hosts
+                || messages
+                || Stream.of(nodes, minutes, replay, planText, traceFile).anyMatch(Objects::nonNull)) {
+            throw new UsageException("--record takes only --seeds, --host-seeds and --from");
+        }
+        requireRange("--seeds", seeds, MOST_RECORDED_SEEDS);
+        requireRange("--host-seeds", hostSeeds, MOST_RECORDED_SEEDS);
+        long ofNodes = seeds == null ? DEFAULT_SEEDS : seeds;
+        long ofHosts = hostSeeds == null ? ofNodes / Campaign.SEEDS_PER_HOST_RUN : hostSeeds;
+        RecordedCampaign campaign = new RecordedCampaign(new SeedRecord(file), RecordedCampaign::play, out);
+        return campaign.run(from == null ? 1 : from, ofNodes, ofHosts) ? OK : FAILED;
     }
 
     private int runHosts() throws InterruptedException {
@@ -224,11 +262,11 @@ public final class Simulate {
         }
     }
 
-    private static Path expand(String traceFile) {
+    private static Path expand(String option, String file) {
         try {
-            return HomePaths.expand(traceFile);
+            return HomePaths.expand(file);
         } catch (IllegalArgumentException e) {
-            throw new UsageException("--trace: " + e.getMessage());
+            throw new UsageException(option + ": " + e.getMessage());
         }
     }
 

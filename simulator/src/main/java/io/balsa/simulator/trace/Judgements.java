@@ -36,6 +36,12 @@ public final class Judgements {
             }
         }
 
+        /** Adds the events of another run. */
+        public void add(long moreJudged, long moreExempted) {
+            judged += moreJudged;
+            exempted += moreExempted;
+        }
+
         public long judged() {
             return judged;
         }
@@ -62,10 +68,6 @@ public final class Judgements {
     /** Adds the counts of another run. */
     public void add(Judgements other) {
         situations.addAll(other.situations);
-        other.counts.forEach((checker, count) -> {
-            Count sum = of(checker);
-            sum.judged += count.judged;
-            sum.exempted += count.exempted;
-        });
+        other.counts.forEach((checker, count) -> of(checker).add(count.judged, count.exempted));
     }
 }
