@@ -2,13 +2,21 @@ package io.balsa.simulator.mutant;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Reports which checker detects which mutant in which seed, and renews the seeds and recorded plans that are stale. */
 public final class MutantTable {
@@ -31,7 +39,19 @@ public final class MutantTable {
 
     private static final String NOBODY = "NOBODY";
 
-    private MutantTable() {}
+    /** Every mutant gets so many seeds before any gets more, so that a long search delays no other result. */
+    private static final int SHORT_SEARCH_SEEDS = 8;
+
+    private final PrintStream out;
+    private final int mostSeeds;
+    private final Consumer<Mutant> onDetected;
+    private final Map<Path, String> rows = new ConcurrentSkipListMap<>();
+
+    private MutantTable(PrintStream out, int mostSeeds, Consumer<Mutant> onDetected) {
+        this.out = out;
+        this.mostSeeds = mostSeeds;
+        this.onDetected = onDetected;
+    }
 
     /**
      * The mutants of the checkout that have one of these names or, for what is no whole name, contain it; all for none.
@@ -59,36 +79,68 @@ public final class MutantTable {
     /**
      * Hunts mutants, a line each hunt, rewrites their files where those are stale, and writes the table.
      *
-     * @param table where it goes
+     * @param table      where it goes
+     * @param onDetected is called, on any thread, when a mutant has been detected and its files are current
      * @return how many were not detected by the checkers that they name
      */
-    public static int hunt(PrintStream out, Path table, List<Mutant> mutants) throws IOException {
-        return hunt(out, table, mutants, Mutant.MOST_SEEDS);
+    public static int hunt(PrintStream out, Path table, List<Mutant> mutants, Consumer<Mutant> onDetected)
+            throws IOException {
+        return hunt(out, table, mutants, Mutant.MOST_SEEDS, onDetected);
     }
 
-    static int hunt(PrintStream out, Path table, List<Mutant> mutants, int mostSeeds) throws IOException {
-        StringBuilder rows = new StringBuilder(HEAD);
-        int alive = 0;
-        for (Mutant mutant : mutants) {
-            MutantHunt hunt = new MutantHunt(mutant, mostSeeds);
+    static int hunt(PrintStream out, Path table, List<Mutant> mutants, int mostSeeds, Consumer<Mutant> onDetected)
+            throws IOException {
+        MutantTable hunts = new MutantTable(out, mostSeeds, onDetected);
+        List<Mutant> alive = mostSeeds > SHORT_SEARCH_SEEDS ? hunts.survivors(mutants, SHORT_SEARCH_SEEDS) : mutants;
+        alive = hunts.survivors(alive, mostSeeds);
+        Files.createDirectories(table.getParent());
+        Files.writeString(table, HEAD + String.join("", hunts.rows.values()));
+        out.println(
+                mutants.size() + (mutants.size() == 1 ? " mutant, " : " mutants, ") + alive.size() + " of them alive");
+        return alive.size();
+    }
+
+    /** Hunts one mutant on each core. An exception ends the run only after the other hunts have finished. */
+    private List<Mutant> survivors(List<Mutant> mutants, int seeds) {
+        try (ExecutorService workers =
+                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
+            List<CompletableFuture<Boolean>> hunts = mutants.stream()
+                    .map(mutant ->
+                            CompletableFuture.supplyAsync(() -> detects(Mutant.read(mutant.path()), seeds), workers))
+                    .toList();
+            return IntStream.range(0, mutants.size())
+                    .filter(at -> !hunts.get(at).join())
+                    .mapToObj(mutants::get)
+                    .toList();
+        }
+    }
+
+    private boolean detects(Mutant mutant, int seeds) {
+        try {
+            MutantHunt hunt = new MutantHunt(mutant, seeds);
             List<MutantHunt.Outcome> outcomes = hunt.outcomes();
             for (MutantHunt.Outcome outcome : outcomes) {
                 if (outcome.isStale()) {
                     MutantCache.writeSeed(outcome);
                 }
-                print(out, outcome);
+                if (outcome.isCaught() || seeds == mostSeeds) {
+                    print(out, outcome);
+                } else {
+                    out.println("postponed: " + outcome);
+                }
             }
-            rows.append(row(mutant, outcomes));
+            rows.put(mutant.path(), row(mutant, outcomes));
             if (!outcomes.stream().allMatch(MutantHunt.Outcome::isCaught)) {
-                alive++;
-            } else if (MutantCache.recordPlan(Mutant.read(mutant.path()), hunt::showsIn)) {
+                return false;
+            }
+            if (MutantCache.recordPlan(Mutant.read(mutant.path()), hunt::showsIn)) {
                 out.println("recorded " + mutant.recording().getFileName());
             }
+            onDetected.accept(mutant);
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        Files.createDirectories(table.getParent());
-        Files.writeString(table, rows);
-        out.println(mutants.size() + (mutants.size() == 1 ? " mutant, " : " mutants, ") + alive + " of them alive");
-        return alive;
     }
 
     private static void print(PrintStream out, MutantHunt.Outcome outcome) {

@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -90,9 +91,10 @@ class MutantTableTest {
     void aMutantThatOnlyOthersDetectIsAliveAndItsFileStays() throws IOException {
         Path file = copy(OFF_BY_ONE, "caught-by: TransferEnds\nseed: 5\nplan: " + ISOLATION + "\n");
         String before = Files.readString(file);
-        assertThat(hunt(file, 3)).isOne();
+        assertThat(hunt(file, 10)).isOne();
         assertThat(out.toString(UTF_8))
-                .contains("ALIVE: copy was not detected by TransferEnds in seeds 5 to 7; in seed 5, MajorityElects")
+                .contains("postponed: copy was not detected by TransferEnds in seeds 5 to 12")
+                .contains("ALIVE: copy was not detected by TransferEnds in seeds 5 to 14; in seed 5, MajorityElects")
                 .contains("1 mutant, 1 of them alive");
         assertThat(file).hasContent(before);
     }
@@ -125,6 +127,10 @@ class MutantTableTest {
     private int hunt(Path file, int mostSeeds) throws IOException {
         out.reset();
         PrintStream print = new PrintStream(out, true, UTF_8);
-        return MutantTable.hunt(print, folder.resolve("target/mutants.md"), List.of(Mutant.read(file)), mostSeeds);
+        List<Mutant> detected = new ArrayList<>();
+        int alive = MutantTable.hunt(
+                print, folder.resolve("target/mutants.md"), List.of(Mutant.read(file)), mostSeeds, detected::add);
+        assertThat(detected).hasSize(1 - alive);
+        return alive;
     }
 }
