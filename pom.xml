@@ -485,6 +485,7 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
+            <fork>true</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <failOnWarning>${balsa.warnings.fail}</failOnWarning>
@@ -494,6 +495,9 @@
               <arg>-Xlint:all,-processing,-classfile,-path,-try</arg>
               <!-- Else each place that joins strings makes a class when it first runs, which a node that starts pays for. -->
               <arg>-XDstringConcat=inline</arg>
+              <!-- A compiler lives for seconds. These halve its processor time. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -773,6 +777,34 @@
       </build>
     </profile>
     <profile>
+      <!-- mvn -Dprebuilt test: leaves the classes of an earlier build as they are, because other parts of .ci/check may be running them. -->
+      <id>prebuilt</id>
+      <activation>
+        <property>
+          <name>prebuilt</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- mvn -Pspec verify -pl simulator -am: model-checks docs/spec and holds traces against it. Nothing else is tested then. -->
       <id>spec</id>
       <properties>
@@ -808,7 +840,6 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <fork>true</fork>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -825,8 +856,6 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
                 <!-- The first compiler to end writes its classes down for the others, in a folder that is always there. -->
                 <arg>-J-XX:+AutoCreateSharedArchive</arg>
                 <arg>-J-XX:SharedArchiveFile=${maven.multiModuleProjectDirectory}/.mvn/javac.jsa</arg>

@@ -18,6 +18,8 @@
     <balsa.module.name>io.balsa.simulator</balsa.module.name>
     <balsa.unchecked>NodeTest|RecordedHistoriesTest|StateMachineTest</balsa.unchecked>
     <balsa.main.class>io.balsa.simulator.cli.Simulate</balsa.main.class>
+    <!-- Further flags for the tests of seeds with -Pthorough. -->
+    <test.seeds.jvm/>
   </properties>
 
   <dependencies>
@@ -95,7 +97,7 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <argLine>@${balsa.jvm.args} -XX:+UseSerialGC -Xmx${balsa.test.heap} -XX:+HeapDumpOnOutOfMemoryError</argLine>
+                  <argLine>@${balsa.jvm.args} ${test.seeds.jvm} -XX:+UseSerialGC -Xmx${balsa.test.heap} -XX:+HeapDumpOnOutOfMemoryError</argLine>
                   <excludedGroups>mutants</excludedGroups>
                 </configuration>
               </execution>
@@ -125,7 +127,7 @@
                 <configuration>
                   <executable>java</executable>
                   <classpathScope>test</classpathScope>
-                  <commandlineArgs>@${balsa.jvm.args} -cp %classpath io.balsa.simulator.cli.Mutants ${mutants}</commandlineArgs>
+                  <commandlineArgs>@${balsa.jvm.args} ${balsa.thorough.jvm} -cp %classpath io.balsa.simulator.cli.Mutants ${mutants}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
