@@ -193,7 +193,9 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.bytes("min-free-space", 0, Long.MAX_VALUE / 2),
                 in.bytes("max-cursor-lag", 0, Long.MAX_VALUE / 2),
                 in.integer("cpu-percent", 1, 100),
-                in.durationNs("max-pause-wait", 0, YEAR));
+                in.durationNs("max-pause-wait", 0, YEAR),
+                in.bytes("max-catch-up-log", 0, Long.MAX_VALUE / 2),
+                in.durationNs("catch-up-window", SECOND, YEAR));
     }
 
     private static SessionConfig sessions(SectionReader in) {

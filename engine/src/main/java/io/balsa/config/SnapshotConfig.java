@@ -11,6 +11,8 @@ package io.balsa.config;
  * @param maxCursorLagBytes bytes of applied log that a named cursor of the feed may keep from being purged
  * @param cpuPercent share of one processor for writing and verifying a snapshot while commands are applied
  * @param maxPauseWaitNs how long a snapshot that pauses applying waits for the pauses of other members
+ * @param maxCatchUpLogBytes bytes by which the log may grow beyond its retained size for members that catch up from a snapshot
+ * @param catchUpWindowNs that log is released if a member's lag has not shrunk in this time, or in the time that its snapshot took if that is longer
  */
 public record SnapshotConfig(
         long minLogBytes,
@@ -20,10 +22,14 @@ public record SnapshotConfig(
         long minFreeBytes,
         long maxCursorLagBytes,
         int cpuPercent,
-        long maxPauseWaitNs) {
+        long maxPauseWaitNs,
+        long maxCatchUpLogBytes,
+        long catchUpWindowNs) {
     private static final int DEFAULT_CPU_PERCENT = 50;
     private static final long DEFAULT_PAUSE_WAIT_NS = 120_000_000_000L;
     private static final long DEFAULT_CURSOR_LAG_BYTES = 4L << 30;
+    private static final long DEFAULT_CATCH_UP_LOG_BYTES = 4L << 30;
+    private static final long DEFAULT_CATCH_UP_WINDOW_NS = 10_000_000_000L;
 
     /** Log that a snapshot has to cover while room is short, where min-log-bytes does not say less. */
     private static final long WORTHWHILE_BYTES = 64L << 20;
@@ -41,7 +47,32 @@ public record SnapshotConfig(
                 .require(maxCursorLagBytes >= 0, "must not be negative", "max-cursor-lag")
                 .require(cpuPercent > 0 && cpuPercent <= 100, "must be from 1 to 100", "cpu-percent")
                 .require(maxPauseWaitNs >= 0, "must not be negative", "max-pause-wait")
+                .require(maxCatchUpLogBytes >= 0, "must not be negative", "max-catch-up-log")
+                .require(catchUpWindowNs > 0, "must be positive", "catch-up-window")
                 .enforce();
+    }
+
+    /** With the default limits on the log that is kept for a member. */
+    public SnapshotConfig(
+            long minLogBytes,
+            int logToStatePercent,
+            long intervalNs,
+            long transferRate,
+            long minFreeBytes,
+            long maxCursorLagBytes,
+            int cpuPercent,
+            long maxPauseWaitNs) {
+        this(
+                minLogBytes,
+                logToStatePercent,
+                intervalNs,
+                transferRate,
+                minFreeBytes,
+                maxCursorLagBytes,
+                cpuPercent,
+                maxPauseWaitNs,
+                DEFAULT_CATCH_UP_LOG_BYTES,
+                DEFAULT_CATCH_UP_WINDOW_NS);
     }
 
     /** With the default share of a processor, and the default wait for a pause. */
@@ -72,6 +103,21 @@ public record SnapshotConfig(
     /** Without a minimum of free disk space. */
     public SnapshotConfig(long minLogBytes, int logToStatePercent, long intervalNs, long transferRate) {
         this(minLogBytes, logToStatePercent, intervalNs, transferRate, 0);
+    }
+
+    /** The same with other limits on the log that is kept for a member. */
+    public SnapshotConfig withCatchUp(long maxLogBytes, long windowNs) {
+        return new SnapshotConfig(
+                minLogBytes,
+                logToStatePercent,
+                intervalNs,
+                transferRate,
+                minFreeBytes,
+                maxCursorLagBytes,
+                cpuPercent,
+                maxPauseWaitNs,
+                maxLogBytes,
+                windowNs);
     }
 
     /** Whether the next snapshot is due, given the log since the newest one and that one's size and age. */

@@ -79,5 +79,9 @@ public enum Counter {
     /** Gauge: entries that this node's journal has lost, and of which no member has an intact copy. */
     JOURNAL_ENTRIES_LOST,
     /** Gauge: entries of the log that could be purged if the feed had no cursors. */
-    CURSOR_HELD_ENTRIES
+    CURSOR_HELD_ENTRIES,
+    /** Gauge: entries of the log that could be purged if no member were catching up from a snapshot. */
+    MEMBER_HELD_ENTRIES,
+    /** Gauge: the id of the member that needs all of those entries; 0 for none. */
+    HOLDING_MEMBER
 }

@@ -217,6 +217,7 @@ final class Diagnosis {
                                 fullDisk(own),
                                 StorageReport.slowDisk(own),
                                 holdingCursor(own),
+                                StorageReport.heldLog(member.id(), answers.values().stream()),
                                 ClockNotes.of(own, leader),
                                 ReleaseReport.problemOf(own),
                                 DivergenceNotes.of(own))

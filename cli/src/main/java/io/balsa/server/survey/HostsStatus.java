@@ -92,6 +92,7 @@ public record HostsStatus(
                         .findAny()
                         .orElse(null);
         List<String> notes = report != null ? problems(report) : new ArrayList<>(List.of(silence(found)));
+        addHeldLog(notes, id, answers);
         boolean isWell = notes.isEmpty();
         boolean isDrained = catalogue.drained().contains(id);
         int successor = catalogue.successors().getOrDefault(id, 0);
@@ -119,6 +120,13 @@ public record HostsStatus(
                 report.blocked(),
                 report.stopped(),
                 note);
+    }
+
+    private static void addHeldLog(List<String> notes, int id, Map<String, HostReport> answers) {
+        String note = StorageReport.heldLog(id, answers.values().stream().map(any -> new NodeInfo(any.values())));
+        if (!note.isEmpty()) {
+            notes.add(note);
+        }
     }
 
     private static String silence(@Nullable HostReport other) {

@@ -45,6 +45,15 @@ public record StorageReport(
                 .toList();
     }
 
+    /** Empty unless one of these members keeps its log for that one. */
+    static String heldLog(int member, Stream<NodeInfo> members) {
+        long entries = members.filter(other -> count(other, "holding_member") == member)
+                .mapToLong(other -> count(other, "member_held_entries"))
+                .max()
+                .orElse(0);
+        return entries == 0 ? "" : "the others keep " + entries + " more entries of their logs while it catches up";
+    }
+
     /** Empty unless the member reports slow syncs. */
     static String slowDisk(NodeInfo own) {
         return own.text("disk_slow").equals("yes")

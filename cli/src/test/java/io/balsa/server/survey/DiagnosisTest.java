@@ -71,6 +71,28 @@ class DiagnosisTest {
     }
 
     @Test
+    void theMemberForWhichTheLogIsKeptIsNamed() {
+        NodeInfo keeper = new NodeInfo(Map.of(
+                "node_id",
+                "1",
+                "role",
+                "follower",
+                "term",
+                "1",
+                "applied_index",
+                "900",
+                "holding_member",
+                "2",
+                "member_held_entries",
+                "700"));
+        Map<Integer, NodeInfo> answers = Map.of(1, keeper, 2, follower(100));
+
+        List<MemberReport> members = diagnosis(answers, answers).report().members();
+        assertThat(members.getFirst().note()).doesNotContain("700");
+        assertThat(members.getLast().note()).contains("the others keep 700 more entries");
+    }
+
+    @Test
     void damageIsReportedAndNeedsHelpOnlyUntilItIsRepaired() {
         Map<String, String> fields = new HashMap<>(Map.of("node_id", "2", "role", "follower", "term", "1"));
         fields.putAll(Map.of("applied_index", "0", "snapshots_damaged", "2", "missing_state_index", "40"));

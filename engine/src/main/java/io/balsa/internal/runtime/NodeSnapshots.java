@@ -287,6 +287,7 @@ final class NodeSnapshots
         taker.onApplied(appliedBytes);
         compactIfFull(nowNs);
         cursors.onApplied(applier.wholeIndex(), appliedBytes);
+        holds.onApplied(applier.wholeIndex(), appliedBytes);
         if (cursors.needsSnapshot(newestIndex())) {
             taker.want();
         }
@@ -311,7 +312,7 @@ final class NodeSnapshots
             lost.poll(nowNs);
         }
         publishCounts();
-        purge();
+        purge(nowNs);
         disk.update(
                 service.feed(),
                 whileFull != null && taker.isSupported() ? applier.appliedIndex() + 1 : taker.neededFrom(),
@@ -426,14 +427,16 @@ final class NodeSnapshots
         return raft.headAt(index, applier.clusterTimeMs(), applier.divergence.newSnapshotId(index, ids.getAsLong()));
     }
 
-    private void purge() {
+    private void purge(long nowNs) {
         long neededFrom = taker.neededFrom();
         neededFrom = Math.min(neededFrom, Math.min(cursors.neededFrom(), cursors.limit(readers.neededFrom())));
         if (!holds.isEmpty()) {
-            holds.poll(nowNs(), newestIndex());
-            holds.makeRoom(nowNs(), neededFrom, taker.newestBytes(), abortTransfer);
-            neededFrom = Math.min(neededFrom, holds.neededFrom());
+            holds.poll(nowNs, newestIndex());
         }
+        holds.limit(nowNs, neededFrom, taker.newestBytes(), abortTransfer);
+        context.counters().set(Counter.HOLDING_MEMBER, holds.holdingMember());
+        context.counters().set(Counter.MEMBER_HELD_ENTRIES, holds.heldEntries());
+        neededFrom = Math.min(neededFrom, holds.neededFrom());
         boolean isRepeated = whileFull != null
                 && neededFrom == purgedBefore
                 && neededFrom > context.raft().firstIndex()
@@ -443,8 +446,8 @@ final class NodeSnapshots
         }
         if (skippedTo > 0) {
             // Its cursors and checks are those of a state that the log has left behind.
-            long heldFrom = holds.isEmpty() ? Long.MAX_VALUE : holds.neededFrom();
-            neededFrom = Math.min(Math.min(taker.neededFrom(), heldFrom), skippedTo + 1);
+            // It applies nothing, so it could not limit a hold, and keeps no log for other members.
+            neededFrom = Math.min(taker.neededFrom(), skippedTo + 1);
         }
         // Snapshots that were fetched, and that the state machine does not have yet, may reach further than the log.
         if ((neededFrom > purgedBefore || isRepeated)

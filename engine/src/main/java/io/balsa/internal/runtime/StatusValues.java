@@ -60,6 +60,11 @@ public final class StatusValues {
             values.put("holding_cursor", cursor);
             values.put("cursor_held_entries", counters.get(Counter.CURSOR_HELD_ENTRIES));
         }
+        long member = counters.get(Counter.HOLDING_MEMBER);
+        if (member != 0) {
+            values.put("holding_member", member);
+            values.put("member_held_entries", counters.get(Counter.MEMBER_HELD_ENTRIES));
+        }
         values.put("journal_damaged", counters.get(Counter.JOURNAL_DAMAGE_FOUND));
         values.put("journal_repaired", counters.get(Counter.JOURNAL_DAMAGE_REPAIRED));
         values.put("journal_entries_lost", counters.get(Counter.JOURNAL_ENTRIES_LOST));

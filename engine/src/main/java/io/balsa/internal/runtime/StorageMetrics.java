@@ -41,6 +41,14 @@ public final class StorageMetrics {
                     Map.of("cursor", cursor),
                     counters.get(Counter.CURSOR_HELD_ENTRIES));
         }
+        long member = counters.get(Counter.HOLDING_MEMBER);
+        if (member != 0) {
+            gauge(
+                    "balsa.log.held.entries",
+                    "Entries that are kept from being purged for a member that catches up.",
+                    Map.of("member", Long.toString(member)),
+                    counters.get(Counter.MEMBER_HELD_ENTRIES));
+        }
         gauge("balsa.read.only", "1 on a leader that refuses commands because disks are full.", Counter.READ_ONLY);
     }
 

@@ -171,7 +171,7 @@ public final class SnapshotSource {
         }
         SnapshotHead head = piece.head;
         if (head != null && head.id() == request.snapshotId() && (isProgress || piece.announced != head)) {
-            holds.renew(member, head.index(), nowNs);
+            holds.renew(member, head.index(), true, nowNs);
             announce(piece, head, nowNs);
         }
     }
@@ -202,7 +202,7 @@ public final class SnapshotSource {
             }
             return;
         }
-        holds.renew(member, request.index(), nowNs);
+        holds.renew(member, request.index(), request.snapshotId() != 0, nowNs);
         if (piece != null && piece.askedId == request.snapshotId()) {
             piece.gotOnAtNs = nowNs;
         }

@@ -10,7 +10,9 @@ import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.node.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -25,10 +27,16 @@ class SlowTransferTest {
     /** Longer than a member keeps the log for one that is silent. */
     private static final int LONG_TURNS = 40_000;
 
+    /** Turns that a member takes for an entry. */
+    private static final int GAINING = TURNS_PER_WRITE - 1;
+
+    private static final int LOSING = 4 * TURNS_PER_WRITE;
+
     private static final long MIN_FREE_BYTES = 1 << 30;
 
     private final List<Runnable> heldTasks = new ArrayList<>();
     private TurnedCluster cluster = new TurnedCluster(3);
+    private SnapshotConfig config = new SnapshotConfig(2048, 0, 0, RATE, MIN_FREE_BYTES);
     private boolean holdsTasks;
     private int turns;
 
@@ -38,7 +46,7 @@ class SlowTransferTest {
     }
 
     private List<Integer> stopFollowers(int count, int seconds) {
-        cluster.keepSnapshots(new SnapshotConfig(2048, 0, 0, RATE, MIN_FREE_BYTES));
+        cluster.keepSnapshots(config);
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
             cluster.start(node.id).adder.padding = seconds * RATE;
@@ -156,24 +164,139 @@ class SlowTransferTest {
     }
 
     @Test
-    void theLogIsKeptWhileTheMemberCopiesItSlowly() {
+    void theLogIsKeptWhileTheMemberGainsSlowly() {
         useNarrowWindow();
         Node back = returning(5);
         writeUntil("a snapshot", () -> back.count(Counter.SNAPSHOTS_INSTALLED) == 1);
-        crawl(back, LONG_TURNS);
+        crawl(back, LONG_TURNS, GAINING);
 
-        assertThat(back.adder.sum()).isLessThan(leader().adder.sum() - 200);
+        assertThat(back.adder.sum()).isLessThan(leader().adder.sum() - 100);
         assertCatchesUpWith(back, 1);
     }
 
-    /** The member acknowledges entries more slowly than they are written. */
-    private void crawl(Node node, int count) {
-        for (int i = 0; i < count; i += 2 * TURNS_PER_WRITE) {
+    /** The member acknowledges one entry in so many turns. */
+    private void crawl(Node node, int count, int turnsPerEntry) {
+        for (int i = 0; i < count; i += turnsPerEntry) {
             node.journal.holdDurability(true);
-            write(2 * TURNS_PER_WRITE - 1);
+            write(turnsPerEntry - 1);
             node.journal.holdDurability(false);
             write(1);
         }
+    }
+
+    private Node behindAfterSnapshot(int seconds) {
+        useNarrowWindow();
+        Node back = returning(seconds);
+        writeUntil("a snapshot", () -> back.count(Counter.SNAPSHOTS_INSTALLED) == 1);
+        return back;
+    }
+
+    private Node third(Node follower) {
+        return cluster.nodes.values().stream()
+                .filter(node -> node != follower && !node.isLeader())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void theLogIsReleasedWhenTheMemberFallsFurtherBehind() {
+        try (CapturedLog log = new CapturedLog("io.balsa.snapshot")) {
+            Node back = behindAfterSnapshot(2);
+            for (int second = 0; second < 40; second++) {
+                crawl(back, 1000, LOSING);
+                assertThat(List.of(heldEntries(leader()), heldEntries(third(back))))
+                        .allMatch(held -> held < 600);
+            }
+
+            awaitLine(log, "that node " + back.id + " needs to catch up, because that node is not gaining");
+            awaitCatchUp(back);
+        }
+    }
+
+    @Test
+    void aLongTransferEarnsALongerWindow() {
+        Node back = behindAfterSnapshot(20);
+        crawl(back, 14_000, LOSING);
+
+        assertCatchesUpWith(back, 1);
+    }
+
+    @Test
+    void aSlowMemberThatTheMajorityNeedsKeepsItsLog() {
+        Node back = behindAfterSnapshot(2);
+        crawl(back, 8000, LOSING);
+        Node source = leader();
+        cluster.kill(third(back));
+        long end = source.loop.raft().lastIndex();
+        crawl(back, LONG_TURNS, LOSING);
+
+        assertThat(source.loop.raft().commitIndex()).isGreaterThan(end);
+        assertThat(back.count(Counter.SNAPSHOTS_INSTALLED)).isEqualTo(1);
+        assertThat(heldEntries(source)).isNotPositive();
+    }
+
+    @Test
+    void theLogForATransferHasALimit() {
+        config = config.withCatchUp(8192, config.catchUpWindowNs());
+        try (CapturedLog log = new CapturedLog("io.balsa.snapshot")) {
+            Node back = returning(12);
+            assertHeldUpToTheLimit(back);
+            awaitLine(log, "that node " + back.id + " needs to catch up, because it exceeds");
+
+            // Nothing commits without the member now, so the limit cannot end its transfer.
+            Node source = leader();
+            cluster.kill(third(back));
+            long end = source.loop.raft().lastIndex();
+            writeUntil("a commit", () -> source.loop.raft().commitIndex() > end);
+        }
+    }
+
+    @Test
+    void theLogForARestoreThatHangsHasALimit() {
+        config = config.withCatchUp(8192, config.catchUpWindowNs());
+        Node back = stalledAfterTransfer();
+        assertHeldUpToTheLimit(back);
+        runHeldTasks();
+
+        awaitCatchUp(back);
+    }
+
+    /** An entry has at least 64 bytes. The log between two snapshots comes on top. */
+    private void assertHeldUpToTheLimit(Node back) {
+        long most = 0;
+        for (int i = 0; i < 100; i++) {
+            write(100);
+            most = Math.max(most, Math.max(heldEntries(leader()), heldEntries(third(back))));
+        }
+        long limit = config.maxCatchUpLogBytes() / 64;
+        assertThat(most).isBetween(limit / 2, limit + 50);
+    }
+
+    @Test
+    void aWarningAMetricAndTheStatusNameTheMember() {
+        try (CapturedLog log = new CapturedLog("io.balsa.snapshot")) {
+            Node back = returning(16);
+            write(14_000);
+
+            for (Node node : List.of(leader(), third(back))) {
+                assertThat(statusOf(node))
+                        .containsEntry("holding_member", (long) back.id)
+                        .containsEntry("member_held_entries", heldEntries(node));
+                assertThat(StorageMetrics.of(node.loop.counters()))
+                        .anyMatch(metric -> metric.name().equals("balsa.log.held.entries")
+                                && metric.tags().equals(Map.of("member", "" + back.id))
+                                && metric.value() > 500);
+                awaitLine(log, "node " + node.id + " keeps its log for node " + back.id);
+            }
+            assertCatchesUpWith(back, 1);
+            assertThat(statusOf(leader())).doesNotContainKey("holding_member");
+        }
+    }
+
+    private static Map<String, Object> statusOf(Node node) {
+        Map<String, Object> values = new HashMap<>();
+        StatusValues.addStorage(values, node.loop.counters());
+        return values;
     }
 
     @Test
@@ -184,7 +307,9 @@ class SlowTransferTest {
         cluster.kill(back);
         write(3000);
         Node again = cluster.start(back.id);
-        crawl(again, LONG_TURNS);
+        // It makes up for its absence, and then gains only slowly.
+        crawl(again, 5000, TURNS_PER_WRITE / 2);
+        crawl(again, LONG_TURNS, GAINING);
 
         assertCatchesUpWith(again, 0);
     }
@@ -273,12 +398,16 @@ class SlowTransferTest {
                     member + " has caught up",
                     source + " begins to send the snapshot at index",
                     source + " has sent the snapshot at index")) {
-                // Other threads write the lines.
-                while (log.containing(text).isEmpty() && !Thread.currentThread().isInterrupted()) {
-                    LockSupport.parkNanos(1_000_000);
-                }
-                assertThat(log.containing(text)).as(text).isNotEmpty();
+                awaitLine(log, text);
             }
         }
+    }
+
+    /** Other threads write the lines. */
+    private static void awaitLine(CapturedLog log, String text) {
+        while (log.containing(text).isEmpty() && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(1_000_000);
+        }
+        assertThat(log.containing(text)).as(text).isNotEmpty();
     }
 }

@@ -58,6 +58,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             FreshReads::new,
             SnapshotTruth::new,
             SnapshotsEnd::new,
+            KeptLogsBounded::new,
             DivergedFenced::new,
             ChosenStateStays::new,
             StateRecovery::new,

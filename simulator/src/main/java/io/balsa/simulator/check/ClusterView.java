@@ -131,4 +131,14 @@ final class ClusterView {
             committed.add(node.termAt(index), seen.term());
         }
     }
+
+    /** Bytes of the committed entries after one index, up to another. */
+    long committedBytes(long after, long upTo) {
+        long bytes = 0;
+        for (long index = after + 1; index <= Math.min(upTo, committed.last()); index++) {
+            Ledger.Entry entry = ledger.find(index, committed.termAt(index));
+            bytes += entry == null ? 0 : entry.length;
+        }
+        return bytes;
+    }
 }

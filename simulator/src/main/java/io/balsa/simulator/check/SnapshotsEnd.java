@@ -1,5 +1,6 @@
 package io.balsa.simulator.check;
 
+import io.balsa.config.SnapshotConfig;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Storage;
@@ -9,6 +10,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 /**
  * 57: a member that is behind does not fetch one snapshot after another. The count starts over when it has caught up, and with whatever may cost
  * it a transfer: a restart, another term or sender, a fault of either disk, or a leap of the sender's clock.
+ * It also starts over if the member is too slow for the log to be kept, which {@link KeptLogsBounded} demands.
  */
 final class SnapshotsEnd extends Checker {
     /** One should do. A delayed offer, or a partition that outlasts the sender's hold, adds another. */
@@ -30,6 +32,10 @@ final class SnapshotsEnd extends Checker {
         int count;
         /** What the cluster had committed when the node reached {@link #fetchedIndex}. */
         long goal = Long.MAX_VALUE;
+        /** Its lowest lag since then, and when it had it. */
+        long leastLag = Long.MAX_VALUE;
+
+        long leastLagAtNs;
     }
 
     SnapshotsEnd(ClusterView cluster) {
@@ -77,6 +83,7 @@ final class SnapshotsEnd extends Checker {
                 && source.isLeader()
                 && source.term() == fetches.term
                 && faults == fetches.faults
+                && !isTooSlow(fetches, source)
                 && clockOffsetNs - fetches.clockOffsetNs < LEAP_NS;
         count.judgeUnless(!isUndisturbed && fetches.count > 0);
         fetches.count = isUndisturbed ? fetches.count + 1 : 1;
@@ -86,12 +93,22 @@ final class SnapshotsEnd extends Checker {
         fetches.clockOffsetNs = clockOffsetNs;
         fetches.fetchedIndex = fetches.requestedIndex;
         fetches.goal = Long.MAX_VALUE;
+        fetches.leastLag = Long.MAX_VALUE;
         require(
                 fetches.count <= MOST_IN_A_ROW,
                 node,
                 "fetches %d snapshots in a row from node %d, and does not catch up",
                 fetches.count,
                 sender);
+    }
+
+    /** Its lowest lag may lie within the window over which it has lost ground, hence the half. */
+    private boolean isTooSlow(Fetches fetches, Node source) {
+        SnapshotConfig config = source.options().snapshots();
+        return config != null
+                && (cluster.committedBytes(fetches.fetchedIndex, Long.MAX_VALUE) > config.maxCatchUpLogBytes()
+                        || (fetches.leastLag != Long.MAX_VALUE
+                                && source.virtualTimeNs() - fetches.leastLagAtNs >= config.catchUpWindowNs() / 2));
     }
 
     /** Their snapshots may be useless, or their disk may have no room for the log. */
@@ -109,6 +126,12 @@ final class SnapshotsEnd extends Checker {
         Fetches fetches = byNode.get(node.id());
         if (fetches == null || node.now().commit() < fetches.fetchedIndex) {
             return;
+        }
+        Node member = node.node();
+        long lag = cluster.committed().last() - node.now().commit();
+        if (member != null && lag < fetches.leastLag) {
+            fetches.leastLag = lag;
+            fetches.leastLagAtNs = member.virtualTimeNs();
         }
         fetches.goal = Math.min(fetches.goal, cluster.committed().last());
         if (node.now().commit() >= fetches.goal) {

@@ -22,6 +22,8 @@ final class CheckerTable {
     private static final Map<String, String> NEVER_REACHED = Map.of(
             "TrueCallers",
             "no seed draws identities; IdentitySeedsTest adds them",
+            "KeptLogsBounded",
+            "no seed draws catch-up-bytes; SlowTransferSeedsTest sets it",
             "PausesApart",
             "no seed draws snapshot-pauses; PauseSeedsTest adds them",
             Jury.DETERMINISM,

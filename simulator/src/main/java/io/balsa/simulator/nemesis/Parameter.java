@@ -125,6 +125,8 @@ public enum Parameter {
     IDENTITIES(0, 0, 2),
     /** 1: applying pauses while a snapshot is written. Never drawn. */
     SNAPSHOT_PAUSES(0, 0, 1),
+    /** The most log that is kept for a member, which must gain every 2 s. Cursors then hold none. 0: the defaults. Never drawn. */
+    CATCH_UP_BYTES(0, 0, 16_777_216),
     /** Of the turns: the node or client releases its buffers afterwards. 0: loops are not elastic. Never drawn. */
     RELEASE_PERCENT(0, 0, 100);
 
@@ -148,6 +150,7 @@ public enum Parameter {
         APART.add(SLOWNESS);
         APART.add(DISCARDS_STATE);
         APART.add(SNAPSHOT_PAUSES);
+        APART.add(CATCH_UP_BYTES);
         APART.add(CHECK_MS);
         APART.add(OLD_NODES);
         APART.add(FEED);

@@ -28,6 +28,7 @@ public final class Parameters {
     public static final Parameters SIMPLEST = new Parameters(Map.of());
 
     private static final int KIB = 1024;
+    private static final long CATCH_UP_WINDOW_NS = 2_000_000_000L;
     private static final int FEW_COMMANDS = 32;
     private static final int FEW_EVENTS_BYTES = 400;
     private static final int LEAST_RING_BYTES = 16 * KIB;
@@ -176,6 +177,11 @@ public final class Parameters {
 
     private @Nullable SnapshotConfig snapshots() {
         int logBytes = get(Parameter.SNAPSHOT_LOG_BYTES);
+        int catchUpBytes = get(Parameter.CATCH_UP_BYTES);
+        if (logBytes > 0 && catchUpBytes > 0) {
+            return new SnapshotConfig(logBytes, 0, 0, get(Parameter.SNAPSHOT_RATE), 0, 0)
+                    .withCatchUp(catchUpBytes, CATCH_UP_WINDOW_NS);
+        }
         long cursorLag = get(Parameter.FEED) == 2 ? logBytes : Integer.MAX_VALUE;
         return logBytes == 0 ? null : new SnapshotConfig(logBytes, 0, 0, get(Parameter.SNAPSHOT_RATE), 0, cursorLag);
     }

@@ -100,6 +100,8 @@ class AdminServerTest {
         exported.add("balsa_member_round_trip_seconds");
         // Only while a cursor holds the log.
         exported.add("balsa_cursor_held_entries");
+        // Only while the log is kept for a member.
+        exported.add("balsa_log_held_entries");
         // Only while a cursor exists; EmbeddedAdminTest has one.
         exported.add("balsa_cursor_lag_seconds");
         exported.removeIf(name -> name.endsWith("_seconds_max"));

@@ -21,6 +21,7 @@ public final class HostStorage {
             List.of(Counter.READ_ONLY, Counter.MISSING_STATE_INDEX, Counter.CURSOR_HELD_ENTRIES);
 
     private final LoopCounters counters = new LoopCounters();
+    private final Map<Long, Long> heldByMember = new LinkedHashMap<>();
     private String cursor = "";
     private String cursorGroup = "";
 
@@ -50,6 +51,16 @@ public final class HostStorage {
         if (own.get(Counter.CURSOR_HELD_ENTRIES) > counters.get(Counter.CURSOR_HELD_ENTRIES)) {
             cursor = own.holdingCursor();
             cursorGroup = replica.spec.name();
+        }
+        // A sleeping replica's hold has yet to expire, but its log does not grow.
+        long held = replica.isAsleep() ? 0 : own.get(Counter.MEMBER_HELD_ENTRIES);
+        if (held > 0) {
+            long member = own.get(Counter.HOLDING_MEMBER);
+            long sum = heldByMember.merge(member, held, Long::sum);
+            if (sum > counters.get(Counter.MEMBER_HELD_ENTRIES)) {
+                counters.set(Counter.HOLDING_MEMBER, member);
+                counters.set(Counter.MEMBER_HELD_ENTRIES, sum);
+            }
         }
         for (Counter counter : HIGHEST) {
             counters.raise(counter, own.get(counter));

@@ -94,6 +94,9 @@ final class TurnedHosts {
         final Shard shard;
         final Map<String, Count> counts = new HashMap<>();
         boolean isPoisoned;
+        /** Its background tasks wait. */
+        boolean holdsTasks;
+
         Runnable beforeApply = () -> {};
         final Transport transport;
         private final ArrayDeque<Runnable> later = new ArrayDeque<>();
@@ -120,7 +123,7 @@ final class TurnedHosts {
 
         private void turn() {
             shard.turn();
-            for (int left = later.size(); left > 0; left--) {
+            for (int left = holdsTasks ? 0 : later.size(); left > 0; left--) {
                 later.remove().run();
             }
         }
