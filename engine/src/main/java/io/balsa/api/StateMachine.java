@@ -28,12 +28,12 @@ public interface StateMachine {
     void apply(Command command, ResultWriter result);
 
     /**
-     * Shows the next few dozen commands of a batch before they are applied, so that a large state can load the memory that they need for all
+     * Shows the next few dozen committed commands before they are applied, so that a large state can load the memory that they need for all
      * of them together. Replicas preview different groups of commands, and some commands not at all, so this method must change nothing
      * that affects a result, a message or the state. {@link Effects} refuses changes here. An exception is logged once, and ignored.
      *
-     * <p>A previewed command may never be applied, because an earlier one of its batch is rejected or a snapshot is installed. Queries may
-     * run before it is applied.
+     * <p>A previewed command may never be applied, because it is a retry, its session refuses it, an earlier one is rejected or a snapshot is
+     * installed. Queries, timers, session events and snapshots may come before it is applied.
      *
      * @param commands in the order of the log; valid only during the call. Each command is valid only until the next is taken
      */

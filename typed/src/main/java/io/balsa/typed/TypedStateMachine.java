@@ -103,7 +103,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     protected abstract R apply(C command, Command entry);
 
     /**
-     * Names the rows that a command will use, with {@link Table#prefetch}. It is called for the next few dozen commands of a batch before the
+     * Names the rows that a command will use, with {@link Table#prefetch}. It is called for the next few dozen committed commands before the
      * first of them is applied, and the tables then find all those rows together. A wrong or missing hint costs only time.
      *
      * <p>Replicas call it for different commands, so it must change neither the command nor the state. A write to a {@link Table} and a

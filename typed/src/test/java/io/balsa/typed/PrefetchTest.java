@@ -253,6 +253,43 @@ class PrefetchTest {
         }
     }
 
+    /** A preview spans entries. Retries among them are not applied, and timers and snapshots come between them. */
+    @Test
+    void hintsOutlastWhatHappensBetweenEntries() throws IOException {
+        assertThat(interrupted(new Helpful())).isEqualTo(interrupted(new Plain()));
+    }
+
+    /** Returns the results, hashes and snapshots. */
+    private static List<String> interrupted(Plain machine) throws IOException {
+        SplittableRandom random = new SplittableRandom(1);
+        ResultBuffer result = new ResultBuffer(1000);
+        List<String> seen = new ArrayList<>();
+        StateSnapshot snapshot = machine.snapshot();
+        for (int first = 1; first < 2000; first += 20) {
+            List<Command> window = IntStream.range(first, first + 20)
+                    .mapToObj(index -> entry(index, random.nextInt(ACCOUNTS)))
+                    .toList();
+            machine.preview(window.iterator());
+            for (Command command : window) {
+                if (random.nextInt(50) == 0) {
+                    seen.add(HexFormat.of().formatHex(written(snapshot)));
+                    snapshot = machine.snapshot();
+                }
+                if (random.nextInt(10) == 0) {
+                    // As a timer would, it changes a row without a hint.
+                    seen.add(machine.apply(Change.of(random.nextInt(ACCOUNTS), 5 * random.nextInt(6)), command));
+                }
+                if (random.nextInt(10) != 0) {
+                    machine.apply(command, result.reset());
+                    seen.add(result.bytes().getStringWithoutLengthAscii(0, result.length()));
+                }
+            }
+            seen.add("hash " + OfflineApplier.stateHash(machine));
+        }
+        snapshot.close();
+        return seen;
+    }
+
     @Test
     void aCommandIsDecodedOnce() {
         Helpful machine = new Helpful();

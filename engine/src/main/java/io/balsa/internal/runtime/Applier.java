@@ -10,6 +10,7 @@ import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.Requester;
+import io.balsa.internal.statemachine.CommittedEntries;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.ResultBlock;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Brings committed entries to the state machine, in order and each once, from memory or, after a restart, from the journal;
  * then tells whoever waits. An exception that leaves the state machine ends the node. Loop thread.
  */
-final class Applier implements LoopPart {
+final class Applier implements LoopPart, CommittedEntries {
     /** Token of the applier's reads from the journal; peers use their ids. */
     static final long READ_TOKEN = 0;
 
@@ -56,6 +57,8 @@ final class Applier implements LoopPart {
     private final TimeBudget share;
     /** Fewer while a turn has no time for so many. */
     private int readBytes = MOST_READ_BYTES;
+    /** Where the frames from the journal end, while they are applied; otherwise 0. */
+    private int readEnd;
 
     private long appliedIndex;
     /** Last index of the last entry that is applied whole. {@link #appliedIndex} is beyond it while a batch is applied in several turns. */
@@ -240,6 +243,7 @@ final class Applier implements LoopPart {
         long from = appliedIndex;
         int end = offset + length;
         int at = offset;
+        readEnd = end;
         quota = Integer.MAX_VALUE;
         share.begin(lastIndex - from);
         boolean goesOn = true;
@@ -250,9 +254,25 @@ final class Applier implements LoopPart {
                 goesOn = applyEntry();
             }
         }
+        readEnd = 0;
         readBytes = at < end ? Math.max(readBytes / 2, LEAST_READ_BYTES) : Math.min(2 * readBytes, MOST_READ_BYTES);
         context.counters().add(Counter.APPLIED, appliedIndex - from);
         context.counters().add(Counter.APPLIED_COLD, appliedIndex - from);
+    }
+
+    @Override
+    public long commitIndex() {
+        return context.raft().commitIndex();
+    }
+
+    @Override
+    public boolean advance(EntryFrame frame) {
+        long index = frame.lastIndex() + 1;
+        int offset = frame.frameOffset() + frame.frameLength();
+        boolean isFound = readEnd == 0
+                ? context.raft().entryAt(index, frame)
+                : offset < readEnd && frame.wrap(frame.buffer(), offset).index() == index;
+        return isFound && frame.lastIndex() <= commitIndex();
     }
 
     /**
@@ -271,7 +291,7 @@ final class Applier implements LoopPart {
             return false;
         }
         while (service.remaining() > 0) {
-            ResultBlock results = machine.next(entry, quota, share);
+            ResultBlock results = machine.next(entry, quota, share, this);
             appliedIndex += results.count();
             quota -= results.count();
             answer(results);

@@ -108,7 +108,6 @@ public final class GuardedStateMachine {
         } finally {
             interrupts.putAside();
         }
-        preview.reset();
         session = null;
         isRepeated = false;
         isGuarded = Guards.isGuarded(entry.orderRaw()) && service.sessionsHave(Features.STRICT_ORDER);
@@ -157,10 +156,11 @@ public final class GuardedStateMachine {
     /**
      * Applies the next commands of the entry that has begun: one, and more up to {@code most} while the turn has time.
      *
+     * @param following may be previewed, also up to {@code most} commands
      * @return their results, valid until the next call
      * @throws StateMachineException when a command could not be applied: the node must not go on
      */
-    public ResultBlock next(EntryFrame entry, int most, TimeBudget budget) {
+    public ResultBlock next(EntryFrame entry, int most, TimeBudget budget, CommittedEntries following) {
         int done = entry.indexCount() - service.remaining();
         long number = CommandNumber.number(entry.sequence()) + done;
         if (session != null && isRepeated) {
@@ -168,7 +168,7 @@ public final class GuardedStateMachine {
             block.at(block.index(), block.term(), done > 0);
             resultLimit.applyToRetained(block);
         } else if (entry.isOnce() || entry.isCommand()) {
-            int count = apply(entry, done, most, budget);
+            int count = apply(entry, done, most, budget, following);
             hasApplied = true;
             digestCoversCommands = true;
             if (service.digest != null) {
@@ -239,18 +239,20 @@ public final class GuardedStateMachine {
     }
 
     /** The only loop that a replica runs for each command. @return how many it applied */
-    private int apply(EntryFrame entry, int done, int most, TimeBudget budget) {
+    private int apply(EntryFrame entry, int done, int most, TimeBudget budget, CommittedEntries following) {
         commands.wrap(entry);
         for (int i = 0; i < done; i++) {
             commands.next();
         }
         results.resetForCommands();
         int limit = Math.min(most, service.remaining());
+        long first = entry.index() + done;
+        long previewEnd = Math.min(first + most - 1, Math.max(entry.lastIndex(), following.commitIndex()));
         int count = 0;
         try {
             do {
-                if (preview.isDue(limit - count)) {
-                    preview.show(service.stateMachine(), limit - count);
+                if (first + count < previewEnd && preview.isDue(first + count)) {
+                    preview.show(service.stateMachine(), entry, following, previewEnd);
                     interrupts.putAside();
                 }
                 commands.next();
@@ -371,12 +373,16 @@ public final class GuardedStateMachine {
 
         @Override
         public long session() {
-            return session == null ? commands.session() : session.publicId;
+            Session sender = session;
+            if (preview.laterEntry() instanceof EntryFrame later) {
+                sender = later.isOnce() ? service.findSession(later.session()) : null;
+            }
+            return sender == null ? commands.session() : sender.publicId;
         }
 
         @Override
         public @Nullable Identity caller() {
-            return caller;
+            return preview.laterEntry() instanceof EntryFrame later ? service.callerOf(later) : caller;
         }
 
         @Override

@@ -66,7 +66,8 @@ public final class OfflineApplier {
             index = Math.min(entry.lastIndex(), toIndex);
             return null;
         }
-        ResultBlock results = machine.next(entry, (int) Math.min(toIndex - index, Integer.MAX_VALUE), unlimited);
+        ResultBlock results = machine.next(
+                entry, (int) Math.min(toIndex - index, Integer.MAX_VALUE), unlimited, CommittedEntries.NONE);
         index += results.count();
         return results;
     }

@@ -5,18 +5,21 @@ import io.balsa.api.StateMachine;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.CommandBatch;
+import io.balsa.spi.EntryFrame;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a state machine the next commands of a batch, each at most once. It never looks beyond the entry, so no timer, session event or
- * change of the schema lies between a command's preview and its turn. Loop thread.
+ * Shows a state machine the next committed commands, each at most once. It stops at an entry without commands, so the schema, the version and
+ * the callers are the same at a command's preview and at its turn. Loop thread.
  */
-final class Preview implements Iterator<Command> {
+final class Preview {
     /** Enough for their cache misses to overlap, and so few that what they load stays in the cache. */
     static final int MAX_COMMANDS = 32;
+    /** Of the later entries in one preview. Decoding many long commands at once would hold up the loop, and gain nothing. */
+    static final int MAX_LATER_BYTES = 64 * 1024;
 
     private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
 
@@ -24,13 +27,8 @@ final class Preview implements Iterator<Command> {
     private final UnsafeBuffer payload;
     private final Command command;
 
-    /** Where the batch was before a preview. Null while the loop is idle. */
-    private @Nullable CommandBatch start;
-
-    /** Commands that were offered and are not applied yet. */
-    private int ahead;
-    /** Commands that the state machine may still take in this call. */
-    private short left;
+    /** Null while the loop is idle. */
+    private @Nullable Window window;
 
     private boolean hasFailed;
 
@@ -41,36 +39,36 @@ final class Preview implements Iterator<Command> {
         this.command = command;
     }
 
-    /** An entry begins. */
-    void reset() {
-        ahead = 0;
+    /** Whether the command at this index was not in the last preview. The repair of a replica may go back in the log. */
+    boolean isDue(long index) {
+        return window == null || index > window.lastIndex || index < window.firstIndex;
     }
 
-    /** Called once before each command is applied. @param remaining commands that may be applied now, this one included */
-    boolean isDue(int remaining) {
-        return --ahead < 0 && remaining > 1;
-    }
-
-    /** Offers the commands after the present position of the batch, and then returns to it. */
-    void show(StateMachine stateMachine, int remaining) {
-        left = (short) Math.min(remaining, MAX_COMMANDS);
-        ahead = left - 1;
-        CommandBatch position = start == null ? new CommandBatch() : start;
-        start = position;
-        position.moveTo(commands);
+    /** Offers the commands after the present position in the entry, but none beyond {@code toIndex}, and then returns to that position. */
+    void show(StateMachine stateMachine, EntryFrame entry, CommittedEntries following, long toIndex) {
+        Window shown = window == null ? new Window() : window;
+        window = shown;
+        boolean hasSeveral = shown.open(entry, following, toIndex);
         try {
-            stateMachine.preview(this);
+            if (hasSeveral) {
+                stateMachine.preview(shown);
+            }
         } catch (Throwable e) {
             ProcessErrors.rethrow(e);
             logOnce(e);
         } finally {
-            left = 0;
-            commands.moveTo(position);
+            shown.close();
         }
     }
 
+    /** The entry of the command that is being shown, if that entry has not begun yet. */
+    @Nullable
+    EntryFrame laterEntry() {
+        return window != null && window.isInLater ? window.later : null;
+    }
+
     void releaseBuffers() {
-        start = null;
+        window = null;
     }
 
     private void logOnce(Throwable failure) {
@@ -84,19 +82,73 @@ final class Preview implements Iterator<Command> {
         }
     }
 
-    @Override
-    public boolean hasNext() {
-        return left > 0;
-    }
+    /** Reads later entries only on demand, so that a state machine without previews does not pay for them. */
+    private final class Window implements Iterator<Command> {
+        private final CommandBatch start = new CommandBatch();
+        private final EntryFrame later = new EntryFrame();
+        /** Apart from {@link #later}, because a command stays valid during {@link #hasNext}. */
+        private final EntryFrame peeked = new EntryFrame();
 
-    @Override
-    public Command next() {
-        if (left == 0) {
-            throw new NoSuchElementException();
+        private CommittedEntries following = CommittedEntries.NONE;
+        private long firstIndex;
+        private long lastIndex;
+        private int laterBytes;
+        private boolean isOpen;
+        private boolean isInLater;
+
+        /** @return whether it has more than one command */
+        boolean open(EntryFrame entry, CommittedEntries entries, long toIndex) {
+            start.moveTo(commands);
+            peeked.wrap(entry.buffer(), entry.frameOffset());
+            following = entries;
+            firstIndex = commands.index() + 1;
+            lastIndex = Math.min(toIndex, firstIndex + MAX_COMMANDS - 1);
+            laterBytes = 0;
+            isOpen = true;
+            return hasCommandAfter(firstIndex);
         }
-        left--;
-        commands.next();
-        payload.wrap(commands.buffer(), commands.offset(), commands.length());
-        return command;
+
+        void close() {
+            isOpen = false;
+            isInLater = false;
+            commands.moveTo(start);
+        }
+
+        private boolean hasCommandAfter(long index) {
+            return index < lastIndex && (index < peeked.lastIndex() || peekAfter(index));
+        }
+
+        private boolean peekAfter(long index) {
+            if (following.advance(peeked)
+                    && (peeked.isOnce() || peeked.isCommand())
+                    && peeked.length() <= MAX_LATER_BYTES - laterBytes) {
+                laterBytes += peeked.length();
+                return true;
+            }
+            lastIndex = index;
+            return false;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return isOpen && hasCommandAfter(commands.index());
+        }
+
+        @Override
+        public Command next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            if (!commands.next()) {
+                enterPeeked();
+            }
+            payload.wrap(commands.buffer(), commands.offset(), commands.length());
+            return command;
+        }
+
+        private void enterPeeked() {
+            isInLater = true;
+            commands.wrap(later.wrap(peeked.buffer(), peeked.frameOffset())).next();
+        }
     }
 }

@@ -148,13 +148,13 @@ class BatchApplyTest {
     void betweenTheBlocksOfABatchAReadMaySeeTheStateAndASnapshotMayNot() {
         EntryFrame entry = log.once(session, 1, 1, List.of("a", "b", "c"));
         log.machine.begin(entry);
-        ResultBlock first = log.machine.next(entry, 2, log.budget);
+        ResultBlock first = log.machine.next(entry, 2, log.budget, log.following);
         assertThat(LogFixture.describe(first)).containsExactly("3/1 a", "4/1 b");
         assertThat(first.isContinuation()).isFalse();
         assertThat(log.service.isReadable()).isTrue();
         assertThat(log.service.isBetweenEntries()).isFalse();
 
-        ResultBlock second = log.machine.next(entry, 2, log.budget);
+        ResultBlock second = log.machine.next(entry, 2, log.budget, log.following);
 
         assertThat(LogFixture.describe(second)).containsExactly("5/1 c");
         assertThat(second.isContinuation()).isTrue();
@@ -167,7 +167,7 @@ class BatchApplyTest {
         List<String> results = ahead.applyOnce(session, 1, 1, "a", "b", "c");
         EntryFrame entry = log.once(session, 1, 1, List.of("a", "b", "c"));
         log.machine.begin(entry);
-        log.machine.next(entry, 1, log.budget);
+        log.machine.next(entry, 1, log.budget, log.following);
 
         log.restore(ahead);
 
@@ -193,7 +193,9 @@ class BatchApplyTest {
         log.machine.begin(entry);
         List<Integer> counts = new ArrayList<>();
         while (log.service.remaining() > 0) {
-            counts.add(log.machine.next(entry, Integer.MAX_VALUE, log.budget).count());
+            counts.add(log.machine
+                    .next(entry, Integer.MAX_VALUE, log.budget, log.following)
+                    .count());
         }
 
         assertThat(counts).containsExactly(24, 24, 12);

@@ -42,6 +42,8 @@ final class LogFixture {
     /** Most commands in one block of results. */
     int blockCommands = Integer.MAX_VALUE;
 
+    CommittedEntries following = CommittedEntries.NONE;
+
     LogFixture(Service service) {
         this(service, MAX_RESULT_LENGTH);
     }
@@ -82,7 +84,7 @@ final class LogFixture {
         Reason refusal = machine.begin(entry);
         List<String> results = new ArrayList<>();
         while (service.remaining() > 0) {
-            results.addAll(describe(machine.next(entry, blockCommands, budget)));
+            results.addAll(describe(machine.next(entry, blockCommands, budget, following)));
         }
         return refusal == null ? results : List.of(refusal.name());
     }
@@ -116,7 +118,7 @@ final class LogFixture {
     Outcome settle(long session, long number) {
         EntryFrame entry = change(SessionChange.SETTLE, session, number);
         machine.begin(entry);
-        ResultBlock answer = machine.next(entry, 1, budget);
+        ResultBlock answer = machine.next(entry, 1, budget, following);
         return SettledCommand.read(answer.buffer(), answer.offset(), answer.length());
     }
 

@@ -7,8 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.CapturedLog;
 import io.balsa.api.Command;
+import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
+import io.balsa.codec.EntryType;
+import io.balsa.internal.wire.CallerCodec;
 import io.balsa.spi.EntryFrame;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -17,6 +20,7 @@ import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Which commands a state machine sees before it applies them, and that nothing it does there changes what is applied. */
@@ -25,6 +29,7 @@ class PreviewTest {
 
     private final List<List<String>> previews = new ArrayList<>();
     private final List<String> applied = new ArrayList<>();
+    private final List<String> origins = new ArrayList<>();
     private Consumer<Iterator<Command>> onPreview = commands -> {
         List<String> seen = new ArrayList<>();
         commands.forEachRemaining(command -> seen.add(describe(command)));
@@ -41,6 +46,7 @@ class PreviewTest {
         @Override
         public void apply(Command command, ResultWriter result) {
             applied.add(describe(command));
+            origins.add(originOf(command));
             result.putBytes(command.buffer(), command.offset(), command.length());
         }
 
@@ -71,6 +77,106 @@ class PreviewTest {
         assertThat(previews.stream().flatMap(List::stream).toList())
                 .isEqualTo(applied)
                 .isEqualTo(results);
+    }
+
+    private void commitTogether(List<EntryFrame> entries) {
+        commitUpTo(entries.getLast().lastIndex(), entries);
+    }
+
+    private void commitUpTo(long index, List<EntryFrame> entries) {
+        log.following = new CommittedEntries() {
+            @Override
+            public long commitIndex() {
+                return index;
+            }
+
+            @Override
+            public boolean advance(EntryFrame frame) {
+                EntryFrame next = entries.stream()
+                        .filter(each -> each.index() > frame.index())
+                        .findFirst()
+                        .orElseThrow();
+                frame.wrap(next.buffer(), next.frameOffset());
+                return true;
+            }
+        };
+        entries.stream().filter(entry -> entry.index() <= index).forEach(log::apply);
+    }
+
+    private EntryFrame noOp() {
+        return log.entry(EntryType.NO_OP, 0, 0, new UnsafeBuffer(new byte[0]));
+    }
+
+    @Test
+    void aWindowSpansEntries() {
+        commitTogether(List.of(batch(1, 1), batch(2, 1), batch(3, WINDOW), batch(WINDOW + 3, 1)));
+
+        assertThat(previews).containsExactly(applied.subList(0, WINDOW), applied.subList(WINDOW, WINDOW + 3));
+    }
+
+    @Test
+    void aWindowEndsAtAnEntryWithoutCommands() {
+        commitTogether(List.of(batch(1, 1), batch(2, 1), noOp(), batch(3, 1), noOp(), batch(4, 3), noOp()));
+
+        assertThat(previews).containsExactly(applied.subList(0, 2), applied.subList(3, 6));
+    }
+
+    @Test
+    void aWindowEndsAtTheCommitIndex() {
+        commitUpTo(4, List.of(batch(1, 1), batch(2, 1), batch(3, 1)));
+
+        assertThat(previews).containsExactly(List.of("3/1 ", "4/1 "));
+    }
+
+    @Test
+    void aWindowHasFewLongCommands() {
+        List<String> command = List.of("c".repeat(Preview.MAX_LATER_BYTES / 3));
+        commitTogether(IntStream.rangeClosed(1, 6)
+                .mapToObj(i -> log.once(session, i, i, command))
+                .toList());
+
+        assertThat(previews).map(List::size).containsExactly(4, 2);
+    }
+
+    @Test
+    void aRetryInAWindowIsNotAppliedAgain() {
+        commitTogether(List.of(batch(1, 2), batch(1, 2), batch(3, 1)));
+
+        assertThat(previews).map(List::size).containsExactly(5);
+        assertThat(applied).containsExactly("3/1 ", "4/1 x", "7/1 ");
+    }
+
+    @Test
+    void eachCommandHasItsOwnOriginUntilTheNextIsTaken() {
+        long other = log.openSession();
+        Identity caller = new Identity("teller", Identity.Role.WRITE);
+        log.apply(ofCaller(EntryType.CALLER, CallerCodec.encode(caller)));
+        List<String> shown = new ArrayList<>();
+        onPreview = commands -> {
+            for (boolean hasNext = true; hasNext; ) {
+                Command command = commands.next();
+                hasNext = commands.hasNext();
+                shown.add(originOf(command));
+            }
+        };
+
+        commitTogether(
+                List.of(batch(1, 1), log.once(other, 7, 7, List.of("a")), ofCaller(EntryType.COMMAND, new byte[1])));
+
+        assertThat(shown).isEqualTo(origins).containsExactly(session + " 1 null", other + " 7 null", "0 0 " + caller);
+    }
+
+    private EntryFrame ofCaller(EntryType type, byte[] payload) {
+        UnsafeBuffer bytes = new UnsafeBuffer(new byte[EntryFrame.frameLength(payload.length)]);
+        new EntryFrame.Writer()
+                .origin(0, 0, log.stamp)
+                .caller(1)
+                .write(bytes, 0, type, log.nextIndex++, log.term, new UnsafeBuffer(payload));
+        return new EntryFrame().wrap(bytes, 0);
+    }
+
+    private static String originOf(Command command) {
+        return command.session() + " " + command.sequence() + " " + command.caller();
     }
 
     @Test
