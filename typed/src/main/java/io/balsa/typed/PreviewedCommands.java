@@ -18,8 +18,8 @@ final class PreviewedCommands<C> {
     private final Consumer<C> prefetch;
     private final Hints hints = new Hints();
     private final long[] indexes = new long[CAPACITY];
-    private final @Nullable Object[] commands = new Object[CAPACITY];
 
+    private @Nullable Object[] commands = new Object[CAPACITY];
     private OwnSchema.@Nullable Stored schema;
     private int count;
     private int next;
@@ -32,6 +32,9 @@ final class PreviewedCommands<C> {
     /** Throws what a hint throws. The hints before it still count. */
     void preview(Iterator<Command> entries) {
         clear();
+        if (hints.renewsArrays()) {
+            commands = new Object[CAPACITY];
+        }
         schema = gate.inForce();
         while (count < CAPACITY && entries.hasNext()) {
             Command entry = entries.next();

@@ -13,6 +13,9 @@ public final class Hints {
     /** A table has cache misses worth overlapping from this multiple of {@link Tree#smallSize}. */
     private static final int LARGE = 8;
 
+    /** In previews. Far fewer than it takes the collector to promote an array. */
+    private static final int ARRAY_LIFE = 1024;
+
     private static final ThreadLocal<@Nullable Hints> RUNNING = new ThreadLocal<>();
 
     /** Spares a process without hints the thread local. Not volatile, because it matters only to a thread that has set it. */
@@ -21,6 +24,15 @@ public final class Hints {
     private final @Nullable Lookahead[] tables = new Lookahead[MAX_TABLES];
     private int count;
     private int command;
+    private int previews;
+
+    /**
+     * Whether arrays of references are due to be replaced, so that they stay in the young generation. G1 follows each store into an old array
+     * with a memory fence, which also keeps cache misses from overlapping.
+     */
+    public boolean renewsArrays() {
+        return previews == ARRAY_LIFE - 1;
+    }
 
     /** Until {@link #end}, this thread's tables take hints and refuse writes. Follows {@link #clear}. */
     public void begin() {
@@ -46,6 +58,7 @@ public final class Hints {
         for (int i = 0; i < count; i++) {
             table(i).descend();
         }
+        previews = (previews + 1) % ARRAY_LIFE;
     }
 
     /** Forgets the keys and their tables. */

@@ -25,9 +25,9 @@ final class Lookahead {
     /** In the end, the result of the search for a number. For another key, the number of rows with a lower head. */
     private final int[] rows = new int[CAPACITY];
     /** Only during a descent, like the leaves. */
-    private final @Nullable Branch[] parents = new Branch[CAPACITY];
+    private @Nullable Branch[] parents = new Branch[CAPACITY];
     /** Not arrays of bytes, because checking the class of a leaf would wait for it. */
-    private final @Nullable Object[] leaves = new Object[CAPACITY];
+    private @Nullable Object[] leaves = new Object[CAPACITY];
 
     private final int[] starts = new int[CAPACITY];
     private final int[] ends = new int[CAPACITY];
@@ -104,6 +104,10 @@ final class Lookahead {
     }
 
     void descend() {
+        if (hints.renewsArrays()) {
+            parents = new Branch[CAPACITY];
+            leaves = new Object[CAPACITY];
+        }
         Tree searched = Objects.requireNonNull(tree);
         Layout layout = searched.layout;
         findParents(searched.root, layout.hasNumericKeys);
