@@ -2,30 +2,42 @@ package io.balsa.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.harness.Program;
+import io.balsa.server.cli.Operator;
 import io.balsa.server.cluster.LocalCluster;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
-/** One rolling upgrade of three members, under load from a client of each build. */
+/** One rolling upgrade of three members, with a rollback under a hold, under load from a client of each build. */
 final class Rollout {
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final int SIGTERM_EXIT = 143;
-    /** Small segments, so that the log is compacted behind the snapshots. */
+    private static final Duration UPGRADE_WAIT = Duration.ofSeconds(2);
+    private static final String RAISED = "cluster version " + MessageHeaderEncoder.SCHEMA_VERSION + "\n";
+    private static final String NOT_RAISED = "it rises to";
+
+    /** Small segments, so that the log is compacted behind the snapshots. Idle loops sleep, because many share a processor. */
     private static final String SETTINGS = """
-        balsa.raft { election-timeout = 2s, journal-stall-limit = 30s }
+        balsa.raft { election-timeout = 2s, journal-stall-limit = 30s, upgrade-wait = %ds }
+        balsa.loop { idle-spins = 0, park-min = 2ms, park-max = 10ms }
         balsa.transport.handshakes.timeout = 10s
         balsa.limits { max-command-length = 16KiB, submit-timeout = 120s }
         balsa.journal { segment-size = 256KiB, max-record-length = 64KiB, prepare-ahead = 64KiB, prepare-limit = 256KiB }
         balsa.journal { pool-size = 256KiB, reserve-size = 4MiB }
         balsa.host { retained-bytes = 256KiB, read-bytes = 64KiB }
-        """;
+        """.formatted(UPGRADE_WAIT.toSeconds());
 
     private final Build old;
     private final Build current;
@@ -41,7 +53,7 @@ final class Rollout {
         this.old = old;
         this.current = current;
         this.isSecure = isSecure;
-        hostGroups = isOfHosts ? List.of("a", "b", "c") : List.of();
+        hostGroups = isOfHosts ? List.of("a", "b") : List.of();
         groups = isOfHosts ? hostGroups : List.of(TicketClient.NO_GROUP);
         files = LocalCluster.create("upgrade", IDS.size(), SETTINGS, List.of(), isSecure);
     }
@@ -50,12 +62,16 @@ final class Rollout {
     String run() throws IOException, InterruptedException {
         try {
             start();
-            replace(1, current, "upgrading member 1");
-            replace(2, current, "upgrading member 2");
+            step = "holding the upgrade on the old cluster";
+            groups.forEach(group -> assertThat(ask(member(1), "hold " + group)).isEqualTo("true"));
+            for (int id : IDS) {
+                replace(id, current, "upgrading member " + id);
+            }
+            checkHold();
             replace(1, old, "rolling member 1 back");
             replace(1, current, "upgrading member 1 again");
-            replace(3, current, "upgrading member 3");
-            replace(2, current, "restarting member 2 of the upgraded cluster");
+            release();
+            rollBackTooLate();
             step = "comparing the replicas";
             return "ok, %d commands applied once on every replica".formatted(checkReplicas());
         } catch (AssertionError | RuntimeException e) {
@@ -101,19 +117,76 @@ final class Rollout {
     /** The other build starts from a snapshot and a log of this one, and then leads. */
     private void replace(int id, Build build, String what) throws IOException {
         step = what;
+        groups.forEach(group -> ask(member(id), "snapshot " + group));
+        stop(id);
+        startAndLead(id, build);
+    }
+
+    private void stop(int id) throws IOException {
         Program leaving = member(id);
-        groups.forEach(group -> ask(leaving, "snapshot " + group));
         awaitProgress();
         checkDivergence(id);
         // Process.destroy would also close its input.
         leaving.process().toHandle().destroy();
         leaving.assertExit(SIGTERM_EXIT);
         keepLog("node" + id, leaving);
+    }
+
+    private void startAndLead(int id, Build build) {
         start(id, build);
         awaitProgress();
         awaitCaughtUp(id);
         groups.forEach(group -> ask(member(id), "lead " + group));
         awaitProgress();
+    }
+
+    private void checkHold() {
+        step = "checking that the hold keeps the version";
+        await().during(UPGRADE_WAIT.multipliedBy(3))
+                .untilAsserted(
+                        () -> assertThat(operate("status")).contains(NOT_RAISED).doesNotContain(RAISED));
+    }
+
+    private void release() {
+        step = "releasing the hold";
+        operate("upgrade", "release");
+        await().untilAsserted(
+                        () -> assertThat(operate("status")).contains(RAISED).doesNotContain(NOT_RAISED));
+    }
+
+    /** The old build stops at the entry that raised the version, or is refused. It leaves the data intact. */
+    private void rollBackTooLate() throws IOException, InterruptedException {
+        step = "starting the old build after the version was raised";
+        stop(2);
+        start(2, old);
+        await().until(() -> member(2).output().contains("Unknown value")
+                || member(1).output().contains("refuses node 2: it has wire version"));
+        member(2).kill();
+        keepLog("node2", member(2));
+        step = "restarting member 2 of the upgraded cluster";
+        startAndLead(2, current);
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await()
+                .atMost(TicketMember.TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .dontCatchUncaughtExceptions();
+    }
+
+    /** Runs a command of this build's tool, and returns its output. */
+    private String operate(String... words) {
+        List<String> command = new ArrayList<>(List.of(words));
+        command.addAll(List.of("--config", files.folder().resolve("node1.conf").toString()));
+        if (isSecure) {
+            Path admin = files.folder().resolve("certs/admin");
+            command.addAll(List.of("--cert", admin + ".pem", "--key", admin + ".key"));
+        }
+        StringWriter out = new StringWriter();
+        assertThat(Operator.execute(out, command.toArray(String[]::new)))
+                .as(out::toString)
+                .isZero();
+        return out.toString();
     }
 
     /** A member answers a linearizable read only when it has applied all that was committed. */

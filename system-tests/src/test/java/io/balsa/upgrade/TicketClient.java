@@ -25,8 +25,8 @@ final class TicketClient {
     static final String NO_GROUP = "-";
 
     private static final int IN_FLIGHT = 8;
-    private static final int PROGRESS = 3 * IN_FLIGHT;
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final int PROGRESS = 2 * IN_FLIGHT;
+    private static final Duration PAUSE = Duration.ofMillis(200);
     /** Short, so that some outcomes have to be asked for. */
     private static final Duration CALL_TIMEOUT = Duration.ofMillis(500);
 

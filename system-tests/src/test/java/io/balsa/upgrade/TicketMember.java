@@ -33,6 +33,7 @@ final class TicketMember {
                             .client(node)
                             .queryAndWait(words[2], TIMEOUT)
                             .result();
+                case "hold" -> node.holdUpgrade(TIMEOUT).join().isDone();
                 case "lead" -> lead(node);
                 case "snapshot" -> node.takeSnapshot(TIMEOUT).join();
                 case "divergence" -> awaitComparison(node);

@@ -53,7 +53,7 @@ class PowerFailureTest {
     @CsvSource({"1, 2, 3", "1, 3, 2", "2, 1, 3", "2, 3, 1", "3, 1, 2", "3, 2, 1"})
     void theLiveClientKeepsItsSessionAndAKilledOneLosesIt(int first, int second, int third) throws Exception {
         ProgramCluster cluster = new ProgramCluster("power", 3, "balsa.raft.election-timeout = 2s")
-                .startAll(List.of(), SessionsMember.class, false);
+                .startAll(List.of(), SessionsMember.class);
         Program killed = Program.java(Client.class, cluster.file(1)).started();
         try (RaftClient live = cluster.client()
                 .sessionTimeout(SESSION_TIMEOUT)

@@ -1,6 +1,5 @@
 package io.balsa.server.embedded;
 
-import io.balsa.RaftHost;
 import io.balsa.RaftNode;
 import io.balsa.api.Command;
 import io.balsa.api.Identity;
@@ -20,7 +19,7 @@ import java.util.TreeSet;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A node or host in its own process, which counts its commands and knows its open sessions. It runs on 0.5.0 too. */
+/** A node in its own process, which counts its commands and knows its open sessions. */
 final class SessionsMember {
     private SessionsMember() {}
 
@@ -78,20 +77,14 @@ final class SessionsMember {
         }
     }
 
-    /** @param args the configuration file, and whether this is a host */
+    /** @param args the configuration file */
     public static void main(String[] args) throws Exception {
         BalsaConfig config = BalsaConfig.load(Path.of(args[0]));
-        try (AutoCloseable _ = Boolean.parseBoolean(args[1])
-                ? RaftHost.builder(config)
-                        .journal(ChronicleJournal::open)
-                        .transport(AeronTransport::open)
-                        .stateMachines(_ -> new Count())
-                        .start()
-                : RaftNode.builder(config)
-                        .journal(ChronicleJournal::open)
-                        .transport(AeronTransport::open)
-                        .stateMachine(new Count())
-                        .start()) {
+        try (AutoCloseable _ = RaftNode.builder(config)
+                .journal(ChronicleJournal::open)
+                .transport(AeronTransport::open)
+                .stateMachine(new Count())
+                .start()) {
             System.out.println("started");
             // The input ends with the test's process.
             System.in.readAllBytes();
