@@ -35,6 +35,12 @@ public final class TimeBudget {
         beganNs = beganNs == 0 ? clock.elapsedNs() : beganNs;
     }
 
+    /** The piece that has begun says nothing about the cost of the next ones, so the clock is read as often as at the beginning. */
+    public void onTrivialPiece() {
+        begun = 1;
+        nextLook = 1;
+    }
+
     /**
      * Whether one piece more may begin; the first always may. The clock is read after 1, 2, 4, 8 pieces and so on: slow ones are noticed
      * at once, and quick ones hardly pay for it.

@@ -326,6 +326,8 @@ final class Applier implements LoopPart, CommittedEntries {
         Reason refusal = machine.begin(entry);
         if (refusal != null || machine.isRepeated()) {
             service.feed().skip(entry);
+            // After a failover, many retries that cost nothing precede the new commands.
+            share.onTrivialPiece();
         } else if (entry.isCommand() || entry.isOnce()) {
             service.feed().onCommands(entry);
         }
