@@ -12,6 +12,7 @@ import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.nemesis.Parameter;
 import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.nemesis.Stage;
+import io.balsa.simulator.run.ConstantConditions;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
 import io.balsa.simulator.run.SlowMembers;
@@ -97,6 +98,10 @@ public final class PlanOnHosts {
             if (plan.parameters().get(Parameter.SLOWNESS) != 0
                     && (judge.isEmpty() || judge.equals(SlowMembers.JUDGE))) {
                 recoveryHash ^= SlowHosts.play(plan, log, tally.judgements());
+            }
+            if (plan.parameters().get(Parameter.SLOWNESS) != 0
+                    && (judge.isEmpty() || ConstantConditions.JUDGES.contains(judge))) {
+                recoveryHash ^= SlowHosts.playConstantConditions(plan, log, tally.judgements());
             }
         } catch (RuntimeException | AssertionError e) {
             failure = Run.failureOf(e);

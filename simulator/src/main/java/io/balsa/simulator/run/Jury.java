@@ -34,6 +34,7 @@ public final class Jury {
                 OneHistory.NAME,
                 SurvivorTruth.NAME,
                 MajorityServes.NAME,
+                LeadSettles.NAME,
                 FeedTruth.NAME,
                 ReplayTruth.NAME,
                 VersionAgreed.NAME,

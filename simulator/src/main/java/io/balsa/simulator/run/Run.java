@@ -119,6 +119,10 @@ public final class Run {
                 if (plan.parameters().get(Parameter.UPGRADE) != 0) {
                     mistakeHash ^= ReleaseUpgrade.play(plan, jury, onAnother);
                 }
+                if (plan.parameters().get(Parameter.SLOWNESS) != 0
+                        && ConstantConditions.JUDGES.stream().anyMatch(jury::includes)) {
+                    mistakeHash ^= ConstantConditions.playOnNodes(plan, onAnother);
+                }
             } catch (RuntimeException | AssertionError e) {
                 failure = failureOf(e);
             }

@@ -23,6 +23,7 @@ import io.balsa.simulator.nemesis.Parameters;
 import io.balsa.simulator.nemesis.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -78,25 +79,39 @@ public final class SlowMembers {
     /** Of the cluster on which it is played. Its first member has a higher priority in half of the plans. */
     public static SimulationOptions options(Plan plan) {
         Chance chance = new Chance(plan.seed()).branch(BRANCH);
+        long priorityDelayNs =
+                Parameters.SIMPLEST.options().node().raft().changes().priorityDelayNs();
+        int[] priorities = new int[chance.happens(0.75) ? 3 : 5];
+        Arrays.fill(priorities, Member.DEFAULT_PRIORITY);
+        priorities[0] += chance.below(2);
+        return options(ELECTION_NS, priorityDelayNs, priorities);
+    }
+
+    /** @param priorities one for each member. Hosts ignore them, and prefer the first */
+    public static SimulationOptions options(long electionNs, long priorityDelayNs, int... priorities) {
         SimulationOptions options = Parameters.SIMPLEST
-                .with(Parameter.NODES, chance.happens(0.75) ? 3 : 5)
+                .with(Parameter.NODES, priorities.length)
                 .with(Parameter.SNAPSHOT_LOG_BYTES, NO_SNAPSHOT_BYTES)
                 .with(Parameter.SEGMENT_BYTES, 262_144)
                 .with(Parameter.SESSIONS, 1)
                 .options();
-        List<Member> members = new ArrayList<>(options.members().all());
-        Member first = members.getFirst();
-        members.set(0, new Member(first.id(), first.address(), first.priority() + chance.below(2)));
+        List<Member> members = options.members().all().stream()
+                .map(member -> new Member(member.id(), member.address(), priorities[member.id() - 1]))
+                .toList();
         RaftConfig usual = options.node().raft();
         RaftConfig.Changes changes = new RaftConfig.Changes(
                 usual.changes().learnerTimeoutNs(),
                 usual.changes().learnerSilenceNs(),
-                usual.changes().priorityDelayNs(),
+                priorityDelayNs,
                 usual.changes().learnerStartNs(),
                 RaftConfig.Changes.USUAL.slowDiskNs(),
                 usual.changes().bootstrapWaitNs());
         return options.members(Membership.of(members))
-                .node(options.node().raft(usual.toBuilder().changes(changes).build()));
+                .node(options.node()
+                        .raft(usual.toBuilder()
+                                .electionTimeoutNs(electionNs)
+                                .changes(changes)
+                                .build()));
     }
 
     /** Plays it on nodes. @return the trace hash */

@@ -1,5 +1,6 @@
 package io.balsa.simulator.hosts;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.balsa.simulator.nemesis.Plan;
@@ -24,6 +25,14 @@ class SlowHostsTest {
     @MethodSource("seeds")
     void servesWhileDisksAreSlow(int seed) {
         assertThatNoException().isThrownBy(() -> play("seed=" + seed + " slowness=2"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void theLeadSettlesUnderConstantConditions(int seed) {
+        Judgements judgements = new Judgements();
+        SlowHosts.playConstantConditions(Plan.parse("seed=" + seed), null, judgements);
+        assertThat(judgements.of("LeadSettles").judged()).isPositive();
     }
 
     private static void play(String plan) {

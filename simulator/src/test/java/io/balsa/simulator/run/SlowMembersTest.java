@@ -1,8 +1,12 @@
 package io.balsa.simulator.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.balsa.simulator.Simulation;
 import io.balsa.simulator.nemesis.Plan;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +27,14 @@ class SlowMembersTest {
     @MethodSource("seeds")
     void servesWhileDisksAreSlow(int seed) {
         assertThatNoException().isThrownBy(() -> play("seed=" + seed + " slowness=2"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void theLeadSettlesUnderConstantConditions(int seed) {
+        List<Simulation> played = new ArrayList<>();
+        ConstantConditions.playOnNodes(Plan.parse("seed=" + seed), played::add);
+        assertThat(played.getFirst().judgements.of(LeadSettles.NAME).judged()).isPositive();
     }
 
     private static void play(String plan) {

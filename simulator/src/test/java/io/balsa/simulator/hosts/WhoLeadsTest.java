@@ -1,0 +1,171 @@
+package io.balsa.simulator.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.config.RaftConfig;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.Operation;
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.SimulationOptions;
+import io.balsa.simulator.run.ConstantConditions;
+import io.balsa.simulator.run.ConstantConditions.Change;
+import io.balsa.simulator.run.ConstantConditions.Report;
+import io.balsa.simulator.run.SlowMembers;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Where the lead settles under constant conditions, on nodes and on hosts. Member 1 is preferred, and leads at first. */
+class WhoLeadsTest {
+    private static final long MS = HostCluster.MS;
+    private static final long SECOND = HostCluster.SECOND;
+
+    private Simulation simulation = new Simulation(1);
+
+    enum Cluster {
+        THREE_NODES(3, false),
+        FIVE_NODES(5, false),
+        THREE_HOSTS(3, true),
+        FIVE_HOSTS(5, true),
+        /** The second host is drained. */
+        DRAINED_HOST(3, true);
+
+        final int size;
+        final boolean isHosted;
+
+        Cluster(int size, boolean isHosted) {
+            this.size = size;
+            this.isHosted = isHosted;
+        }
+    }
+
+    @AfterEach
+    void close() {
+        simulation.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLeaderWithASlowDiskStaysWhileEveryMajorityNeedsIt(Cluster cluster) {
+        ConstantConditions conditions = start(cluster);
+        simulation.nodes().stream().skip(cluster.size / 2 + 1).forEach(Node::crash);
+        conditions.slowDisk(simulation.node(1), 2_500 * MS);
+
+        Report report = conditions.hold(30 * SECOND, SECOND);
+
+        assertThat(report.changes()).isEmpty();
+        assertThat(countSlowerThan(6 * SECOND, report)).isZero();
+    }
+
+    /** A host keeps its leaderships up to the stall limit. */
+    @ParameterizedTest
+    @CsvSource({
+        "THREE_NODES, 700, 2000",
+        "FIVE_NODES, 700, 2000",
+        "THREE_NODES, 2500, 500",
+        "THREE_HOSTS, 2500, 2000",
+        "DRAINED_HOST, 2500, 500"
+    })
+    void aPreferredMemberWithASlowDiskDoesNotGetTheLeadBack(Cluster cluster, long syncMs, long electionMs) {
+        ConstantConditions conditions = start(cluster, electionMs * MS);
+        conditions.slowDisk(simulation.node(1), syncMs * MS);
+
+        Report report = conditions.hold(60 * SECOND, 250 * MS);
+
+        assertThat(report.changes()).extracting(Change::leader).isNotEmpty().doesNotContain(1);
+        assertThat(countSlowerThan((syncMs + 3 * electionMs) * MS, report)).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FIVE_NODES", "FIVE_HOSTS"})
+    void aFasterMajorityTakesOverBesideADeadMember(Cluster cluster) {
+        ConstantConditions conditions = start(cluster);
+        simulation.node(5).crash();
+        conditions.slowDisk(simulation.node(1), 2_500 * MS);
+
+        Report report = conditions.hold(30 * SECOND, 500 * MS);
+
+        assertThat(report.changes()).extracting(Change::leader).hasSize(1).doesNotContain(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THREE_NODES", "THREE_HOSTS", "DRAINED_HOST"})
+    void aPreferredMemberWithAFullDiskDoesNotGetTheLeadBack(Cluster cluster) {
+        ConstantConditions conditions = start(cluster);
+        conditions.fillDisk(simulation.node(1));
+
+        Report report = conditions.hold(40 * SECOND, 500 * MS);
+
+        assertThat(report.changes()).extracting(Change::leader).hasSize(1).doesNotContain(1);
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @EnumSource(names = "FIVE_HOSTS", mode = EnumSource.Mode.EXCLUDE)
+    void aPreferredMemberThatIsSlowerAsTheLeaderIsTriedEverMoreRarely(Cluster cluster) {
+        ConstantConditions conditions = start(cluster);
+        conditions.slowAsLeader(simulation.node(1), 30 * MS, 60 * MS);
+
+        Report report = conditions.hold(600 * SECOND, 50 * MS);
+
+        List<Change> trials =
+                report.changes().stream().filter(change -> change.leader() == 1).toList();
+        assertThat(trials).hasSizeBetween(2, 6);
+        assertThat(IntStream.range(1, trials.size())
+                        .mapToObj(
+                                i -> trials.get(i).afterNs() - trials.get(i - 1).afterNs()))
+                .isSorted();
+        assertThat(countSlowerThan(SECOND, report)).isLessThan(400);
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @EnumSource(names = {"THREE_NODES", "THREE_HOSTS"})
+    void theLeadMovesEverMoreRarelyWhenAllMembersAreSlowerAsLeaders(Cluster cluster) {
+        ConstantConditions conditions = start(cluster);
+        simulation.nodes().forEach(node -> conditions.slowAsLeader(node, 60 * MS, 120 * MS));
+
+        Report report = conditions.hold(600 * SECOND, 100 * MS);
+
+        assertThat(report.changes())
+                .isNotEmpty()
+                .filteredOn(change -> change.afterNs() > 300 * SECOND)
+                .hasSizeLessThanOrEqualTo(2 * cluster.size);
+    }
+
+    private ConstantConditions start(Cluster cluster) {
+        return start(cluster, 500 * MS);
+    }
+
+    private ConstantConditions start(Cluster cluster, long electionNs) {
+        int[] priorities =
+                IntStream.range(0, cluster.size).map(i -> i == 0 ? 2 : 1).toArray();
+        SimulationOptions options =
+                SlowMembers.options(electionNs, RaftConfig.Changes.USUAL.priorityDelayNs(), priorities);
+        SlowHosts hosts = cluster.isHosted ? new SlowHosts(1, options, null) : null;
+        simulation.close();
+        simulation = hosts == null ? new Simulation(1, options) : hosts.simulation();
+        ConstantConditions conditions = new ConstantConditions(simulation);
+        if (hosts != null) {
+            hosts.start();
+            if (cluster == Cluster.DRAINED_HOST) {
+                hosts.drain(2);
+            }
+        }
+        assertThat(conditions.settle().id()).isEqualTo(1);
+        return conditions;
+    }
+
+    /** Waits for the writes, all of which must be applied. */
+    private long countSlowerThan(long limitNs, Report report) {
+        report.writes().forEach(simulation::await);
+        assertThat(report.writes()).allMatch(Operation::isApplied);
+        return report.writes().stream()
+                .filter(write -> write.endedNs() - write.invokedNs() > limitNs)
+                .count();
+    }
+}
