@@ -44,9 +44,7 @@ final class Leader extends Role {
     private @Nullable RoundPacer pacer;
 
     private long openingIndex;
-    private boolean isGoing;
     private boolean hasGivenTime;
-    private long unfencedAtNs;
     private @Nullable Quorum heardQuorum;
     private long quorumHeardNs;
     private long journalSeenNs;
@@ -84,7 +82,6 @@ final class Leader extends Role {
         journalSeenNs = state.nowNs();
         commitStalledNs = 0;
         hasGivenTime = false;
-        unfencedAtNs = state.nowNs();
         roles.present(RoleName.LEADER);
         return this;
     }
@@ -120,7 +117,6 @@ final class Leader extends Role {
         succession.endLeadership();
         state.log.release();
         pacer = null;
-        isGoing = false;
     }
 
     /** Index of the entry that opened this leadership. */
@@ -160,7 +156,7 @@ final class Leader extends Role {
     @Override
     Role onTick() {
         long nowNs = state.nowNs();
-        if (hasLeftCluster() || givesUpFenced(nowNs) || state.isPauseStalled) {
+        if (succession.isForcedOut()) {
             return roles.follower.stepDown(0);
         }
         space.onTick();
@@ -179,28 +175,6 @@ final class Leader extends Role {
         boolean maySucceed =
                 state.mayCampaign() && !state.isFenced && state.quorum().isVoter(state.nodeId);
         return maySucceed ? roles.candidate.succeed(state.nodeId) : follower;
-    }
-
-    /** A leader that is no member leads until that is committed (§6). Then it hands over, and goes, whoever follows. */
-    private boolean hasLeftCluster() {
-        boolean isRemoved =
-                !state.quorum().isVoter(state.nodeId) && state.configurations.index() <= state.commitIndex();
-        if (!isRemoved || transfer.isUnderWay()) {
-            return false;
-        }
-        boolean hasTried = isGoing;
-        isGoing = true;
-        return hasTried || transfer.begin(Transfer.ANYBODY) != null;
-    }
-
-    /** Rule 49: a fenced leader hands over. If two attempts fail, it steps down: the others may reach each other better than it does. */
-    private boolean givesUpFenced(long nowNs) {
-        if (!state.isFenced) {
-            unfencedAtNs = nowNs;
-        } else if (!transfer.isUnderWay()) {
-            transfer.begin(Transfer.ANYBODY);
-        }
-        return nowNs - unfencedAtNs > 2 * state.config.electionTimeoutNs();
     }
 
     /** When a majority was heard only rises while the configuration stays: as long as that is not long ago, nobody need count. */

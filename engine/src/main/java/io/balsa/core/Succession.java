@@ -1,5 +1,6 @@
 package io.balsa.core;
 
+import io.balsa.api.ClusterRefusal;
 import io.balsa.internal.membership.Quorum;
 import java.util.function.Predicate;
 
@@ -28,6 +29,7 @@ final class Succession {
     private boolean earnsPenalty;
     private long attemptedAtNs;
     private long fitSinceNs;
+    private long eligibleAtNs;
 
     Succession(RaftState state, ProgressTracker progress, Ranks ranks, Transfer transfer) {
         this.state = state;
@@ -38,6 +40,7 @@ final class Succession {
 
     void beginLeadership() {
         fitSinceNs = state.nowNs();
+        eligibleAtNs = state.nowNs();
         hasServed = false;
         earnsPenalty = false;
     }
@@ -46,6 +49,21 @@ final class Succession {
         if (earnsPenalty) {
             state.penalty.impose(state.nowNs());
         }
+    }
+
+    /**
+     * A leader that is fenced (Rule 49), or whose removal is committed (§6), hands over whatever the ranks are. If that fails it steps down: the
+     * others may reach each other better than it does.
+     */
+    boolean isForcedOut() {
+        boolean isRemoved =
+                !state.quorum().isVoter(state.nodeId) && state.configurations.index() <= state.commitIndex();
+        if (!isRemoved && !state.isFenced) {
+            eligibleAtNs = state.nowNs();
+            return state.isPauseStalled;
+        }
+        boolean isOverdue = state.nowNs() - eligibleAtNs > (isRemoved ? 1 : 2) * state.config.electionTimeoutNs();
+        return isOverdue || (transfer.begin(Transfer.ANYBODY) == ClusterRefusal.NO_SUCCESSOR && isRemoved);
     }
 
     /** Once a turn, before a transfer can time out. @return whether the leader steps down without a successor (Rule 16) */
