@@ -4,7 +4,7 @@ import io.balsa.codec.ApplyState;
 
 /**
  * Whether this member could serve (Rule 75). It is <em>ready</em> once it has applied what its leader has committed, and for as long as it applies
- * each commit index within {@code balsa.raft.max-apply-lag}. Probes, transfers and priorities all use this definition. Safety depends on none of it.
+ * each commit index within {@code balsa.raft.max-apply-lag}. Ranks and probes build on this. Safety depends on none of it.
  * Read by the loop thread.
  *
  * @hidden Internal, not part of the API.

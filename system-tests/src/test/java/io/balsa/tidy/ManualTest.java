@@ -28,8 +28,17 @@ class ManualTest {
     private static final Pattern KEY =
             Pattern.compile("(balsa|cluster|raft|limits|loop|journal|transport|driver|udp|links|server)(\\.[a-z-]+)+");
 
-    /** Names that look like classes but belong to systemd or to the simulator's reports. */
-    private static final Set<String> NOT_JAVA = Set.of("LimitNOFILE", "LimitMEMLOCK", "RemoveIPC", "Determinism");
+    /** Names that look like classes but belong to systemd, to containers or to the simulator's reports. */
+    private static final Set<String> NOT_JAVA = Set.of(
+            "LimitNOFILE",
+            "LimitMEMLOCK",
+            "RemoveIPC",
+            "Determinism",
+            "Containerfile",
+            "RollingUpdate",
+            "Parallel",
+            "MaxUnavailableStatefulSet",
+            "OnDelete");
 
     @Test
     void everyLinkLeadsToAPageAndASection() {
