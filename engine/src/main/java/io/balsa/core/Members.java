@@ -26,7 +26,7 @@ public final class Members implements RaftView.Configuration {
     public static final int ANYBODY = Transfer.ANYBODY;
 
     /** The note that keeps a promise not to vote across restarts (Rule 14). */
-    public static final String PLEDGE_NOTE = "pledge";
+    public static final String PLEDGE_NOTE = Pledge.NOTE;
 
     private final ReadmissionDecoder readmission = new ReadmissionDecoder();
     private final ReadmissionReplyDecoder reply = new ReadmissionReplyDecoder();

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * long an earlier life may have promised it for. Where there is none, a node that starts may vote at once.
  */
 final class Pledge {
-    static final String NOTE = Members.PLEDGE_NOTE;
+    static final String NOTE = "pledge";
     private static final String LENGTH = "withheld-ns";
 
     private final Journal journal;

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -86,12 +87,18 @@ final class HostReport {
             out.println(counts.entrySet().stream()
                     .map(entry -> String.format(Locale.ROOT, "%s %,d", entry.getKey(), entry.getValue()))
                     .collect(Collectors.joining(", ", progress() + ": ", "")));
-            out.println("plans on hosts: " + Simulate.counts(plans.faults(), Long::toString) + "; undecided: "
-                    + plans.undecided());
+            out.println(
+                    "plans on hosts: " + counts(plans.faults(), Long::toString) + "; undecided: " + plans.undecided());
         }
         failures.forEach((seed, failure) -> {
             out.println("seed " + seed + " of the hosts FAILED (" + failure.kind() + "): " + failure.text());
             out.println("to see the whole run: ./balsa simulate --hosts --replay " + seed);
         });
+    }
+
+    static String counts(Map<String, Long> counts, LongFunction<String> format) {
+        return counts.entrySet().stream()
+                .map(entry -> entry.getKey() + " " + format.apply(entry.getValue()))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -18,12 +18,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -324,7 +321,8 @@ public final class Simulate {
         showProgress(campaign, true);
         endProgress();
         out.println("mix: " + mixOf(campaign));
-        out.println("faults: " + counts(campaign.tally().faults(), count -> String.format(Locale.ROOT, "%,d", count)));
+        out.println("faults: "
+                + HostReport.counts(campaign.tally().faults(), count -> String.format(Locale.ROOT, "%,d", count)));
         boolean haveAllJudged = campaign.reportCheckers(out);
         reportHosts(campaign.hosts());
         if (!campaign.undecided().isEmpty()) {
@@ -385,14 +383,8 @@ public final class Simulate {
                 text(campaign.elapsedNs()),
                 (double) campaign.simulatedNs() / campaign.elapsedNs(),
                 (double) campaign.simulatedNs() / campaign.processorNs(),
-                counts(tally.faultsByFamily(), Simulate::compact),
+                HostReport.counts(tally.faultsByFamily(), Simulate::compact),
                 tally.undecided());
-    }
-
-    static String counts(Map<String, Long> counts, LongFunction<String> format) {
-        return counts.entrySet().stream()
-                .map(entry -> entry.getKey() + " " + format.apply(entry.getValue()))
-                .collect(Collectors.joining(", "));
     }
 
     /** {@code 999}, {@code 12k}, {@code 3M}. */

@@ -14,6 +14,7 @@ import io.balsa.internal.membership.Generations;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,8 +123,8 @@ final class HostLinks implements Quiescence.Hosts {
         }
     }
 
-    HostLinks(HostSetup setup, HostLoad load, long nowNs, Listener listener) {
-        this.envelope = new Envelope(Shard.identity(setup.config()), setup.incarnation());
+    HostLinks(HostSetup setup, NodeIdentity identity, HostLoad load, long nowNs, Listener listener) {
+        this.envelope = new Envelope(identity, setup.incarnation());
         this.transport = setup.transport();
         this.config = setup.config().raft();
         this.load = load;

@@ -143,7 +143,7 @@ public final class Shard implements Loop {
         blocked = new BlockedReplicas(groupConfig.heartbeatIntervalNs());
         queue = new RunQueue<>(hostConfig.wakeRate(), groupConfig.electionTimeoutNs() / 4, nowNs);
         load = new HostLoad(groupConfig, hostConfig.maxTurnDelayNs(), nowNs);
-        hosts = new HostLinks(setup, load, nowNs, wakeups);
+        hosts = new HostLinks(setup, identity(setup.config()), load, nowNs, wakeups);
         localCatalogue = new LocalCatalogue(this);
         placement = new Placement(catalogue, localCatalogue, hosts, this::memberHosts);
         removalProofs = new RemovalProofs(this);
