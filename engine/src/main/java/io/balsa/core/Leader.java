@@ -71,6 +71,7 @@ final class Leader extends Role {
             state.log.beginHistory(HistoryId.tentative(state.drawName()), state.term());
         }
         progress.onLed(state.haveLed);
+        state.haveLed = 0;
         progress.reset(state.membership(), state.log.lastIndex(), state.nowNs());
         openingIndex = state.configurations.isFromLog() ? appendNoOp() : reconfiguration.append(state.membership());
         replicator.beginLeadership();

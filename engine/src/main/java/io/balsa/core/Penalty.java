@@ -16,8 +16,9 @@ final class Penalty {
         firstNs = Math.max(delays * config.changes().priorityDelayNs(), LEAST_TIMEOUTS * config.electionTimeoutNs());
     }
 
+    /** One that is still running only starts again. */
     void impose(long nowNs) {
-        lengthNs = Math.clamp(2 * lengthNs, firstNs, firstNs << MOST_DOUBLINGS);
+        lengthNs = leftNs(nowNs) > 0 ? lengthNs : Math.clamp(2 * lengthNs, firstNs, firstNs << MOST_DOUBLINGS);
         endNs = nowNs + lengthNs;
     }
 

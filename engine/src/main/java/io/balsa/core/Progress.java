@@ -62,7 +62,7 @@ final class Progress {
     /** Since when it has ranked above this leader. */
     long betterSinceNs;
 
-    /** The members that it hears, as its last reply said: see {@code AppendReply.heardMembers}. */
+    /** The members that it hears, as its last reply said: see {@code AppendReply.heardMembers}. An earlier release may hear all. */
     long heardMembers;
 
     private long penaltyEndNs;
@@ -266,7 +266,7 @@ final class Progress {
         applyState = isKnown ? ApplyState.get(reported) : ApplyState.READY;
         syncNs = Math.max(0, reply.syncNs());
         penaltyEndNs = answeredAtNs + Math.max(0, reply.penaltyNs());
-        heardMembers = version >= AppendReplyDecoder.heardMembersSinceVersion() ? reply.heardMembers() : 0;
+        heardMembers = version >= AppendReplyDecoder.heardMembersSinceVersion() ? reply.heardMembers() : -1;
     }
 
     /** What is left of its penalty. */
@@ -279,10 +279,8 @@ final class Progress {
         return applyState == ApplyState.STARTING || applyState == ApplyState.BEHIND || hasSlowDisk(config);
     }
 
-    /** Whether its syncs take half of what would cost it the lead, or its election would outlast a transfer. */
     boolean hasSlowDisk(RaftConfig config) {
-        long limitNs = config.changes().slowDiskNs();
-        return syncNs >= config.electionTimeoutNs() / 2 || (limitNs > 0 && syncNs >= limitNs / 2);
+        return SyncTime.isSlowForLeader(syncNs, config);
     }
 
     /** Its host stands in for a reply that load delays (Rule 64). */

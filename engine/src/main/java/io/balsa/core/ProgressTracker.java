@@ -6,7 +6,6 @@ import io.balsa.api.PeerState;
 import io.balsa.config.RaftConfig;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Progress} of every member but the leader itself, ordered by id. */
@@ -36,14 +35,13 @@ final class ProgressTracker {
         follow(membership, lastIndex, nowNs);
     }
 
-    /** These members have led since the last call, so they can win an election. Empties the set. */
-    void onLed(IntHashSet leaders) {
+    /** These members have led since the last call, so they can win an election. @param leaders a bit for each id */
+    void onLed(long leaders) {
         for (Progress peer : known) {
-            if (leaders.contains(peer.id)) {
+            if ((leaders & (1L << peer.id)) != 0) {
                 peer.failedTakeovers.clear();
             }
         }
-        leaders.clear();
     }
 
     /** Whether a member answers this leader, or has long stopped doing so while a follower still hears it (Rule 76). */

@@ -23,7 +23,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,8 +72,8 @@ final class RaftState {
     private long leaderTerm;
     /** Who led last as far as this node knows; 0 for nobody in this life. */
     private int latestLeaderId;
-    /** Who led since this node last began to lead. */
-    final IntHashSet haveLed = new IntHashSet();
+    /** A bit for each member that has led since this node last began to lead, by its id modulo 64. A collision only ends a penalty early. */
+    long haveLed;
 
     /** The node shuts down, and does not campaign any more. */
     boolean isStopping;
@@ -110,6 +109,9 @@ final class RaftState {
     BooleanSupplier sessionsFollowTime = () -> false;
 
     private int priority;
+    /** Whether a voter that could succeed the leader has a lower priority. */
+    private boolean hasPrecedence;
+
     private int stepsBelowHighestPriority;
     IntPredicate isSilent = id -> false;
     private IntPredicate fenced = id -> false;
@@ -246,7 +248,7 @@ final class RaftState {
             leaderTerm = term();
             if (id != 0 && id != latestLeaderId) {
                 latestLeaderId = id;
-                haveLed.add(id);
+                haveLed |= 1L << id;
                 stepsBelowHighestPriority = stepsBelowHighestPriority();
             }
             observer.onLeader(id, term());
@@ -304,9 +306,9 @@ final class RaftState {
         return priority;
     }
 
-    /** Rule 75: a member that replays its log, or has a penalty, lets the others campaign first. */
+    /** Rule 75: a member that replays its log, or has a penalty and a higher priority, lets the others campaign first. */
     private int stepsBehind() {
-        int steps = penalty.leftNs(nowNs) > 0 ? 2 : readiness.isReplaying() ? 1 : 0;
+        int steps = hasPrecedence && penalty.leftNs(nowNs) > 0 ? 2 : readiness.isReplaying() ? 1 : 0;
         return (int) Math.min((long) stepsBelowHighestPriority + steps, ElectionTimer.LAST_RESORT);
     }
 
@@ -402,9 +404,11 @@ final class RaftState {
         Member self = membership().find(nodeId);
         priority = self == null ? 0 : self.priority();
         int highest = priority;
+        hasPrecedence = false;
         boolean isLastResort = self == null || isFenced;
         for (Member voter : membership().voters()) {
             if (voter.id() != latestLeaderId && !isFenced(voter.id())) {
+                hasPrecedence |= voter.priority() < priority;
                 isLastResort |= priority == 0 && voter.priority() > 0;
                 highest = isSilent.test(voter.id()) ? highest : Math.max(highest, voter.priority());
             }

@@ -16,12 +16,16 @@ public final class Readiness implements RaftView.ApplyState {
     private boolean isBehind;
     private boolean isHalted;
     private boolean hasBacklog;
+    private boolean isStuck;
     /** A commit index, and when it was learned. The next is taken when this one is applied. */
     private long targetIndex;
 
     private long targetAtNs;
     /** Of the leader that was known then; 0 for none. */
     private long targetTerm;
+
+    private long lastApplied;
+    private long lastAppliedAtNs;
 
     Readiness(RaftState state) {
         this.state = state;
@@ -30,7 +34,10 @@ public final class Readiness implements RaftView.ApplyState {
     /** Once a turn. @param committedIndex the highest that this node has heard of, wherever its log ends */
     void onApplied(long appliedIndex, long committedIndex) {
         boolean isLate = state.nowNs() - targetAtNs >= state.config.maxApplyLagNs();
+        lastAppliedAtNs = appliedIndex == lastApplied ? lastAppliedAtNs : state.nowNs();
+        lastApplied = appliedIndex;
         hasBacklog = appliedIndex < committedIndex;
+        isStuck = state.nowNs() - lastAppliedAtNs >= state.config.maxApplyLagNs() / 2;
         isHalted = state.isStateLost || state.isFenced;
         if (hasBacklog && appliedIndex < targetIndex) {
             isBehind |= isLate;
@@ -83,6 +90,11 @@ public final class Readiness implements RaftView.ApplyState {
     /** Whether it is not ready, and knows of committed entries that it has yet to apply. */
     boolean isReplaying() {
         return !isReady && hasBacklog;
+    }
+
+    /** Whether it is behind because its turns apply nothing, as during a pausing snapshot. */
+    boolean isStuck() {
+        return isBehind && isStuck;
     }
 
     /** The commit index that it is working towards. */

@@ -15,9 +15,8 @@ final class Succession {
     /** A member has led well once it was fit as the leader for so many times its last penalty. */
     private static final int PROBATION_PENALTIES = 8;
 
-    private final Predicate<Progress> successors = this::isSuccessor;
+    private final Predicate<Progress> better = this::isBetter;
     private final Quorum.Score faster = id -> counts(id, true);
-    private final Quorum.Score heard = id -> counts(id, false);
     private final RaftState state;
     private final ProgressTracker progress;
     private final Ranks ranks;
@@ -69,8 +68,9 @@ final class Succession {
     /** Once a turn, before a transfer can time out. @return whether the leader steps down without a successor (Rule 16) */
     boolean onTick(boolean isReadStalled, boolean isFullInMinority) {
         long nowNs = state.nowNs();
-        hasServed |= state.readiness.isReady();
-        boolean isStalled = isOutpacedFor(state.config.journalStallNs()) || (isReadStalled && isMajority(heard));
+        hasServed = state.readiness.isReady() || (hasServed && !state.readiness.isStuck());
+        boolean isStalled =
+                isOutpacedFor(state.config.journalStallNs()) || (isReadStalled && isMajority(id -> counts(id, false)));
         Condition health = isStalled || isReadStalled || isFullInMinority ? Condition.UNFIT : health();
         own = ranks.onHost(state.nodeId, health);
         if (nowNs - fitSinceNs > PROBATION_PENALTIES * state.penalty.lengthNs()) {
@@ -84,7 +84,11 @@ final class Succession {
         if (transfer.isUnderWay()) {
             attemptedAtNs = nowNs;
         } else if (!isAttempting || nowNs - attemptedAtNs >= PAUSE_TIMEOUTS * state.config.electionTimeoutNs()) {
-            isAttempting = !state.isStopping && transfer.beginWithBestOf(successors);
+            Progress best = ranks.best(better);
+            isAttempting = best != null
+                    && isSuccessor(best)
+                    && !state.isStopping
+                    && transfer.beginWithBestOf(this::isSuccessor);
             earnsPenalty = isAttempting && isAtFault;
             attemptedAtNs = nowNs;
         }
@@ -92,11 +96,12 @@ final class Succession {
         return isStalled;
     }
 
-    /** A leader that is behind before it has served is replaying its log, which says nothing about how it will lead later. */
+    /** A leader that is behind without serving replays its log or pauses for a snapshot, which says nothing about how it will lead later. */
     private Condition health() {
         boolean isBehind = state.readiness.isBehind();
         Condition.Hosts hosts = ranks.hosts;
-        if ((hosts != null && hosts.isDiskStalled() && isMajority(heard)) || (isBehind && !hasServed)) {
+        if ((hosts != null && hosts.isDiskStalled() && isMajority(id -> counts(id, false)))
+                || (isBehind && !hasServed)) {
             return Condition.UNFIT;
         }
         boolean isDiskSlow = isOutpacedFor(state.config.changes().slowDiskNs())

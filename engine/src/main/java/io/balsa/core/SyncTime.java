@@ -1,5 +1,7 @@
 package io.balsa.core;
 
+import io.balsa.config.RaftConfig;
+
 /**
  * Measures how long the syncs of a journal take, from the durable position that its loop sees in each turn. Members report the result to each other,
  * so that a leader can tell its own slow disk from a cluster in which all are slow (Rule 76). Loop thread.
@@ -26,6 +28,12 @@ public final class SyncTime {
     public SyncTime(long longestStepNs, long electionTimeoutNs) {
         this.memoryNs = MEMORY_TIMEOUTS * electionTimeoutNs;
         this.longestStepNs = longestStepNs;
+    }
+
+    /** Whether such syncs take half of what would cost a member the lead, or its election would outlast a transfer. */
+    public static boolean isSlowForLeader(long syncNs, RaftConfig config) {
+        long limitNs = config.changes().slowDiskNs();
+        return syncNs >= config.electionTimeoutNs() / 2 || (limitNs > 0 && syncNs >= limitNs / 2);
     }
 
     /** Once a turn. */

@@ -2,9 +2,7 @@ package io.balsa.core;
 
 import io.balsa.api.ClusterRefusal;
 import io.balsa.codec.ApplyState;
-import io.balsa.internal.membership.Quorum;
 import java.util.function.Predicate;
-import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,22 +20,15 @@ final class Transfer {
 
     private static final int NOBODY = 0;
 
-    private final Quorum.Score present = this::answers;
-    private static final Predicate<Progress> ANY = _ -> true;
-
     private final RaftState state;
     private final ProgressTracker progress;
     private final Ranks ranks;
-    /** Members that were told to campaign in this transfer, and went on following. */
-    private final IntHashSet declined = new IntHashSet();
 
     private int successor = NOBODY;
-    private boolean mayBeAnybody;
-    /** Among which members another successor is chosen. */
-    private Predicate<Progress> choice = ANY;
+    /** Among which members the successor is chosen. */
+    private Predicate<Progress> choice = _ -> false;
 
-    private final Predicate<Progress> willing =
-            peer -> choice.test(peer) && !declined.contains(peer.id) && mayServe(peer);
+    private final Predicate<Progress> others = peer -> peer.id != successor && choice.test(peer) && mayServe(peer);
 
     private long sinceNs;
     private long askedAtNs;
@@ -74,43 +65,27 @@ final class Transfer {
         if (isUnderWay()) {
             return ClusterRefusal.TRANSFER_UNDER_WAY;
         }
-        declined.clear();
-        choice = ANY;
-        Progress next = target == ANYBODY ? ranks.best(willing) : progress.find(target);
-        if (next == null || next.priority < 0) {
-            boolean isKnown = target == ANYBODY
-                    || state.configurations.membership().learners().stream()
-                            .anyMatch(learner -> learner.id() == target);
+        if (target == ANYBODY) {
+            return beginWithBestOf(_ -> true) ? null : ClusterRefusal.NO_SUCCESSOR;
+        }
+        Progress next = progress.find(target);
+        if (next == null || !ranks.hasRank(next)) {
+            boolean isKnown = state.configurations.membership().find(target) != null;
             return isKnown ? ClusterRefusal.NO_SUCCESSOR : ClusterRefusal.UNKNOWN_MEMBER;
         }
-        if (!ranks.hasRank(next)) {
-            return ClusterRefusal.NO_SUCCESSOR;
-        }
-        start(next, target == ANYBODY);
+        // No other member may take its place.
+        beginWithBestOf(_ -> false);
+        successor = target;
         return null;
     }
 
-    /** Begins with the best of the members that meet a condition. @return false if there is none, or a transfer is under way */
+    /** Begins with the best of the members that meet a condition, while no transfer is under way. @return false if there is none */
     boolean beginWithBestOf(Predicate<Progress> condition) {
-        if (isUnderWay()) {
-            return false;
-        }
-        declined.clear();
         choice = condition;
-        Progress next = ranks.best(willing);
-        if (next != null) {
-            // Cleared as soon as it leads. A member that cannot win must not keep commands waiting again and again.
-            next.failedTakeovers.impose(state.nowNs());
-            start(next, true);
-        }
-        return next != null;
-    }
-
-    private void start(Progress next, boolean isReplaceable) {
-        successor = next.id;
-        mayBeAnybody = isReplaceable;
         sinceNs = state.nowNs();
         isAsked = false;
+        chooseAnother();
+        return isUnderWay();
     }
 
     /** A member that is only starting may be chosen, but is told to campaign only once it is ready. */
@@ -124,11 +99,7 @@ final class Transfer {
 
     /** Whether enough members answer to elect anybody. */
     boolean isMajorityPresent() {
-        return state.quorum().reached(present) >= 1;
-    }
-
-    private long answers(int id) {
-        return ranks.isPresent(progress.find(id)) ? 1 : 0;
+        return state.quorum().reached(id -> ranks.isPresent(progress.find(id)) ? 1 : 0) >= 1;
     }
 
     /** Ends, whatever came of it. */
@@ -149,10 +120,7 @@ final class Transfer {
         }
         if (state.nowNs() - sinceNs > state.config.electionTimeoutNs() || isSuccessorUnfit()) {
             end();
-        } else if (mayBeAnybody && hasDeclined()) {
-            declined.add(successor);
-            chooseAnother();
-        } else if (mayBeAnybody && !ranks.isPresent(progress.find(successor))) {
+        } else if (hasDeclined() || !ranks.isPresent(progress.find(successor))) {
             chooseAnother();
         }
     }
@@ -174,10 +142,11 @@ final class Transfer {
                 && next.heardAtNs() - firstAskedAtNs > Ranks.MOST_UNANSWERED * state.config.heartbeatIntervalNs();
     }
 
-    /** The successor has declined, or closed before it was told or just after. */
+    /** The penalty is cleared once the member has led. One that declines, or cannot win, is passed over the next time. */
     private void chooseAnother() {
-        Progress next = ranks.best(willing);
+        Progress next = ranks.best(others);
         if (next != null) {
+            next.failedTakeovers.impose(state.nowNs());
             successor = next.id;
             isAsked = false;
         }

@@ -118,6 +118,21 @@ class TransferTest {
         assertThat(low.sentTo(3, Message.CampaignNow.class)).isNotEmpty();
     }
 
+    @Test
+    void leadershipWaitsForTheBestMemberAlthoughAnotherWasFitEarlier() {
+        Scripted low = new Scripted(Scripted.membersOfPriority(1, 2, 3), new StreamJournal(), Scripted.CONFIG);
+        low.pass(10 * Scripted.TIMEOUT_MS);
+        low.leadsEstablished();
+        for (long ms = 0; ms < 3 * Scripted.TIMEOUT_MS; ms += Scripted.HEARTBEAT_MS) {
+            low.pass(Scripted.HEARTBEAT_MS).acknowledge(2);
+        }
+
+        hearsAll(low, Scripted.CONFIG.changes().priorityDelayNs() / MS + 3 * Scripted.HEARTBEAT_MS);
+
+        assertThat(low.sentTo(2, Message.CampaignNow.class)).isEmpty();
+        assertThat(low.sentTo(3, Message.CampaignNow.class)).isNotEmpty();
+    }
+
     /** The first release drops the message, and the vote of a successor. */
     @Test
     void nobodyIsAskedWhoDoesNotKnowHow() {

@@ -28,7 +28,7 @@ class PausingSnapshotsTest {
 
     private static final int MAX_LAG_MS = 2_000;
 
-    private final TurnedCluster cluster = new TurnedCluster(
+    private TurnedCluster cluster = new TurnedCluster(
             3, TestConfigs.raft().toBuilder().maxApplyLagNs(MAX_LAG_MS * MS).build(), TestConfigs.limits());
 
     /** The tasks that write the snapshots of paused nodes, which run when the test says so. */
@@ -54,6 +54,27 @@ class PausingSnapshotsTest {
             node.loop.divergence().start(new DivergenceConfig(100 * MS, true, 2, 0));
         }
         add(1);
+    }
+
+    /** With a penalty for each pause, the third leader would find no better member. */
+    @Test
+    void everyLeaderHandsOverDuringALongPause() {
+        // Its lag ends a leadership before the stall limit does.
+        cluster = new TurnedCluster(
+                3, TestConfigs.raft().toBuilder().maxApplyLagNs(500 * MS).build(), TestConfigs.limits());
+        start();
+        for (int round = 0; round < 4; round++) {
+            Node leader = cluster.leader();
+            cluster.openSession(leader);
+            pause(leader);
+            var unused = leader.add(1);
+
+            cluster.turns(1_000);
+
+            assertThat(leader.isLeader()).as("round " + round).isFalse();
+            finish(leader.id);
+            cluster.turns(500);
+        }
     }
 
     @Test

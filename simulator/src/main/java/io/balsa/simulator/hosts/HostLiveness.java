@@ -139,7 +139,7 @@ final class HostLiveness {
 
     /** Exactly the listed groups have replicas, on their hosts. These are equal and asleep, and the right one leads. */
     @Nullable
-    String unrest(List<Catalogue.Entry> listed) {
+    String unrest(List<Catalogue.Entry> listed, boolean needsPreferred) {
         for (SimHost host : cluster.hosts) {
             List<Integer> wanted = listed.stream()
                     .filter(entry -> entry.hosts().contains(host.id))
@@ -155,7 +155,7 @@ final class HostLiveness {
         for (Catalogue.Entry entry : listed) {
             SimGroup group =
                     Objects.requireNonNull(cluster.groups.get(entry.spec().id()));
-            String complaint = hasWorkingMajority(group) ? unrest(group, entry.hosts()) : null;
+            String complaint = hasWorkingMajority(group) ? unrest(group, entry.hosts(), needsPreferred) : null;
             if (complaint != null) {
                 return group + " " + complaint + ": " + describe(group.spec.id());
             }
@@ -167,7 +167,7 @@ final class HostLiveness {
         return null;
     }
 
-    private @Nullable String unrest(SimGroup group, List<Integer> hosts) {
+    private @Nullable String unrest(SimGroup group, List<Integer> hosts, boolean needsPreferred) {
         int groupId = group.spec.id();
         SimHost leader = leaderOf(group);
         if (leader == null) {
@@ -195,7 +195,7 @@ final class HostLiveness {
         }
         List<Integer> eligible =
                 working.stream().filter(id -> id != operator.drained()).toList();
-        boolean isMisplaced = eligible.contains(hosts.getFirst())
+        boolean isMisplaced = needsPreferred && eligible.contains(hosts.getFirst())
                 ? leader.id != hosts.getFirst()
                 : leader.id == operator.drained() && !eligible.isEmpty();
         if (isMisplaced) {

@@ -35,6 +35,9 @@ public final class HostRun {
     /** A replica that stops while it fetches a snapshot keeps the sender awake for so long. */
     private static final long TRANSFER_LIMIT_NS = 30 * SECOND;
 
+    /** Of a preferred host that lost a leadership for its hung disk. Each further time doubles it (Rule 75). */
+    private static final long PENALTY_NS = 8 * SECOND;
+
     private final Chance chance;
     private final int founders;
     private final boolean replaces;
@@ -323,8 +326,15 @@ public final class HostRun {
             operator.awaitMoves();
         }
         List<Catalogue.Entry> listed = operator.list();
+        long hungDisks = cluster.counts.getOrDefault("hung disk", 0L);
         long extraNs = cluster.hosts.stream().anyMatch(SimHost::hasDoomedReplica) ? TRANSFER_LIMIT_NS : 0;
-        cluster.await(Check.SETTLES, SETTLE_LIMIT_NS + extraNs, () -> liveness.unrest(listed));
+        cluster.await(Check.SETTLES, SETTLE_LIMIT_NS + extraNs, () -> liveness.unrest(listed, hungDisks == 0));
+        if (hungDisks > 0) {
+            cluster.await(
+                    Check.SETTLES,
+                    SETTLE_LIMIT_NS + (PENALTY_NS << (hungDisks - 1)),
+                    () -> liveness.unrest(listed, true));
+        }
         operator.endReplacement();
         cluster.note("settled");
         return listed;
@@ -346,7 +356,7 @@ public final class HostRun {
                 cluster.fail(Check.SETTLES, "a call to a healthy group ended with " + call.outcome(), null);
             }
         }
-        cluster.await(Check.SETTLES, SETTLE_LIMIT_NS, () -> liveness.unrest(listed));
+        cluster.await(Check.SETTLES, SETTLE_LIMIT_NS, () -> liveness.unrest(listed, true));
         cluster.pass(0);
     }
 }

@@ -11,10 +11,12 @@ import io.balsa.simulator.run.ConstantConditions;
 import io.balsa.simulator.run.ConstantConditions.Change;
 import io.balsa.simulator.run.ConstantConditions.Report;
 import io.balsa.simulator.run.SlowMembers;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -78,6 +80,20 @@ class WhoLeadsTest {
 
         assertThat(report.changes()).extracting(Change::leader).isNotEmpty().doesNotContain(1);
         assertThat(countSlowerThan((syncMs + 3 * electionMs) * MS, report)).isZero();
+    }
+
+    /** The group sleeps between the commands, and forgets its slow syncs. */
+    @Test
+    void aPreferredHostWithASlowDiskDoesNotGetAnIdleGroupBack() {
+        ConstantConditions conditions = start(Cluster.THREE_HOSTS);
+        conditions.slowDisk(simulation.node(1), 700 * MS);
+        conditions.hold(10 * SECOND, 250 * MS);
+        long term = simulation.leader().term();
+        assertThat(simulation.leader().id()).isNotEqualTo(1);
+
+        simulation.advance(Duration.ofMinutes(1));
+
+        assertThat(simulation.leader().term()).isEqualTo(term);
     }
 
     @ParameterizedTest

@@ -10,6 +10,7 @@ import io.balsa.codec.HostHeartbeatEncoder;
 import io.balsa.config.HostConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.core.Quiescence;
+import io.balsa.core.SyncTime;
 import io.balsa.internal.membership.Generations;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
@@ -320,7 +321,11 @@ final class HostLinks implements Quiescence.Hosts {
             peer.isHeartbeatOwed = peer.isHeartbeatOwed && !sendHeartbeat(peer, namedGroup) && peer.isUp;
             boolean isUp = peer.isUp && nowNs - peer.heardAtNs < config.electionTimeoutNs();
             long delayNs = config.changes().priorityDelayNs();
-            boolean isSteady = isUp && peer.isFit && delayNs > 0 && nowNs - peer.fitSinceNs >= delayNs;
+            boolean isSteady = isUp
+                    && peer.isFit
+                    && delayNs > 0
+                    && nowNs - peer.fitSinceNs >= delayNs
+                    && !SyncTime.isSlowForLeader(peer.syncNs, config);
             if (isUp != peer.isUp || isSteady != peer.isSteady) {
                 peer.isUp = isUp;
                 peer.isSteady = isSteady;
@@ -556,7 +561,7 @@ final class HostLinks implements Quiescence.Hosts {
         return isOpen;
     }
 
-    /** Whether another host has been fit for so long that leaderships return to it. */
+    /** Whether another host has a fast disk, and has been fit for so long that leaderships return to it. */
     boolean isSteady(int id) {
         Peer peer = byId.get(id);
         return peer != null && peer.isSteady;
