@@ -12,6 +12,8 @@ import io.balsa.spi.EntryFrame;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Followers that need entries which have left memory: the leader asks the journal, off the loop. */
 class ColdReadTest {
@@ -64,15 +66,19 @@ class ColdReadTest {
         assertThat(node.raft.commitIndex()).isEqualTo(5);
     }
 
-    /** Rule 16: the only member that answers waits for a read that never ends. */
-    @Test
-    void givesUpWhenNothingCommitsAndTheReadHangs() {
+    /** Rule 16: a member waits for a read that never ends. Without the third, it could not elect another leader (Rule 76). */
+    @ParameterizedTest
+    @CsvSource({"true, FOLLOWER", "false, LEADER"})
+    void givesUpWhenNothingCommitsAndTheReadHangs(boolean isThirdUp, RoleName role) {
         Scripted node = leader();
         node.sync();
         for (long passed = 0; passed <= Scripted.STALL_MS + HEARTBEAT_MS; passed += HEARTBEAT_MS) {
+            if (isThirdUp) {
+                node.hears(3, node.lastAppend(3).conflict(0, 1));
+            }
             node.hears(2, node.lastAppend(2).conflict(0, 1)).pass(HEARTBEAT_MS);
         }
-        assertThat(node.raft.role()).isEqualTo(RoleName.FOLLOWER);
+        assertThat(node.raft.role()).isEqualTo(role);
     }
 
     /** A snapshot brings the member what was purged. */
