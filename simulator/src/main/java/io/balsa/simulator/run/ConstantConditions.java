@@ -17,7 +17,7 @@ import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.nemesis.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -39,8 +39,8 @@ public final class ConstantConditions {
     private final Simulation simulation;
     private final SimClient client;
     private final long electionNs;
-    private final Set<Node> slowDisks = new HashSet<>();
-    private final Set<Node> slowLeaders = new HashSet<>();
+    private final Set<Node> slowDisks = new LinkedHashSet<>();
+    private final Set<Node> slowLeaders = new LinkedHashSet<>();
     private boolean isAnyDiskFull;
     private long longestSyncNs;
 

@@ -1,6 +1,5 @@
 package io.balsa.simulator.run;
 
-import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.wire.Features;
 import io.balsa.simulator.ClusterCall;
@@ -12,6 +11,7 @@ import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
+import io.balsa.simulator.frame.WireVersions;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.nemesis.Parameter;
 import io.balsa.simulator.nemesis.Parameters;
@@ -43,7 +43,6 @@ final class ReleaseUpgrade {
             .with(Parameter.SESSIONS, 1)
             .with(Parameter.SESSION_MS, SESSION_MS);
 
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final IntHashSet upgraded = new IntHashSet();
     private final List<SimClient> clients = new ArrayList<>();
     private final Simulation simulation;
@@ -92,7 +91,7 @@ final class ReleaseUpgrade {
     private void passForOld(Step step) {
         if (step.turned() instanceof Node node && node.isUp() && isOld(node)) {
             Objects.requireNonNull(node.raft()).members().beginLogWith(() -> OLD_VERSION);
-            step.sent().forEach(message -> header.wrap(message.frame(), 0).version(OLD_VERSION));
+            step.sent().forEach(message -> WireVersions.rewrite(message.frame(), OLD_VERSION));
         }
     }
 

@@ -1,13 +1,12 @@
 package io.balsa.simulator.run;
 
-import io.balsa.codec.EntryType;
-import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
 import io.balsa.simulator.check.Violation;
+import io.balsa.simulator.frame.WireVersions;
 import io.balsa.spi.EntryFrame;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,13 +61,13 @@ final class VersionAgreed implements StepObserver, NodeObserver {
 
     @Override
     public void onAppend(Node node, EntryFrame entry, long position) {
-        if (entry.type() == EntryType.CLUSTER_VERSION && raises.putIfAbsent(entry.term(), entry.index()) == null) {
+        if (WireVersions.isRaise(entry) && raises.putIfAbsent(entry.term(), entry.index()) == null) {
             require(!isHeld, node, "raises the version during a hold");
             require(
                     simulation.nowNs() - missedAtNs >= waitNs,
                     node,
                     "raises the version before node " + missed + " has run it for the wait");
-        } else if (entry.type() == EntryType.EXPIRY) {
+        } else if (WireVersions.isExpiry(entry)) {
             require(isProposed(), node, "writes an entry that the previous release cannot read");
         }
     }
@@ -86,7 +85,7 @@ final class VersionAgreed implements StepObserver, NodeObserver {
         });
         boolean hasApplied = node.appliedIndex() >= committedIndex;
         require(
-                hasApplied == (node.clusterVersion() == MessageHeaderEncoder.SCHEMA_VERSION),
+                hasApplied == (node.clusterVersion() == WireVersions.CURRENT),
                 node,
                 hasApplied ? "has lost the raised version" : "has a version that no entry has raised");
     }
