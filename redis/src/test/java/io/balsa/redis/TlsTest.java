@@ -258,12 +258,15 @@ class TlsTest {
         assertThat(before.ask("set k v")).isEqualTo("+OK");
 
         TestCertificates next = new TestCertificates(directory, "shop");
-        own.replaceWith(next.member(1)).trust(next);
+        own.replaceWith(next.member(1)).trust(authority, next);
         credentials.reload();
         assertThat(connect(served, next.client("app", Role.READ).context()).ask("get k"))
                 .isEqualTo("v");
-        assertThat(attempt(served, old)).as("nor is its session resumed").isEqualTo(Conversation.CLOSED);
         assertThat(before.ask("get k")).isEqualTo("v");
+
+        own.trust(next);
+        credentials.reload();
+        assertThat(attempt(served, old)).as("nor is its session resumed").isEqualTo(Conversation.CLOSED);
     }
 
     @Test
