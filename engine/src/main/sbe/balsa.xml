@@ -443,6 +443,7 @@
     <sbe:message name="CampaignNow" id="17" description="TimeoutNow (dissertation 3.10): the leader hands over to the receiver">
         <field name="term" id="1" type="int64" description="Of the leader"/>
         <field name="lastLogIndex" id="2" type="int64" description="Of the leader, and of the receiver when it takes over"/>
+        <field name="syncNs" id="100" type="int64" sinceVersion="16" description="How long the fastest majority needs for a sync, and so for its votes"/>
     </sbe:message>
 
     <sbe:message name="Readmission" id="24" sinceVersion="4" description="The leader asks which process runs as the receiver, or gives it a new generation: heard from any life">

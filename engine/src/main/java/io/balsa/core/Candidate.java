@@ -56,8 +56,11 @@ final class Candidate extends Role {
     }
 
     /** The leader hands over to this node: it asks for votes at once, and of those who hear that leader too (dissertation §3.10). */
-    Candidate succeed(int leader) {
-        syncTimesNs.clear();
+    Candidate succeed(int leader, long majoritySyncNs) {
+        // There is no pre-vote whose answers would report these.
+        for (int voter : state.quorum().voters()) {
+            syncTimesNs.put(voter, majoritySyncNs);
+        }
         vote();
         isSuccessor = true;
         predecessor = state.quorum().isVoter(leader) ? 0 : leader;

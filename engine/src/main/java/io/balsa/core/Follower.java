@@ -219,9 +219,9 @@ final class Follower extends Role {
 
     /** A message that comes late finds a longer log, or another leader, and changes nothing. */
     @Override
-    Role onHandover(long lastLogIndex, int from) {
+    Role onHandover(long lastLogIndex, long majoritySyncNs, int from) {
         boolean isMeant = from == state.leaderId() && lastLogIndex == state.log.lastIndex() && !state.isFenced;
-        return isMeant && state.mayCampaign() ? roles.candidate.succeed(from) : this;
+        return isMeant && state.mayCampaign() ? roles.candidate.succeed(from, majoritySyncNs) : this;
     }
 
     private void truncateFrom(long index) {

@@ -175,7 +175,7 @@ final class Leader extends Role {
         Follower follower = roles.follower.stepDown(0);
         boolean maySucceed =
                 state.mayCampaign() && !state.isFenced && state.quorum().isVoter(state.nodeId);
-        return maySucceed ? roles.candidate.succeed(state.nodeId) : follower;
+        return maySucceed ? roles.candidate.succeed(state.nodeId, progress.majoritySyncNs(state)) : follower;
     }
 
     /** When a majority was heard only rises while the configuration stays: as long as that is not long ago, nobody need count. */

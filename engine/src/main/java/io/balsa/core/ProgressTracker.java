@@ -54,6 +54,17 @@ final class ProgressTracker {
         return answers(peer, nowNs) || (isLongSilent && isHeardOf);
     }
 
+    /** How long the fastest majority of the members that answer needs for a sync; 0 if there is none. */
+    long majoritySyncNs(RaftState state) {
+        long negatedNs = state.quorum().reached(id -> {
+            Progress peer = find(id);
+            return peer == null
+                    ? -state.syncs.observedNs()
+                    : answers(peer, state.nowNs()) ? -peer.syncNs : Long.MIN_VALUE;
+        });
+        return negatedNs == Long.MIN_VALUE ? 0 : -negatedNs;
+    }
+
     private boolean answers(Progress peer, long nowNs) {
         return peer.hasReplied && nowNs - peer.heardAtNs() <= config.electionTimeoutNs();
     }

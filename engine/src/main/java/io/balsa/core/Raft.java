@@ -204,7 +204,7 @@ public final class Raft implements RaftView {
     private boolean onCampaignNow(CampaignNowDecoder message, int from) {
         boolean sound = MessageCheck.isSound(message, state.term());
         if (sound && message.term() == state.term()) {
-            role = role.onHandover(message.lastLogIndex(), from);
+            role = role.onHandover(message.lastLogIndex(), Math.max(0, message.syncNs()), from);
         }
         return sound;
     }

@@ -76,7 +76,7 @@ abstract sealed class Role permits Follower, Candidate, Leader {
     void onPreVoteGranted() {}
 
     /** The leader of this term hands over to this node, whose log is as long as its own. */
-    Role onHandover(long lastLogIndex, int from) {
+    Role onHandover(long lastLogIndex, long majoritySyncNs, int from) {
         return this;
     }
 

@@ -163,7 +163,7 @@ final class Transfer {
                 && (next.applyState == ApplyState.READY || mustLeave())) {
             askedAtIndex = state.log.lastIndex();
             firstAskedAtNs = isAsked ? firstAskedAtNs : state.nowNs();
-            isAsked = state.outbox.sendCampaignNow(next.id, state.term(), state.log.lastIndex());
+            isAsked = state.outbox.sendCampaignNow(next.id, state.term(), askedAtIndex, progress.majoritySyncNs(state));
             askedAtNs = state.nowNs();
         }
     }

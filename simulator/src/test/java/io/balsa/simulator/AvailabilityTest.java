@@ -162,6 +162,24 @@ class AvailabilityTest {
         assertThat(simulation.leader().term()).isEqualTo(term + 1);
     }
 
+    /** A successor skips the pre-vote, whose replies tell other candidates how long to wait. */
+    @Test
+    void aHandoverAllowsForTheSyncOfAVoteThatItNeeds() {
+        start(1);
+        Node leader = simulation.leader();
+        Node successor = follower();
+        simulation.node(successor.id() % 3 + 1).crash();
+        slowDown(leader, 1_200);
+        serve(Duration.ofSeconds(4));
+        long term = leader.term();
+
+        leader.transferLeadership(successor.id(), Duration.ofSeconds(10));
+        serve(Duration.ofSeconds(5));
+
+        assertThat(simulation.leader()).isSameAs(successor);
+        assertThat(successor.term()).isEqualTo(term + 1);
+    }
+
     @Test
     void aLeaderWithTheOnlySlowDiskHandsOver() {
         start(1);

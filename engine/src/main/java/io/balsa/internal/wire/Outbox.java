@@ -106,8 +106,12 @@ public final class Outbox {
         return send(peer, VoteReplyEncoder.TEMPLATE_ID, VoteReplyEncoder.BLOCK_LENGTH);
     }
 
-    public boolean sendCampaignNow(int peer, long term, long lastLogIndex) {
-        campaignNow.wrap(frame, Envelope.LENGTH).term(term).lastLogIndex(lastLogIndex);
+    public boolean sendCampaignNow(int peer, long term, long lastLogIndex, long majoritySyncNs) {
+        campaignNow
+                .wrap(frame, Envelope.LENGTH)
+                .term(term)
+                .lastLogIndex(lastLogIndex)
+                .syncNs(majoritySyncNs);
         return send(peer, CampaignNowEncoder.TEMPLATE_ID, CampaignNowEncoder.BLOCK_LENGTH);
     }
 

@@ -201,6 +201,9 @@ public final class ReceivedFrame {
         if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.penaltyNsSinceVersion()) {
             return AppendReplyDecoder.penaltyNsEncodingOffset();
         }
+        if (templateId == CampaignNowDecoder.TEMPLATE_ID && version < CampaignNowDecoder.syncNsSinceVersion()) {
+            return CampaignNowDecoder.syncNsEncodingOffset();
+        }
         if (templateId == VoteReplyDecoder.TEMPLATE_ID && version < VoteReplyDecoder.syncNsSinceVersion()) {
             return inVersion(version, templateId, VoteReplyDecoder.syncNsEncodingOffset());
         }
