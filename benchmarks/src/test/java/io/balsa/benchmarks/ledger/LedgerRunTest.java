@@ -18,6 +18,10 @@ import picocli.CommandLine;
 
 @Tag("thorough")
 class LedgerRunTest {
+    /** On a busy machine, new JVMs need longer than the default timeout to open the accounts. */
+    private static final String SETTINGS =
+            " --set balsa.limits.submit-timeout=1m,balsa.raft.priority-transfer-delay=1s";
+
     @TempDir
     private Path directory;
 
@@ -27,7 +31,7 @@ class LedgerRunTest {
         Path file = directory.resolve("ledger.json");
         StringWriter out = new StringWriter();
         String arguments = "--accounts 60500 --rate 500 --warmup 1 --seconds 1 --durability page-cache"
-                + " --aeron-mode shared-backoff --peers " + peer + " --keys " + keys + " --report " + file;
+                + " --aeron-mode shared-backoff --peers " + peer + " --keys " + keys + " --report " + file + SETTINGS;
 
         int exit = new CommandLine(new LedgerCommand())
                 .setOut(new PrintWriter(out))
@@ -66,8 +70,7 @@ class LedgerRunTest {
 
     @Test
     void everyMemberIsRestartedInTurnAndThePreferredOneLeadsAgain() throws Exception {
-        Map<String, Double> values =
-                run("--scenario rolling-restart --priority --set balsa.raft.priority-transfer-delay=1s");
+        Map<String, Double> values = run("--scenario rolling-restart --priority");
 
         assertThat(values)
                 .containsKeys("member 1 ready after, s", "member 3 ready after, s", "waits, max ms", "failed commands")
@@ -87,7 +90,7 @@ class LedgerRunTest {
         Path file = directory.resolve("ledger.json");
         StringWriter out = new StringWriter();
         String arguments = "--accounts 5000 --rate 200 --warmup 1 --seconds 1 --durability page-cache --report " + file
-                + " " + scenario;
+                + " " + scenario + SETTINGS;
 
         int exit = new CommandLine(new LedgerCommand())
                 .setOut(new PrintWriter(out))

@@ -209,13 +209,20 @@ public final class BalsaCluster implements Cluster {
 
     static RaftClient.Builder client(Spec spec, List<String> addresses) {
         RaftClient.Builder builder = coldClient(spec, addresses);
+        if (spec.settings().contains("submit-timeout")) {
+            builder.submitTimeout(
+                    Duration.ofNanos(ofNodes(spec, addresses).limits().submitTimeoutNs()));
+        }
         // An earlier build, which this class also runs on, has no warm-up.
         if (spec.settings().contains("warm-up")) {
-            BalsaConfig ofNodes = new ClusterSettings(spec.durability(), spec.mode(), spec.settings())
-                    .at(1, addresses, spec.directory());
-            builder.warmUp(Duration.ofNanos(ofNodes.section(WarmUpConfig.class).durationNs()));
+            builder.warmUp(Duration.ofNanos(
+                    ofNodes(spec, addresses).section(WarmUpConfig.class).durationNs()));
         }
         return builder;
+    }
+
+    private static BalsaConfig ofNodes(Spec spec, List<String> addresses) {
+        return new ClusterSettings(spec.durability(), spec.mode(), spec.settings()).at(1, addresses, spec.directory());
     }
 
     private static String clientSecurity(Spec spec) {
