@@ -73,8 +73,9 @@ final class Ranks {
                 && (peer.appliedIndex < state.readiness.targetIndex() || peer.appliedIndex <= state.usableIndex);
     }
 
+    /** On a host, a write may first wait for the sync of another group, and so take twice as long on an equal disk. */
     boolean syncsFaster(Progress peer) {
-        return peer.syncNs < state.syncs.stalledNs() / FASTER_FACTOR;
+        return peer.syncNs < state.syncs.stalledNs() / FASTER_FACTOR / (hosts == null ? 1 : 2);
     }
 
     /** Whether it is a voter that answers and gets entries, and a majority knows how to elect it. Else commands would wait for nothing. */

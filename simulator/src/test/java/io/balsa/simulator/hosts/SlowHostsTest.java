@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.balsa.simulator.nemesis.Plan;
 import io.balsa.simulator.trace.Judgements;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,6 +36,19 @@ class SlowHostsTest {
         Judgements judgements = new Judgements();
         SlowHosts.playConstantConditions(Plan.parse("seed=" + seed), null, judgements);
         assertThat(judgements.of("LeadSettles").judged()).isPositive();
+    }
+
+    /** The leader's write waited for its host's probe, and so took twice as long as the followers'. */
+    @Test
+    void theLeaderStaysOnEquallySlowDisks() {
+        List<String> story = new ArrayList<>();
+
+        SlowHosts.playConstantConditions(Plan.parse("seed=179874288300304 slowness=1"), story::add, new Judgements());
+
+        assertThat(story)
+                .filteredOn(line -> line.contains("takes 0.836"))
+                .as("all running hosts are slow")
+                .hasSize(4);
     }
 
     private static void play(String plan) {
