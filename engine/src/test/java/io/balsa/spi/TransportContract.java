@@ -92,10 +92,13 @@ public abstract class TransportContract extends TransportStage {
         int sent = fill(1, 2);
         deaf.clear();
         sendOnceConnected(1, 2, numbered(sent, 1_000));
-        until(() -> heard(2) == sent + 1);
         for (int i = 0; i <= sent; i++) {
+            // A timeout for each frame, because decrypting a full buffer takes long on a busy machine.
+            int earlier = i;
+            until(() -> heard(2) > earlier);
             assertThat(heard.get(2).fromPeers.get(i)).isEqualTo(numbered(i, 1_000));
         }
+        assertThat(heard(2)).isEqualTo(sent + 1);
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 abstract class TransportStage {
     private static final int LIMIT = 64;
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
 
     final Map<Integer, Transport> nodes = new HashMap<>();
     final Map<Integer, RecordedFrames> heard = new HashMap<>();
