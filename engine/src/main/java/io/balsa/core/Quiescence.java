@@ -159,6 +159,11 @@ public final class Quiescence {
         state.timer.hold(holds);
     }
 
+    /** Whether this node is new, and may not vote until a majority has answered it. */
+    public boolean awaitsAcceptance() {
+        return state.own.isAsking();
+    }
+
     /** Whether only a message can give this node a part in the group: it is no voter yet, or the others refuse its data. */
     public boolean isPassive() {
         return !state.own.isAsking() && !state.bootstrap.isWaiting() && !state.mayCampaign();

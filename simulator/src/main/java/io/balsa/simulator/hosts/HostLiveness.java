@@ -192,6 +192,9 @@ final class HostLiveness {
             if (!Objects.requireNonNull(host.replica(groupId)).isAsleep()) {
                 return "is awake on " + host;
             }
+            if (id == hosts.getFirst() && !((Raft) loop.raft()).candidacy().mayVote()) {
+                cluster.judgements.reach("a preferred replica sleeps before it may vote");
+            }
         }
         List<Integer> eligible =
                 working.stream().filter(id -> id != operator.drained()).toList();

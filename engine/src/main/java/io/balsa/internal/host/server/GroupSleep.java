@@ -153,7 +153,8 @@ final class GroupSleep {
         }
         resumeFollower();
         excuse(nowNs);
-        if (isQuiescent || isHeld || isBusy) {
+        // Only the answer to a probe tells a new replica that it may vote.
+        if ((isQuiescent && !core.awaitsAcceptance()) || isHeld || isBusy) {
             hosted.onHostsHeard(hosts);
         }
         isCalled = false;
