@@ -101,6 +101,11 @@ public final class ClusterVersion {
         return raft.members().configurationIndex() <= raft.commitIndex() ? members.lowest(raft, 0) : 0;
     }
 
+    /** Whether this is a group whose host has restarted, and does not know the catalogue's version yet. */
+    boolean awaitsCatalogue() {
+        return catalogue != null && catalogue.getAsInt() == 0;
+    }
+
     /** Whether a member was heard that lacks a feature. One that is merely away does not count. */
     boolean isAnyMemberBefore(int feature) {
         return members.lowest(raft, OWN) < feature;

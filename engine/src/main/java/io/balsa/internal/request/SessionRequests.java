@@ -114,8 +114,10 @@ final class SessionRequests {
             return expireSessions() ? Reason.BUSY : Reason.NO_FREE_SESSION;
         }
         boolean knowsVersion = service.clusterVersion() > 0 || service.sessionsHave(Features.ORDER);
-        if (!knowsVersion && service.reachedTerm() != raft.term() && !hasUnorderedMember()) {
-            // Earlier terms may hold the version, and this entry could not overtake them.
+        if (!knowsVersion
+                && (service.reachedTerm() != raft.term() || version.awaitsCatalogue())
+                && !hasUnorderedMember()) {
+            // Earlier terms or the catalogue may hold the version, and this entry could not overtake them.
             return Reason.BUSY;
         }
         if (!service.hasLeaderExpiry() && version.has(Features.LEADER_EXPIRY)) {

@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SessionRenewal;
+import io.balsa.simulator.frame.WireVersions;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
@@ -95,6 +96,9 @@ final class SessionsLast extends Checker {
 
     @Override
     void onAppend(NodeView view, EntryFrame entry) {
+        if (WireVersions.isRaise(entry)) {
+            cluster.judgements.reach("a log began without the cluster's version");
+        }
         SessionRenewal change = SessionRenewal.of(entry);
         if (change == null) {
             return;

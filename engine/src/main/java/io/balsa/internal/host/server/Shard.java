@@ -256,9 +256,9 @@ public final class Shard implements Loop {
                 || loop.service().version().isHeld();
     }
 
-    /** The version in force in the catalogue. */
+    /** The version in force in the catalogue; 0 until that has applied an entry. */
     int clusterVersion() {
-        return catalogueLoop() instanceof LoopView loop ? loop.clusterVersion() : 0;
+        return catalogueLoop() instanceof LoopView loop && loop.appliedIndex() > 0 ? loop.clusterVersion() : 0;
     }
 
     private int receive() {
