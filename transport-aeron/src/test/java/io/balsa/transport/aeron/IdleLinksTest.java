@@ -147,6 +147,8 @@ class IdleLinksTest {
 
     private long linkOf(AeronTransport node, ClientTransport client) {
         heard.fromClients.clear();
+        // A driver with threads raises the limit of a publication a moment after it is connected.
+        until(node, client::hasRoom);
         assertThat(Turns.send(client)).isTrue();
         until(node, () -> !heard.fromClients.isEmpty());
         return heard.fromClients.getFirst().link();
