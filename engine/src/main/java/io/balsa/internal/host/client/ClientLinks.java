@@ -65,7 +65,8 @@ final class ClientLinks implements Arrivals {
         private long frameBeganNs;
         private long polledAtNs;
         private boolean wasConnected;
-        private long connectAtNs;
+        private long attemptBeganNs;
+        private long attemptNs;
         private int backoff = 1;
 
         /** Whether nothing has arrived since a frame was sent, or since the link was lost or opened. */
@@ -79,7 +80,7 @@ final class ClientLinks implements Arrivals {
         private Link(String address, ClientTransport transport, long nowNs) {
             this.address = address;
             this.transport = transport;
-            this.connectAtNs = nowNs;
+            this.attemptBeganNs = nowNs;
             this.polledAtNs = nowNs;
             this.probedAtNs = nowNs;
             this.keptUntilNs = nowNs;
@@ -101,9 +102,12 @@ final class ClientLinks implements Arrivals {
             silenceNs = 0;
         }
 
+        private long withHandshake(long timeoutNs) {
+            return timeoutNs * (transport.isHandshaking() ? Times.HANDSHAKE_FACTOR : 1);
+        }
+
         private void watch(ClientLoop prober) {
-            long connectTimeoutNs = connectNs * (transport.isHandshaking() ? Times.HANDSHAKE_FACTOR : 1);
-            isDown |= silenceNs >= (wasConnected ? prober.answerTimeoutNs() : connectTimeoutNs);
+            isDown |= silenceNs >= (wasConnected ? prober.answerTimeoutNs() : withHandshake(connectNs));
             // One replica that hangs must not make its host count as down.
             if (wasConnected && silenceNs >= keepAliveNs && polledAtNs - probedAtNs >= keepAliveNs) {
                 probedAtNs = polledAtNs;
@@ -143,8 +147,9 @@ final class ClientLinks implements Arrivals {
             wasConnected = isConnected;
             backoff = isConnected ? 1 : backoff;
             // Also without users: no group chooses a link while it is down.
-            if (!isConnected && nowNs - connectAtNs >= 0) {
-                connectAtNs = nowNs + backoff * connectNs;
+            if (!isConnected && nowNs - attemptBeganNs >= withHandshake(attemptNs)) {
+                attemptBeganNs = nowNs;
+                attemptNs = backoff * connectNs;
                 backoff = Math.min(2 * backoff, MAX_BACKOFF);
                 transport.connect(address);
             }

@@ -27,6 +27,16 @@ class ClientLinksTest {
     }
 
     @Test
+    void aHandshakeThatOutlastsTheLongestBackOffIsCompleted() {
+        host.handshakeNs = 12 * CONNECT_NS;
+        host.isAnswering = true;
+        links.to("host:1", nowNs).users++;
+        pass(30 * CONNECT_NS);
+        assertThat(host.isConnected()).isTrue();
+        assertThat(host.attempts).isEqualTo(3);
+    }
+
+    @Test
     void attemptsGoOnWhileAHostIsDown() {
         host.handshakeNs = Long.MAX_VALUE;
         links.to("host:1", nowNs).users++;
@@ -59,7 +69,13 @@ class ClientLinksTest {
     private final class SlowHost extends SilentClientTransport {
         long handshakeNs;
         int attempts;
+        boolean isAnswering;
         private long beganNs;
+
+        @Override
+        public boolean isHandshaking() {
+            return isAnswering && attempts > 0 && !isConnected();
+        }
 
         @Override
         public void connect(String address) {
