@@ -3,9 +3,9 @@ package io.balsa.examples.gateway;
 import io.balsa.api.Command;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.Table;
+import io.balsa.typed.TablePage;
 import io.balsa.typed.TypedStateMachine;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The quantity of each item. Every change goes to all sessions, and the table is read in pages. */
@@ -26,8 +26,8 @@ final class Stock extends TypedStateMachine<Stock.Request, Stock.ReadPage, Stock
 
     record Disconnect(long session) implements Request {}
 
-    /** Asks for the rows from that item on. */
-    record ReadPage(long fromItem) {}
+    /** Asks for the rows after that item, or for the first ones. */
+    record ReadPage(Optional<Long> after) {}
 
     sealed interface Reply {}
 
@@ -36,8 +36,7 @@ final class Stock extends TypedStateMachine<Stock.Request, Stock.ReadPage, Stock
     /** Also the message for a change. A quantity of 0 removes the row. */
     record Row(long item, long quantity) implements Reply {}
 
-    /** All rows from the item that was asked for up to {@code lastItem}, which is {@link Long#MAX_VALUE} in the last page. */
-    record Page(List<Row> rows, long lastItem) implements Reply {}
+    record Page(TablePage<Long, Long> quantities) implements Reply {}
 
     record State(Table<Long, Long> quantities) {}
 
@@ -79,14 +78,7 @@ final class Stock extends TypedStateMachine<Stock.Request, Stock.ReadPage, Stock
 
     @Override
     protected Reply query(ReadPage query) {
-        List<Row> rows = new ArrayList<>();
-        for (var row : state.quantities().tailMap(query.fromItem(), true).entrySet()) {
-            rows.add(new Row(row.getKey(), row.getValue()));
-            if (rows.size() == PAGE_ROWS) {
-                return new Page(rows, row.getKey());
-            }
-        }
-        return new Page(rows, Long.MAX_VALUE);
+        return new Page(TablePage.of(state.quantities(), query.after(), PAGE_ROWS));
     }
 
     private long quantityOf(long item) {

@@ -12,13 +12,11 @@ import io.balsa.examples.gateway.Stock.Request;
 import io.balsa.examples.gateway.Stock.Row;
 import io.balsa.examples.gateway.Stock.Subscribe;
 import io.balsa.simulator.TestDriver;
-import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StockTest {
     private final TestDriver<Request, ReadPage, Reply> driver = TestDriver.of(Stock.PROTOCOL, Stock::new);
-    private final StockCopy copy = new StockCopy();
 
     @Test
     void everySessionGetsTheChangesUntilItIsDisconnected() {
@@ -48,36 +46,12 @@ class StockTest {
             driver.submit(new Adjust(Long.MAX_VALUE - i + 1, 1));
         }
 
-        while (!copy.isComplete()) {
-            copy.onPage(1, (Page) driver.query(new ReadPage(copy.nextItem())));
-        }
+        var first = ((Page) driver.query(new ReadPage(Optional.empty()))).quantities();
+        var second = ((Page) driver.query(new ReadPage(Optional.of(first.rows().lastKey())))).quantities();
 
-        assertThat(copy.quantities).hasSize(2 * Stock.PAGE_ROWS);
-    }
-
-    @Test
-    void aChangeCountsOnlyIfItIsNewerThanThePageOfItsItem() {
-        copy.onPage(10, new Page(List.of(new Row(1, 1), new Row(2, 1)), 2));
-        copy.onChange(11, new Row(3, 9));
-        copy.onPage(20, new Page(List.of(new Row(4, 1)), Long.MAX_VALUE));
-
-        copy.onChange(15, new Row(1, 0));
-        copy.onChange(16, new Row(2, 7));
-        copy.onChange(17, new Row(5, 7));
-        copy.onChange(20, new Row(4, 7));
-        copy.onChange(21, new Row(6, 7));
-
-        assertThat(copy.quantities).isEqualTo(Map.of(2L, 7L, 4L, 1L, 6L, 7L));
-    }
-
-    @Test
-    void aRowThatWasRemovedDuringAGapDisappears() {
-        copy.onPage(10, new Page(List.of(new Row(1, 1), new Row(2, 1)), Long.MAX_VALUE));
-
-        copy.onGap();
-        assertThat(copy.isComplete()).isFalse();
-        copy.onPage(20, new Page(List.of(new Row(2, 3)), Long.MAX_VALUE));
-
-        assertThat(copy.quantities).isEqualTo(Map.of(2L, 3L));
+        assertThat(first.rows()).hasSize(Stock.PAGE_ROWS).containsKey(Long.MIN_VALUE);
+        assertThat(first.isLast()).isFalse();
+        assertThat(second.rows()).hasSize(Stock.PAGE_ROWS).containsKey(Long.MAX_VALUE);
+        assertThat(second.isLast()).isTrue();
     }
 }

@@ -1,0 +1,54 @@
+package io.balsa.typed;
+
+import io.balsa.typed.internal.model.KeyComparator;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+
+/**
+ * Consecutive rows of a table. Declare it as a component of the reply from which a {@link TableCopy} reads.
+ *
+ * @param rows empty only in the last page
+ * @param isLast whether the table has no row after these
+ * @param <K> keys
+ * @param <V> values
+ */
+public record TablePage<K, V>(Table<K, V> rows, boolean isLast) {
+    /** @throws IllegalArgumentException if it is empty and not the last */
+    public TablePage {
+        if (rows.isEmpty() && !isLast) {
+            throw new IllegalArgumentException(
+                    "only the last page may be empty, because the next begins after its last key");
+        }
+    }
+
+    /**
+     * Copies the rows that follow a key.
+     *
+     * @param table a {@link Table}, or a view or another map with the same order
+     * @param after the last key of the previous page, which need not exist any more; empty for the first page
+     * @param maxRows few enough for {@code balsa.limits.max-result-length}
+     * @throws IllegalArgumentException if {@code maxRows} is not positive, or the rows are in another order
+     */
+    public static <K, V> TablePage<K, V> of(NavigableMap<K, V> table, Optional<K> after, int maxRows) {
+        if (maxRows < 1) {
+            throw new IllegalArgumentException("maxRows must be positive, but is " + maxRows);
+        }
+        K previous = after.orElse(null);
+        Iterator<Map.Entry<K, V>> rest = (previous == null ? table : table.tailMap(previous, false))
+                .entrySet()
+                .iterator();
+        Table<K, V> rows = new Table<>();
+        while (rows.size() < maxRows && rest.hasNext()) {
+            Map.Entry<K, V> row = rest.next();
+            if (KeyComparator.compareNullable(previous, row.getKey()) >= 0) {
+                throw new IllegalArgumentException(
+                        "the map must have the order of a Table, but " + row.getKey() + " follows " + previous);
+            }
+            previous = row.getKey();
+            rows.put(previous, row.getValue());
+        }
+        return new TablePage<>(rows, !rest.hasNext());
+    }
+}
