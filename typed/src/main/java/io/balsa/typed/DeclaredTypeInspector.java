@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Prints the calls of a {@link TypedStateMachine} with the {@code toString} of their types, and inspects its present state. */
+/** Prints the calls of a {@link TypedStateMachine} as their types, and inspects its present state. */
 record DeclaredTypeInspector(
         Protocol<?, ?, ?> protocol, @Nullable StateMachineSchema schema, DualCodec<?> stateCodec, Object state)
         implements TypeInspector {
@@ -39,7 +39,7 @@ record DeclaredTypeInspector(
 
     private static @Nullable String print(Supplier<@Nullable Object> decoding) {
         try {
-            return String.valueOf(decoding.get());
+            return ValueText.of(decoding.get());
         } catch (RuntimeException ofOtherTypes) {
             return null;
         }
