@@ -261,6 +261,11 @@ final class Replica implements StateMachine {
         try {
             first.query(caller, query, offset, length, result.over(writer));
             second.query(caller, query, offset, length, repeated.over(null));
+        } catch (AssertionError e) {
+            failure = new NondeterminismError(
+                    "the state machine of " + node + " failed a check: " + e.getMessage() + "; " + simulation.where());
+            failure.addSuppressed(e);
+            throw e;
         } catch (RuntimeException e) {
             if (simulation.testsUpgrade && !(e instanceof ResultBuffer.ResultTooLongException)) {
                 String text = new CallPrinter(List.of(first)).query(query, offset, length);

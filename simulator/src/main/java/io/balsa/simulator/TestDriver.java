@@ -67,7 +67,11 @@ public final class TestDriver<C, Q, R> {
         return session().submit(command);
     }
 
-    /** Answers a read without a caller. What the state machine throws is passed on, and the driver remains usable. */
+    /**
+     * Answers a read without a caller. What the state machine throws is passed on, and the driver remains usable.
+     *
+     * @throws AssertionError if the query changes the state
+     */
     public R query(Q query) {
         return protocol.resultOf(replica.query(null, protocol.encodeQuery(query)));
     }

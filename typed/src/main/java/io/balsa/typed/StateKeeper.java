@@ -106,6 +106,19 @@ final class StateKeeper<S> implements StateInspector {
         onStateChanged();
     }
 
+    boolean isUnderTest() {
+        return isUnderTest;
+    }
+
+    /** Changes with the state, whichever hash the replicas compare. */
+    long fingerprint() {
+        try {
+            return root == null ? checksum() : beginHash(() -> false).finish();
+        } catch (RuntimeException reportedByTheNextSnapshot) {
+            return 0;
+        }
+    }
+
     /** A test has few rows, but must show what happens to many: a large table calls their constructors at each read. */
     void onStateChanged() {
         if (testedTables != null) {

@@ -69,14 +69,14 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         DualCodec<S> stateCodec = protocol.stateCodec(stateType.current, stateType.revisions.last());
         this.state = initialState;
         this.keeper = new StateKeeper<>(stateCodec, () -> state, overridesStateHash());
-        this.previewed = overridesPrefetch() ? new PreviewedCommands<>(commandGate, this::prefetch) : null;
+        this.previewed = overrides("prefetch") ? new PreviewedCommands<>(commandGate, this::prefetch) : null;
     }
 
-    private boolean overridesPrefetch() {
+    private boolean overrides(String name) {
         try {
             for (Class<?> type = getClass(); type != TypedStateMachine.class; type = type.getSuperclass()) {
                 if (Arrays.stream(type.getDeclaredMethods())
-                        .anyMatch(method -> method.getName().equals("prefetch"))) {
+                        .anyMatch(method -> method.getName().equals(name))) {
                     return true;
                 }
             }
@@ -123,7 +123,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     /**
      * Whether to apply a decoded command. If not, it is rejected like one that cannot be decoded. Must depend only on the
-     * command and the state. To tell the caller why, override {@link #reasonToReject} instead.
+     * command and the state, change nothing, and not throw. To tell the caller why, override {@link #reasonToReject} instead.
      *
      * @return true unless overridden
      */
@@ -134,7 +134,8 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     /**
      * Why a decoded command is rejected instead of applied. The caller finds the reason at the end of
      * {@link TypedOutcome.Rejected#message}, which is cut at about 1,000 bytes. Called before {@link #accepts}. Must change nothing, and
-     * decide only by its arguments and the replicated state. Replicas do not compare the text, so a release may reword it.
+     * decide only by its arguments and the replicated state. Replicas do not compare the text, so a release may reword it. An exception
+     * stops every replica, as one from {@code apply} does.
      *
      * @param entry as in {@link #apply(Object, Command)}
      * @return null (the default) to apply the command
@@ -220,7 +221,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     @Override
     public final void attach(Effects attached) {
-        effects = attached;
+        effects = keeper.isUnderTest() ? new ReadOnlyCheck(attached, keeper::fingerprint, this::overrides) : attached;
         commandGate.attach(attached);
     }
 
@@ -241,9 +242,9 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         C command = previewed == null ? commandGate.decode(entry) : previewed.decode(entry);
         if (command == null) {
             Protocol.writeCommandRejection(commandGate.rejection(), result);
-        } else if (reasonToReject(command, entry) instanceof String reason) {
+        } else if (checkedReasonToReject(command, entry) instanceof String reason) {
             Protocol.writeCommandRejection(reason, result);
-        } else if (!accepts(command)) {
+        } else if (!checkedAccepts(command)) {
             Protocol.writeCommandRejection(
                     "the state machine's accepts() returned false for this "
                             + command.getClass().getSimpleName(),
@@ -256,6 +257,18 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         if (previewed != null) {
             previewed.onApplied();
         }
+    }
+
+    private @Nullable String checkedReasonToReject(C command, Command entry) {
+        return effects instanceof ReadOnlyCheck check && check.coversReasonToReject
+                ? check.<@Nullable String>call("reasonToReject", () -> reasonToReject(command, entry))
+                : reasonToReject(command, entry);
+    }
+
+    private boolean checkedAccepts(C command) {
+        return effects instanceof ReadOnlyCheck check && check.coversAccepts
+                ? check.call("accepts", () -> accepts(command))
+                : accepts(command);
     }
 
     @Override
@@ -290,7 +303,10 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
             Protocol.writeRejection("the cluster cannot decode the query: " + e.getMessage(), result);
             return;
         }
-        protocol.writeResult(query(query, caller), null, bytes, offset, length, result);
+        R answer = effects instanceof ReadOnlyCheck check
+                ? check.call("query", () -> query(query, caller))
+                : query(query, caller);
+        protocol.writeResult(answer, null, bytes, offset, length, result);
     }
 
     @Override

@@ -141,7 +141,13 @@ public final class DrivenReplica implements Outbox {
         UnsafeBuffer payload = BoundedBuffer.make();
         payload.wrap(limited(query), 0, query.length);
         ResultBuffer result = new ResultBuffer(limits.maxResultLength()).reset();
+        // A typed state machine makes this check itself.
+        boolean checksHash = applier.service.stateMachine().stateInspector() == null;
+        long before = checksHash ? applier.stateHash() : 0;
         applier.service.query(caller, payload, 0, query.length, result);
+        if (checksHash && applier.stateHash() != before) {
+            throw new AssertionError("query() changed the state, but must only read. Move that to apply()");
+        }
         return new Outcome.Applied(applier.index(), term, copy(result.bytes(), 0, result.length()));
     }
 
