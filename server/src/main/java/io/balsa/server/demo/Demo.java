@@ -151,7 +151,9 @@ public final class Demo {
         load.requireWholeWriters();
         long unknown = load.settled.sum() - load.acknowledged.sum();
         if (unknown > 0) {
-            say("load", "%,d writes have an unknown outcome, and are not retried%s", unknown, errorOf(load));
+            say("load", "%,d writes have an unknown outcome%s", unknown, errorOf(load));
+            say("load", "these writers speak the Redis protocol, which has no sessions to make a retry safe");
+            say("load", "Balsa's own client would resend such writes, and each would be applied once");
         }
         return elapsedNs;
     }
