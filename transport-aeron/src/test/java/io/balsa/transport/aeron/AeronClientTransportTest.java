@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class AeronClientTransportTest extends ClientTransportContract {
     @Override
     protected TransportFixture fixture() {
-        return new AeronFixture(Configs.fast());
+        return new AeronFixture(Configs.withoutLivenessTimeout());
     }
 
     @Test

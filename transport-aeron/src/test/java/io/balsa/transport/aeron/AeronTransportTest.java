@@ -6,6 +6,6 @@ import io.balsa.spi.TransportFixture;
 class AeronTransportTest extends TransportContract {
     @Override
     protected TransportFixture fixture() {
-        return new AeronFixture(Configs.fast());
+        return new AeronFixture(Configs.withoutLivenessTimeout());
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Three members and their clients, all with {@code require}. */
+/** Three members and their clients, all with {@code require}. No link times out, which would lose its frames. */
 final class TlsFixture implements TransportFixture {
     private final TestCertificates authority;
     private final Membership membership = new AeronFixture(Configs.fast()).membership();
@@ -47,7 +47,7 @@ final class TlsFixture implements TransportFixture {
     }
 
     private static AeronConfig config(TestCertificates.Issued keys) {
-        return AeronConfig.of(TlsNetwork.SETTINGS + keys.hocon("require"));
+        return AeronConfig.of(TlsNetwork.SETTINGS + TlsNetwork.PATIENT + keys.hocon("require"));
     }
 
     @Override
