@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -105,10 +106,12 @@ final class Operator {
                 again.run();
             }
         };
-        boolean isAsked = ask(node -> node.members(PATIENCE), members -> {
+        // No leader can reply to the member with the wrong address.
+        Predicate<Node> canAnswer = node -> node.id() != id || node.isLeader();
+        boolean isAsked = ask(canAnswer, node -> node.members(PATIENCE), members -> {
             if (members instanceof ClusterOutcome.Done now) {
                 MembershipChange back = MembershipChange.from(now.index()).put(SimulationOptions.member(id));
-                if (ask(node -> node.changeMembers(back, PATIENCE), corrected)) {
+                if (ask(canAnswer, node -> node.changeMembers(back, PATIENCE), corrected)) {
                     return;
                 }
             }
@@ -165,7 +168,12 @@ final class Operator {
     }
 
     private boolean ask(Function<Node, ClusterCall> question, Consumer<ClusterOutcome> then) {
-        List<Node> up = simulation.nodes().stream().filter(Node::isUp).toList();
+        return ask(_ -> true, question, then);
+    }
+
+    private boolean ask(Predicate<Node> among, Function<Node, ClusterCall> question, Consumer<ClusterOutcome> then) {
+        List<Node> up =
+                simulation.nodes().stream().filter(Node::isUp).filter(among).toList();
         if (up.isEmpty()) {
             return false;
         }
