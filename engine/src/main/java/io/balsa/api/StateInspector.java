@@ -32,6 +32,12 @@ public interface StateInspector {
     /** A node takes the snapshots directly, with no wrapper that could hide {@link StateSnapshot#pausing}. */
     default void enablePauses() {}
 
+    /**
+     * Whether the snapshots that are taken from now on may hold tables as their pages. A node allows that only around its own call, because an
+     * application may compare the bytes of the snapshots that it takes, and pages differ between replicas.
+     */
+    default void allowPages(boolean isAllowed) {}
+
     /** From now on, mistakes that a node would tolerate or detect later throw an {@link AssertionError}. For the simulator. */
     void enableTestChecks();
 

@@ -303,7 +303,7 @@ final class Replica implements StateMachine {
     /** Without the format, a node would take the hashes of another release's types for a divergence. */
     @Override
     public @Nullable StateInspector stateInspector() {
-        return format == 0 ? null : new FormattedHash(format, this::stateHash);
+        return format == 0 ? null : new FormattedHash(format, this::stateHash, List.of(first, second));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.balsa.server.cli.Operator;
 import io.balsa.server.cluster.LocalCluster;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -27,6 +29,8 @@ final class Rollout {
     private static final Duration UPGRADE_WAIT = Duration.ofSeconds(2);
     private static final String RAISED = "cluster version " + MessageHeaderEncoder.SCHEMA_VERSION + "\n";
     private static final String NOT_RAISED = "it rises to";
+    private static final List<String> ALARMS =
+            List.of("has diverged", "differs from another member", "would not restore", "cannot be encoded");
 
     /** Small segments, so that the log is compacted behind the snapshots. Idle loops sleep, because many share a processor. */
     private static final String SETTINGS = """
@@ -48,6 +52,7 @@ final class Rollout {
     private final Map<String, Program> clients = new TreeMap<>();
     private final LocalCluster files;
     private String step = "starting the old cluster";
+    private boolean isRaised;
 
     Rollout(Build old, Build current, boolean isOfHosts, boolean isSecure) throws IOException {
         this.old = old;
@@ -69,9 +74,12 @@ final class Rollout {
             }
             checkHold();
             replace(1, old, "rolling member 1 back");
+            catchUpFromSnapshot(1, old);
             replace(1, current, "upgrading member 1 again");
             release();
             rollBackTooLate();
+            catchUpFromSnapshot(3, current);
+            replace(1, current, "restarting member 1 from pages");
             step = "comparing the replicas";
             return "ok, %d commands applied once on every replica".formatted(checkReplicas());
         } catch (AssertionError | RuntimeException e) {
@@ -119,7 +127,36 @@ final class Rollout {
         step = what;
         groups.forEach(group -> ask(member(id), "snapshot " + group));
         stop(id);
+        assertThat(hasPages(id)).as("whether a snapshot has pages").isEqualTo(isRaised);
         startAndLead(id, build);
+    }
+
+    /** The others, which run this build, purge the entries that a member needs while it is down. */
+    private void catchUpFromSnapshot(int id, Build build) throws IOException {
+        step = "sending a snapshot to member " + id + ", which runs the " + build.name() + " build";
+        stop(id);
+        for (int other : IDS) {
+            if (other != id) {
+                groups.forEach(group -> ask(member(other), "purge " + group));
+            }
+        }
+        startAndLead(id, build);
+        assertThat(member(id).output().lines().filter(line -> line.contains("has installed the snapshot")))
+                .hasSizeGreaterThanOrEqualTo(groups.size());
+    }
+
+    /** Only the description of a table has the name of a component directly before its default and its type. */
+    private boolean hasPages(int id) throws IOException {
+        Path data = files.folder().resolve("node" + id);
+        try (Stream<Path> all = Files.walk(data)) {
+            for (Path file :
+                    all.filter(each -> each.toString().endsWith(".snapshot")).toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains("letters@\1dLONG")) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     private void stop(int id) throws IOException {
@@ -152,6 +189,7 @@ final class Rollout {
         operate("upgrade", "release");
         await().untilAsserted(
                         () -> assertThat(operate("status")).contains(RAISED).doesNotContain(NOT_RAISED));
+        isRaised = true;
     }
 
     /** The old build stops at the entry that raised the version, or is refused. It leaves the data intact. */
@@ -206,6 +244,9 @@ final class Rollout {
                     .as("divergence of member " + id)
                     .isEqualTo("NONE");
         }
+        assertThat(member(id).output().lines())
+                .as("the alarms of member " + id)
+                .noneMatch(line -> ALARMS.stream().anyMatch(line::contains));
     }
 
     private int checkReplicas() {

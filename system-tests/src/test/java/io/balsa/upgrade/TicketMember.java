@@ -18,6 +18,7 @@ final class TicketMember {
     static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private static final Duration POLL = Duration.ofMillis(100);
+    private static final int FILLERS = 8;
 
     private TicketMember() {}
 
@@ -36,6 +37,7 @@ final class TicketMember {
                 case "hold" -> node.holdUpgrade(TIMEOUT).join().isDone();
                 case "lead" -> lead(node);
                 case "snapshot" -> node.takeSnapshot(TIMEOUT).join();
+                case "purge" -> purgeLog(node);
                 case "divergence" -> awaitComparison(node);
                 default -> throw new IllegalArgumentException(words[0]);
             };
@@ -61,6 +63,21 @@ final class TicketMember {
         Runtime.getRuntime().addShutdownHook(new Thread(host::close));
         groups.forEach(group -> host.createGroup(group, "tickets").join());
         return group -> host.node(group).join();
+    }
+
+    /** Writes and takes snapshots until the log has none of its present entries, nor the next one. */
+    private static long purgeLog(RaftNode node) {
+        var client = Tickets.PROTOCOL.client(node);
+        Tickets.Ticket filler = new Tickets.Ticket("filler".repeat(2000), 0);
+        client.submitAndWait(filler, TIMEOUT);
+        long next = node.status().lastIndex() + 1;
+        while (node.status().firstIndex() <= next) {
+            for (int i = 0; i < FILLERS; i++) {
+                client.submitAndWait(filler, TIMEOUT);
+            }
+            node.takeSnapshot(TIMEOUT).join();
+        }
+        return next;
     }
 
     private static RoleName lead(RaftNode node) {

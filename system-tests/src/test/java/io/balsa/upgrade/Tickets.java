@@ -9,17 +9,20 @@ import io.balsa.typed.TypedStateMachine;
 final class Tickets extends TypedStateMachine<Tickets.Ticket, String, String, Tickets.State> {
     static final Protocol<Ticket, String, String> PROTOCOL = Protocol.binary(Ticket.class, String.class, String.class);
 
-    /** Enough for the table to be stored as a large one from the start. */
+    /** Enough for the tables to be stored as large ones from the start. */
     static final int FIRST_ROWS = 5000;
 
     record Ticket(String writer, int number) {}
 
-    record State(Table<Ticket, Integer> times) {}
+    record Total(long tickets, long letters) {}
+
+    /** The leaves of the first table have slots, and some rows that are objects. Those of the second are packed. */
+    record State(Table<Ticket, Integer> times, Table<Integer, Total> byNumber) {}
 
     Tickets() {
-        super(PROTOCOL, State.class, new State(new Table<>()));
+        super(PROTOCOL, State.class, new State(new Table<>(), new Table<>()));
         for (int number = 0; number < FIRST_ROWS; number++) {
-            state.times().put(new Ticket("first", number), 1);
+            count(new Ticket("first", number));
         }
     }
 
@@ -34,6 +37,17 @@ final class Tickets extends TypedStateMachine<Tickets.Ticket, String, String, Ti
 
     @Override
     protected String apply(Ticket ticket, Command entry) {
+        return count(ticket);
+    }
+
+    private String count(Ticket ticket) {
+        Total total = state.byNumber().getOrDefault(ticket.number(), new Total(0, 0));
+        state.byNumber()
+                .put(
+                        ticket.number(),
+                        new Total(
+                                total.tickets() + 1,
+                                total.letters() + ticket.writer().length()));
         return String.valueOf(state.times().merge(ticket, 1, Integer::sum));
     }
 

@@ -106,9 +106,14 @@ final class DualCodec<T> implements Codec<T> {
 
     @Override
     public void write(T value, OutputStream out) throws IOException {
+        write(value, out, false);
+    }
+
+    /** @param allowsPages whether the binary codec writes large tables as their pages */
+    void write(T value, OutputStream out, boolean allowsPages) throws IOException {
         RevisionHeader.write(revision, out);
         if (writesBinary) {
-            binary().write(value, out);
+            binary().write(value, out, allowsPages);
         } else {
             other().write(value, out);
         }

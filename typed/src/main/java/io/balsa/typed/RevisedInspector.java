@@ -55,6 +55,11 @@ final class RevisedInspector implements StateInspector {
     }
 
     @Override
+    public void allowPages(boolean isAllowed) {
+        plain.allowPages(isAllowed);
+    }
+
+    @Override
     public void enableTestChecks() {
         plain.enableTestChecks();
     }

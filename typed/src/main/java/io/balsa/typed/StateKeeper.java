@@ -47,6 +47,7 @@ final class StateKeeper<S> implements StateInspector {
     private boolean isUnderTest;
     private @Nullable TableFinder testedTables;
     private boolean canPause;
+    private boolean allowsPages;
     private boolean hasOutgrownLoop;
     private volatile boolean isCopyRefused;
     private volatile boolean isStreamingRefused;
@@ -65,6 +66,13 @@ final class StateKeeper<S> implements StateInspector {
             checkInitialState();
         } catch (IOException e) {
             throw new IllegalArgumentException("a snapshot cannot hold the initial state: " + e.getMessage(), e);
+        }
+        if (root != null
+                && hidesTables
+                && FrozenCopy.declaresTable(root)
+                && !SizeProbe.mutablePartsExceed(root, state.get(), LOOP_BYTES)) {
+            // Otherwise commands would wait while the first snapshot loads and links its code.
+            snapshot(() -> null).close();
         }
     }
 
@@ -97,6 +105,11 @@ final class StateKeeper<S> implements StateInspector {
     @Override
     public void enablePauses() {
         canPause = !isStreamingRefused;
+    }
+
+    @Override
+    public void allowPages(boolean isAllowed) {
+        allowsPages = isAllowed;
     }
 
     @Override
@@ -199,14 +212,15 @@ final class StateKeeper<S> implements StateInspector {
         S live = state.get();
         ReadBack readBack = new ReadBack(part, largeBytes, !codec.writesBinary);
         StateSnapshot.Verifier check = written -> verify(readBack, written);
+        boolean asPages = allowsPages;
         StateSnapshot direct = out -> {
             readBack.expect(live);
-            codec.write(live, out);
+            codec.write(live, out, asPages);
         };
         if (canPause && SizeProbe.mutablePartsExceed(part, live, LOOP_BYTES)) {
             return ofLiveState(
                     (out, resume) -> {
-                        StateSnapshot copy = detach(part, copier, readBack);
+                        StateSnapshot copy = detach(part, copier, readBack, asPages);
                         if (copy != null) {
                             resume.run();
                         }
@@ -214,7 +228,7 @@ final class StateKeeper<S> implements StateInspector {
                     },
                     check);
         }
-        StateSnapshot detached = detach(part, copier, readBack);
+        StateSnapshot detached = detach(part, copier, readBack, asPages);
         if (detached != null) {
             return new Verified(detached, null, check);
         }
@@ -226,10 +240,11 @@ final class StateKeeper<S> implements StateInspector {
     }
 
     /** A snapshot that later commands do not change; null if only encoding gives one. Visits all mutable parts. */
-    private @Nullable StateSnapshot detach(Part part, Supplier<@Nullable S> copier, ReadBack readBack) {
+    private @Nullable StateSnapshot detach(
+            Part part, Supplier<@Nullable S> copier, ReadBack readBack, boolean asPages) {
         S live = state.get();
         if (Sharing.isImmutable(part, live)) {
-            return out -> writeFrozen(live, readBack, out);
+            return out -> writeFrozen(live, readBack, out, asPages);
         }
         Loan loan = new Loan(hidesTables);
         S frozen;
@@ -243,7 +258,7 @@ final class StateKeeper<S> implements StateInspector {
             throw e;
         }
         if (frozen != null) {
-            return new Borrowed(out -> writeTables(frozen, readBack, out), loan);
+            return new Borrowed(out -> writeTables(frozen, readBack, out, asPages), loan);
         }
         loan.close();
         S copy = isCopyRefused ? null : copier.get();
@@ -251,7 +266,7 @@ final class StateKeeper<S> implements StateInspector {
             String shared = Sharing.findShared(part, live, copy);
             if (shared == null) {
                 readBack.expectCopyOf(live);
-                return out -> writeFrozen(copy, readBack, out);
+                return out -> writeFrozen(copy, readBack, out, asPages);
             }
             refuseCopy("copyForSnapshot() returns the mutable " + shared + " of the state, or a view of it");
         }
@@ -288,25 +303,25 @@ final class StateKeeper<S> implements StateInspector {
     }
 
     /** On the thread that writes the snapshot. */
-    private void writeFrozen(S frozen, ReadBack readBack, OutputStream out) throws IOException {
+    private void writeFrozen(S frozen, ReadBack readBack, OutputStream out, boolean asPages) throws IOException {
         readBack.expect(frozen);
         if (!readBack.isFaithful()) {
             String problem = "copyForSnapshot() returns a value that differs from the state, or changes later";
             refuseCopy(problem);
             throw new IOException(problem);
         }
-        codec.write(frozen, out);
+        codec.write(frozen, out, asPages);
     }
 
     /** On the thread that writes the snapshot. The copy was built as a restore would build it, so a difference is the state's fault. */
-    private void writeTables(S frozen, ReadBack readBack, OutputStream out) throws IOException {
+    private void writeTables(S frozen, ReadBack readBack, OutputStream out, boolean asPages) throws IOException {
         readBack.expect(frozen);
         if (!readBack.isFaithful()) {
             throw new IOException(
                     "the snapshot would not restore the state. Look for a record whose constructor changes"
                             + " a component, and for an element that was changed while it was in a set");
         }
-        codec.write(frozen, out);
+        codec.write(frozen, out, asPages);
     }
 
     /** A node goes on without copies, because without snapshots its log would fill the disk. */

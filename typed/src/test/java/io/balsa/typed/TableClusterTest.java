@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Command;
 import io.balsa.api.StateMachine;
+import io.balsa.api.StateSnapshot;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.NondeterminismError;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tables in a simulated cluster. */
@@ -59,6 +65,32 @@ class TableClusterTest {
             }
             assertThat(cluster.submit(7)).isEqualTo(7);
         }
+    }
+
+    @Test
+    void pagesHoldTheRowsOfTheMomentAndOnlyWhileTheyAreAllowed() throws IOException {
+        Counter<Tabled> machine = new Counter<>(Tabled.class, new Tabled(new Table<>()));
+        LongStream.range(0, 5000).forEach(key -> machine.state.counts().put(key, 1L));
+        Counter<Plain> plain = new Counter<>(Plain.class, new Plain(new TreeMap<>(Map.copyOf(machine.state.counts()))));
+        machine.stateInspector().allowPages(true);
+        StateSnapshot pages = machine.snapshot();
+        machine.stateInspector().allowPages(false);
+        StateSnapshot canonical = machine.snapshot();
+        machine.state.counts().replaceAll((_, _) -> 2L);
+
+        byte[] bytes = verifiedBytes(pages);
+        assertThat(verifiedBytes(canonical))
+                .isEqualTo(verifiedBytes(plain.snapshot()))
+                .isNotEqualTo(bytes);
+        machine.restore(new ByteArrayInputStream(bytes)).run();
+        assertThat(machine.state.counts()).isEqualTo(plain.state.counts());
+    }
+
+    private static byte[] verifiedBytes(StateSnapshot snapshot) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        snapshot.writeTo(bytes);
+        Objects.requireNonNull(snapshot.verifier()).verify(new ByteArrayInputStream(bytes.toByteArray()));
+        return bytes.toByteArray();
     }
 
     @Test

@@ -621,15 +621,26 @@ public final class Service {
 
     /** All of it as it is now; null when the state machine has no snapshots. */
     public @Nullable ServiceSnapshot snapshot() {
-        if (stateMachine.stateInspector() instanceof StateInspector inspector) {
-            inspector.enablePauses();
-        }
-        StateSnapshot state = stateMachine.snapshot();
+        StateSnapshot state = snapshotOfState();
         if (state == null) {
             return null;
         }
         byte[] versioned = BackupSessions.withVersion(clusterVersion, sessions.toBytes());
         return new ServiceSnapshot(state, schemas.before(feed.before(versioned)), timers.toBytes());
+    }
+
+    /** Goes by the version that the snapshot itself stores, so that pages exclude no release that could otherwise restore it. */
+    private @Nullable StateSnapshot snapshotOfState() {
+        if (!(stateMachine.stateInspector() instanceof StateInspector inspector)) {
+            return stateMachine.snapshot();
+        }
+        inspector.enablePauses();
+        inspector.allowPages(clusterVersion >= Features.STORED_PAGES);
+        try {
+            return stateMachine.snapshot();
+        } finally {
+            inspector.allowPages(false);
+        }
     }
 
     /** As {@link StateMachine#canRestoreBeside}. */

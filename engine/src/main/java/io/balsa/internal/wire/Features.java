@@ -106,5 +106,8 @@ public final class Features {
     /** {@code EXPIRY} entries. */
     public static final int LEADER_EXPIRY = 16;
 
+    /** Snapshots hold large tables as their pages. */
+    public static final int STORED_PAGES = 16;
+
     private Features() {}
 }

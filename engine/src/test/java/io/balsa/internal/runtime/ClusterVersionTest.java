@@ -8,6 +8,7 @@ import io.balsa.CapturedLog;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.MembershipChange;
+import io.balsa.api.StateInspector;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.internal.client.CallForms;
@@ -16,6 +17,9 @@ import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.UnknownEntryException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -84,6 +88,46 @@ class ClusterVersionTest {
         assertVersion(EARLIER);
         cluster.pass(300);
         assertThat(nodes.nodes.values()).allMatch(node -> node.loop.service().clusterVersion() == OWN);
+    }
+
+    @Test
+    void aSnapshotMayHavePagesOnlyOnceItHasRisen() {
+        beginUpgrade();
+        hold(true);
+        restart(3, OWN);
+        cluster.pass(2 * WAIT_MS);
+        assertThat(nodes.nodes.values()).noneMatch(ClusterVersionTest::allowsPages);
+
+        hold(false);
+        cluster.pass(2 * WAIT_MS);
+        assertThat(nodes.nodes.values()).allMatch(ClusterVersionTest::allowsPages);
+    }
+
+    private static boolean allowsPages(Node node) {
+        List<Boolean> calls = new ArrayList<>();
+        SessionRecorder machine = (SessionRecorder) node.loop.service().stateMachine();
+        machine.inspector = new StateInspector() {
+            @Override
+            public long hashFormat() {
+                return 0;
+            }
+
+            @Override
+            public PendingHash beginHash(BooleanSupplier isOutOfTime) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public void allowPages(boolean isAllowed) {
+                calls.add(isAllowed);
+            }
+
+            @Override
+            public void enableTestChecks() {}
+        };
+        requireNonNull(node.loop.service().snapshot()).close();
+        assertThat(calls).hasSize(2).endsWith(false);
+        return calls.getFirst();
     }
 
     /** A member of that release would stop at the first schema, for example. */

@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
+import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import java.io.IOException;
@@ -26,6 +27,10 @@ final class SessionRecorder implements StateMachine {
 
     final List<Event> events = new ArrayList<>();
     boolean evictsEverySession;
+
+    @Nullable
+    StateInspector inspector;
+
     private final Adder adder;
     private @Nullable Effects effects;
 
@@ -56,6 +61,11 @@ final class SessionRecorder implements StateMachine {
                 .filter(event -> event.session() == session)
                 .map(Event::what)
                 .toList();
+    }
+
+    @Override
+    public @Nullable StateInspector stateInspector() {
+        return inspector;
     }
 
     @Override

@@ -105,8 +105,14 @@ public final class BinaryCodec<T> {
     }
 
     public void write(T value, OutputStream stream) throws IOException {
+        write(value, stream, false);
+    }
+
+    /** @param allowsPages whether the large tables of a state are written as their pages, so that equal states may have different bytes */
+    public void write(T value, OutputStream stream, boolean allowsPages) throws IOException {
         try {
             Output.Buffered out = new Output.Buffered(purpose, stream);
+            out.allowsPages = allowsPages;
             write(value, out);
             out.drain();
         } catch (RuntimeException e) {

@@ -43,8 +43,7 @@ final class Coders {
             return ScalarCoder.of(scalar);
         }
         if (Container.of(raw) == Container.TABLE) {
-            return new TableCoder(
-                    type, of(type.arguments().getFirst()), of(type.content()), () -> new Transcoders(new Coders()::of));
+            return new TableCoder(type, of(type.arguments().getFirst()), of(type.content()));
         }
         if (Container.of(raw) instanceof Container container) {
             Coder plain = ofContainer(container, type);

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Input {
     private static final int WINDOW_LENGTH = 8192;
-    /** Holds a row of a page, unless it has hundreds of components. */
-    private static final int MARKED_LENGTH = 2048;
-
     private static final int TEXT_LENGTH = 64;
 
     /** Bounds the recursion of readers that cannot tell an optional, which is not a level of nesting, from a list. */
@@ -41,10 +38,6 @@ final class Input {
     private int position;
     private int end;
     private int depth;
-    /** The position that {@link #reset} returns to, or -1. The window does not move while there is one. */
-    private int mark = -1;
-
-    private int markedDepth;
 
     /** Short strings pass through it. Null until this input is reused, when it begins to pay. */
     private byte @Nullable [] text;
@@ -276,17 +269,18 @@ final class Input {
         byte[] bytes = new byte[Math.min(length, end - position)];
         buffer.getBytes(position, bytes);
         position += bytes.length;
-        return bytes.length == length ? bytes : readRest(bytes, length);
+        return bytes.length == length ? bytes : readInto(bytes, bytes.length, length);
     }
 
-    private byte[] readRest(byte[] start, int length) {
+    /** Fills an array from an offset up to a length. Returns it, or a longer copy if it is too short. */
+    byte[] readInto(byte[] start, int from, int length) {
         byte[] bytes = start;
-        for (int filled = start.length; filled < length; ) {
+        for (int filled = from; filled < length; ) {
             need(1);
             if (filled == bytes.length) {
                 bytes = Arrays.copyOf(bytes, (int) Math.min(length, 2L * filled + WINDOW_LENGTH));
             }
-            int count = Math.min(bytes.length - filled, end - position);
+            int count = Math.min(Math.min(bytes.length, length) - filled, end - position);
             buffer.getBytes(position, bytes, filled, count);
             position += count;
             filled += count;
@@ -328,43 +322,30 @@ final class Input {
             }
             case Tags.CONSTANT, Tags.FLOAT -> readInt();
             case Tags.DOUBLE -> readLong();
+            case Tags.PAGES -> skipPages();
             case Tags.NULL, Tags.FALSE, Tags.TRUE -> {}
             default -> throw new IllegalArgumentException("a value has an unknown tag");
         }
     }
 
-    boolean isStream() {
-        return stream != null;
-    }
-
-    /** For a stream. Until {@link #reset} or {@link #unmark}, the bytes seem to end after a few thousand. */
-    void mark() {
-        if (end - position < MARKED_LENGTH) {
-            refill(0);
+    private void skipPages() {
+        require(purpose == Purpose.STATE, "a value has an unknown tag");
+        while (!take(Tags.END)) {
+            readBytes(Tags.BYTES);
+            readInt();
         }
-        mark = position;
-        markedDepth = depth;
     }
 
-    void reset() {
-        position = mark;
-        depth = markedDepth;
-        unmark();
+    /** Consumes the next byte if it begins the pages of a table, which only a state may have. */
+    boolean takePages() {
+        return purpose == Purpose.STATE && take(Tags.PAGES);
     }
 
-    void unmark() {
-        mark = -1;
-    }
-
-    /** For a stream: passes over bytes that are at hand, and returns their offset in the {@link #window}. */
-    int pass(int count) {
-        need(count);
-        position += count;
-        return position - count;
-    }
-
-    byte[] window() {
-        return buffer.byteArray();
+    /** Reads other bytes as if they were at this place. */
+    Input aside(byte[] bytes, int length) {
+        Input aside = new Input(new UnsafeBuffer(bytes), 0, length, purpose, limits);
+        aside.depth = depth;
+        return aside;
     }
 
     /** Meaningless for a stream. */
@@ -388,7 +369,7 @@ final class Input {
     }
 
     private boolean refill(int count) {
-        if (stream == null || mark >= 0) {
+        if (stream == null) {
             return false;
         }
         byte[] window = buffer.byteArray();

@@ -27,6 +27,9 @@ record MapCoder(Container container, KeyOrder order, Coder keys, Coder values) i
 
     @Override
     public Object read(Input in) {
+        if (in.takePages()) {
+            return readPages(in);
+        }
         in.enter();
         int items = in.readLength(Tags.LIST);
         Map<@Nullable Object, @Nullable Object> map = container.newMap();
@@ -41,6 +44,17 @@ record MapCoder(Container container, KeyOrder order, Coder keys, Coder values) i
             previousAt = at;
         }
         Input.require(2 * map.size() == items, "a map has a key twice, or a key without a value");
+        in.leave();
+        return container.finish(map);
+    }
+
+    /** The map has replaced a table. */
+    private Object readPages(Input in) {
+        in.enter();
+        Map<@Nullable Object, @Nullable Object> map = container.newMap();
+        PageReader pages = new PageReader(in, "a Table that is now a map");
+        pages.readRows(row -> map.put(keys.read(row), values.readNullable(row)));
+        Input.require(map.size() == pages.size, "a map has a key twice");
         in.leave();
         return container.finish(map);
     }

@@ -87,10 +87,16 @@ abstract sealed class Output {
 
     /** The bytes that a value would have at this place. */
     final byte[] encodeAside(Coder coder, @Nullable Object value) {
-        Buffered aside = new Buffered(purpose, null);
-        ((Output) aside).depth = depth;
+        Buffered aside = aside();
         coder.writeNullable(value, aside);
         return aside.toArray();
+    }
+
+    /** Receives values as if they were at this place. */
+    final Buffered aside() {
+        Buffered aside = new Buffered(purpose, null);
+        ((Output) aside).depth = depth;
+        return aside;
     }
 
     /** Writes directly into the engine's block of results. */
@@ -137,6 +143,9 @@ abstract sealed class Output {
         /** For longer strings, the JDK's vectorized conversion makes up for its array. */
         private static final int MAX_ASCII_LENGTH = 64;
 
+        /** Whether a large table may be written as its pages, which are not canonical. */
+        boolean allowsPages;
+
         private final @Nullable OutputStream stream;
         private byte[] array;
         private int length;
@@ -158,6 +167,16 @@ abstract sealed class Output {
             this.length = offset;
             this.limit = limit;
             this.isBorrowed = true;
+        }
+
+        byte[] array() {
+            return array;
+        }
+
+        /** Without a stream: drops bytes, or adds some for the caller to fill. */
+        void setLength(int newLength) {
+            reserve(newLength - length);
+            length = newLength;
         }
 
         int position() {

@@ -19,9 +19,9 @@ import java.util.function.ToLongFunction;
 
 /** The coder of a {@link Scalar}. */
 record ScalarCoder<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) implements Coder {
-    static final int MAX_NANOS = 999_999_999;
-    static final int UUID_LENGTH = 2 * Long.BYTES;
-    static final int PAIR = Tags.LIST | 2;
+    private static final int MAX_NANOS = 999_999_999;
+    private static final int UUID_LENGTH = 2 * Long.BYTES;
+    private static final int PAIR = Tags.LIST | 2;
 
     static Coder of(Scalar scalar) {
         return switch (scalar) {
@@ -112,12 +112,12 @@ record ScalarCoder<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) i
         return value;
     }
 
-    static void writeFloat(Output out, float value) {
+    private static void writeFloat(Output out, float value) {
         out.putByte(Tags.FLOAT);
         out.putInt(Float.floatToIntBits(value));
     }
 
-    static float readFloat(Input in) {
+    private static float readFloat(Input in) {
         in.expect(Tags.FLOAT);
         int bits = in.readInt();
         float value = Float.intBitsToFloat(bits);
@@ -125,12 +125,12 @@ record ScalarCoder<T>(BiConsumer<Output, T> writer, Function<Input, T> reader) i
         return value;
     }
 
-    static void writeDouble(Output out, double value) {
+    private static void writeDouble(Output out, double value) {
         out.putByte(Tags.DOUBLE);
         out.putLong(Double.doubleToLongBits(value));
     }
 
-    static double readDouble(Input in) {
+    private static double readDouble(Input in) {
         in.expect(Tags.DOUBLE);
         long bits = in.readLong();
         double value = Double.longBitsToDouble(bits);

@@ -25,6 +25,8 @@ final class Tags {
     static final int TRUE = 0xA5;
     static final int FLOAT = 0xA6;
     static final int DOUBLE = 0xA7;
+    /** A large table in a snapshot: blocks of {@link #BYTES}, each with a checksum after it, and then {@link #END}. */
+    static final int PAGES = 0xA8;
 
     /** Follows the last component of a record, in the place of a key. */
     static final int END = 0x00;

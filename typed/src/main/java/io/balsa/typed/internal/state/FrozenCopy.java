@@ -31,7 +31,7 @@ public final class FrozenCopy {
     /** A copy that may be read until the loan ends. Null if the state declares no table, or its other mutable parts are large. */
     @SuppressWarnings("unchecked")
     public static <S> @Nullable S of(Part root, S state, Loan loan) {
-        if (root.reachable().stream().noneMatch(Part::isTable)) {
+        if (!declaresTable(root)) {
             return null;
         }
         FrozenCopy copier = new FrozenCopy(loan);
@@ -39,10 +39,14 @@ public final class FrozenCopy {
         return copier.isTooLarge() ? null : (S) copy;
     }
 
+    public static boolean declaresTable(Part root) {
+        return root.reachable().stream().anyMatch(Part::isTable);
+    }
+
     /** Whether a copy and its binary encoding run none of the application's code, nor a set's, on anything that holds a table. */
     public static boolean hidesTables(Part root) {
         return root.reachable().stream()
-                .filter(part -> !part.isTable() && part.reachable().stream().anyMatch(Part::isTable))
+                .filter(part -> !part.isTable() && declaresTable(part))
                 .allMatch(part -> switch (part.kind) {
                     case RECORD ->
                         ClassFiles.hasPlainConstructor(part.type.raw())

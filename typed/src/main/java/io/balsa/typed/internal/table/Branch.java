@@ -206,6 +206,22 @@ final class Branch {
         setBound(at, bound);
     }
 
+    /** Faster than {@link #insert}, but no search works until {@link #reindex}. */
+    void append(Key bound, Object child) {
+        open(size, 1);
+        children[size - 1] = child;
+        if (bounds == null) {
+            heads[size - 1] = bound.number;
+        } else {
+            bounds[size - 1] = bound;
+        }
+    }
+
+    void reindex() {
+        findPrefix(true);
+        measure();
+    }
+
     void setBound(int at, Key bound) {
         if (bounds == null) {
             heads[at] = bound.number;
@@ -242,10 +258,8 @@ final class Branch {
         } else {
             right.move(0, this, size, newSize - size);
         }
-        findPrefix(true);
-        measure();
-        right.findPrefix(true);
-        right.measure();
+        reindex();
+        right.reindex();
     }
 
     private void move(int from, Branch target, int to, int count) {

@@ -27,17 +27,16 @@ public final class Footprint {
     }
 
     public void add(Object table) {
-        for (Leaves leaves = new Leaves(Tables.treeOf(table)); leaves.next(); ) {
+        for (Leaves leaves = new Leaves(Tables.treeOf(table)); leaves.nextInPlace(); ) {
             addLeaf(leaves);
         }
     }
 
     private void addLeaf(Cursor cursor) {
-        // A restore fills its leaves, so the share of each in the overhead depends on its rows.
         int overhead =
                 LEAF_BYTES + (cursor.tree.layout.hasNumericKeys ? 0 : BOUND_BYTES + Leaf.keyLength(cursor.leaf, 0));
         int rows = Leaf.size(cursor.leaf);
-        bytes += Leaf.usedLength(cursor.leaf) + Math.ceilDiv(overhead * rows, Leaf.MAX_SIZE);
+        bytes += Leaf.usedLength(cursor.leaf) + overhead;
         @Nullable Object[] held = cursor.parent.objects(cursor.slot);
         if (held == null) {
             return;

@@ -19,7 +19,7 @@ public final class Forms {
 
     public static final int LIST = 3;
     public static final int OPTIONAL = 4;
-    static final int FIRST_CLASS = 5;
+    public static final int FIRST_CLASS = 5;
     static final int MAX_TAG = 127;
 
     /** A value after its tag. */
@@ -88,9 +88,14 @@ public final class Forms {
         return forms[tag];
     }
 
-    @Nullable
-    Class<?> classAt(int tag) {
-        return classes[tag];
+    /** Whether the row with this tag is an object beside its leaf. */
+    public static boolean isObject(int tag) {
+        return (tag & MAX_TAG) == OBJECT || tag == PAIR;
+    }
+
+    /** From {@link #FIRST_CLASS} on. */
+    List<Class<?>> classes() {
+        return List.of(Arrays.copyOfRange(classes, FIRST_CLASS, classes.length));
     }
 
     /** {@link #OBJECT} if the class has no tag. */

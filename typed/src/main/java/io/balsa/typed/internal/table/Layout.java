@@ -52,10 +52,14 @@ final class Layout {
     /** @throws ClassCastException if the key has no order */
     static Layout of(Object key, @Nullable Object value) {
         var _ = KeyComparator.INSTANCE.compare(key, key);
-        if (value != null && (key instanceof Long || key instanceof Integer)) {
-            return (key instanceof Long ? OF_LONGS : OF_INTEGERS).get(Forms.classOf(value));
-        }
-        return OF_KEYS.get(Forms.classOf(key));
+        return ofClasses(Forms.classOf(key), value == null ? null : Forms.classOf(value));
+    }
+
+    /** @param packedType the class of the rows to pack, if that is possible; null for none */
+    static Layout ofClasses(Class<?> keyType, @Nullable Class<?> packedType) {
+        return packedType != null && (keyType == Long.class || keyType == Integer.class)
+                ? (keyType == Long.class ? OF_LONGS : OF_INTEGERS).get(packedType)
+                : OF_KEYS.get(keyType);
     }
 
     private static ClassValue<Layout> cache(Function<Class<?>, Layout> factory) {

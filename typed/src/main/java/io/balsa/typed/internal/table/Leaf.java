@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * An entry is the rest of a key and its row. It begins at its distance before the padding, and entries have no gaps between them. A packed
  * leaf has numeric keys and rows of one class and length. Rows that are objects lie in an array of the parent, at their positions.
+ *
+ * <p>Snapshots {@linkplain #store store} the slots and entries, so a change of them needs a new layout in {@code docs/table-format.md}.
  */
 final class Leaf {
     /** With the longest keys and rows, the distances still fit two bytes. */
@@ -30,6 +32,7 @@ final class Leaf {
     private static final int STRIDE = 11;
     private static final int SAVED_AT = 12;
     private static final int HEADER = 20;
+    private static final int STORED_HEADER = SAVED_AT - SIZE;
 
     private static final int DISTANCE = 8;
     private static final int KEY_LENGTH = 10;
@@ -165,6 +168,60 @@ final class Leaf {
         byte[] copy = leaf.clone();
         setEpoch(copy, epoch);
         return copy;
+    }
+
+    static int storedLength(byte[] leaf) {
+        return STORED_HEADER + slotsEnd(leaf) - HEADER + entriesLength(leaf);
+    }
+
+    /** Leaves out the fields of this process, and the free bytes, in which removed rows remain. */
+    static void store(byte[] leaf, byte[] target) {
+        int slots = slotsEnd(leaf) - HEADER;
+        int entries = entriesLength(leaf);
+        System.arraycopy(leaf, SIZE, target, 0, STORED_HEADER);
+        System.arraycopy(leaf, HEADER, target, STORED_HEADER, slots);
+        System.arraycopy(leaf, end(leaf) - entries, target, STORED_HEADER + slots, entries);
+    }
+
+    /**
+     * Reverses {@link #store}, and checks the header and the slots.
+     *
+     * @param room becomes the leaf, if it is long enough
+     */
+    static byte[] load(byte[] stored, int length, byte[] room, boolean hasNumericKeys) {
+        require(length >= STORED_HEADER, "it has no header");
+        int needed = HEADER + length + Bytes.PADDING;
+        byte[] leaf = room.length >= needed ? room : new byte[needed];
+        System.arraycopy(stored, 0, leaf, SIZE, STORED_HEADER);
+        int slots = slotsEnd(leaf) - HEADER;
+        int entries = length - STORED_HEADER - slots;
+        boolean hasKnownSlots = isPacked(leaf)
+                ? hasNumericKeys && leaf[PACKED_TAG] == Layout.PACKED_TAG && stride(leaf) > Long.BYTES
+                : stride(leaf) == SLOT;
+        require(hasKnownSlots && (!hasNumericKeys || prefixLength(leaf) == 0), "its header is malformed");
+        require(size(leaf) > 0 && size(leaf) <= MAX_SIZE && entries >= 0, "its number of rows is wrong");
+        System.arraycopy(stored, STORED_HEADER, leaf, HEADER, slots);
+        System.arraycopy(stored, STORED_HEADER + slots, leaf, end(leaf) - entries, entries);
+        require(entries == entriesLength(leaf), "its length is wrong");
+        for (int at = isPacked(leaf) ? -1 : size(leaf) - 1; at >= 0; at--) {
+            require(rowLength(leaf, at) >= 0 && hasValidKey(leaf, at, hasNumericKeys), "a slot is malformed");
+        }
+        return leaf;
+    }
+
+    private static boolean hasValidKey(byte[] leaf, int at, boolean isNumeric) {
+        int rest = keyLength(leaf, at) - prefixLength(leaf);
+        if (isNumeric) {
+            return rest == 0 && slotTag(leaf, at) != Forms.PAIR && slotTag(leaf, at) < Row.HAS_KEY;
+        }
+        // The head of a short key ends with zeros.
+        return rest >= Long.BYTES || (rest >= 0 && (head(leaf, at) ^ Long.MIN_VALUE) << (Byte.SIZE * rest) == 0);
+    }
+
+    static void require(boolean condition, String problem) {
+        if (!condition) {
+            throw new IllegalArgumentException(problem);
+        }
     }
 
     static long epoch(byte[] leaf) {
@@ -398,13 +455,17 @@ final class Leaf {
     }
 
     private static byte[] resize(byte[] leaf, int needed) {
-        int entries = entriesLength(leaf);
-        int slotsEnd = slotsEnd(leaf);
         // Room for some more rows, up to a full leaf. Rows of a slotted leaf may also grow.
         int spareRows = Math.min(Math.min(2 * size(leaf) + 1, MAX_SPARE_ROWS), MAX_SIZE - 1 - size(leaf));
         int spare = isPacked(leaf) ? spareRows * stride(leaf) : needed * Math.max(2, spareRows) / (size(leaf) + 1);
-        byte[] copy = new byte[needed + spare];
-        System.arraycopy(leaf, 0, copy, 0, slotsEnd);
+        return withLength(leaf, needed + spare);
+    }
+
+    /** A copy with at least the {@link #usedLength}. */
+    static byte[] withLength(byte[] leaf, int length) {
+        int entries = entriesLength(leaf);
+        byte[] copy = new byte[length];
+        System.arraycopy(leaf, 0, copy, 0, slotsEnd(leaf));
         System.arraycopy(leaf, end(leaf) - entries, copy, end(copy) - entries, entries);
         return copy;
     }

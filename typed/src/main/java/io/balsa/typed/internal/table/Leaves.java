@@ -16,6 +16,18 @@ final class Leaves extends Cursor {
 
     /** Moves to the first row of the first or next leaf. Returns whether there is one. */
     boolean next() {
+        if (!nextInPlace()) {
+            return false;
+        }
+        if (tree.savedLeaves() instanceof SavedLeaves saved) {
+            room = saved.read(leaf, tree.epoch - 1, room);
+            leaf = room;
+        }
+        return true;
+    }
+
+    /** As {@link #next}, without a copy. The lender may be changing the leaf, so it serves only for estimates. Its objects do not change. */
+    boolean nextInPlace() {
         slot++;
         while (slot >= parent.size) {
             if (later.isEmpty()) {
@@ -24,10 +36,6 @@ final class Leaves extends Cursor {
             enter(later.pop());
         }
         leaf = parent.leaf(slot);
-        if (tree.savedLeaves() instanceof SavedLeaves saved) {
-            room = saved.read(leaf, tree.epoch - 1, room);
-            leaf = room;
-        }
         at = 0;
         return true;
     }

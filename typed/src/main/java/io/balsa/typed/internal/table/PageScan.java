@@ -1,17 +1,14 @@
 package io.balsa.typed.internal.table;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Goes through the rows of a table or of its copy for a snapshot, and presents those that are bytes without building them. */
+/** Goes through the leaves of a table or of its copy for a snapshot. */
 public final class PageScan {
     private final Leaves scan;
-    private final RowReader reader;
-    private final byte[] key = new byte[RowWriter.MAX_LENGTH + 2 * Bytes.PADDING];
 
     public PageScan(Object table) {
-        Tree tree = Tables.treeOf(table);
-        scan = new Leaves(tree);
-        reader = new RowReader(key, 0, tree.forms());
+        scan = new Leaves(Tables.treeOf(table));
     }
 
     /** Whether a table is so large that its rows are bytes. */
@@ -25,47 +22,57 @@ public final class PageScan {
         return scan.tree.layout.keyType;
     }
 
+    /** The class of each tag from {@link Forms#FIRST_CLASS} on. */
+    public List<Class<?>> classes() {
+        return scan.tree.forms().classes();
+    }
+
+    /** Whether a leaf is packed while all its rows have the first of those classes. */
+    public boolean packs() {
+        return scan.tree.layout.packs;
+    }
+
     /** Moves to the first or next row. Returns whether there is one. */
     public boolean next() {
         return (scan.isFound() && ++scan.at < Leaf.size(scan.leaf)) || scan.next();
     }
 
-    /** A reader at the key, which has no tag; null if the key is an object. */
-    public @Nullable RowReader keyBytes() {
-        Layout layout = scan.tree.layout;
-        if (layout.hasNumericKeys) {
-            Bytes.putNumber(key, 0, Leaf.head(scan.leaf, scan.at), layout.keys.packedLength());
-            return readerAt(key, 0);
+    /** Moves before the first row of the first or next leaf. Returns whether there is one. */
+    public boolean nextLeaf() {
+        boolean hasNext = scan.next();
+        scan.at = -1;
+        return hasNext;
+    }
+
+    /** Moves to the next row of this leaf that is an object. Returns whether there is one. */
+    public boolean nextObject() {
+        while (!Leaf.isPacked(scan.leaf) && ++scan.at < Leaf.size(scan.leaf)) {
+            if (Forms.isObject(Leaf.slotTag(scan.leaf, scan.at))) {
+                return true;
+            }
         }
-        int tag = Leaf.slotTag(scan.leaf, scan.at);
-        if (tag == Forms.PAIR) {
-            return null;
-        }
-        if (tag >= Row.HAS_KEY) {
-            return readerAt(scan.leaf, Leaf.rowOffset(scan.leaf, scan.at) + 1);
-        }
-        Leaf.copyKey(scan.leaf, scan.at, key);
-        return readerAt(key, 0);
+        return false;
+    }
+
+    public int storedLength() {
+        return Leaf.storedLength(scan.leaf);
+    }
+
+    /** Copies the leaf as a snapshot holds it, which takes {@link #storedLength} bytes. */
+    public void storeTo(byte[] target) {
+        Leaf.store(scan.leaf, target);
     }
 
     public Object key() {
         return scan.key();
     }
 
-    public int valueTag() {
-        return Leaf.tag(scan.leaf, scan.at) & Forms.MAX_TAG;
-    }
-
-    /** A reader at what follows the {@link #valueTag}; null if the value is null or an object. */
-    public @Nullable RowReader valueBytes() {
-        return valueTag() < Forms.LIST ? null : readerAt(scan.leaf, scan.valueOffset());
-    }
-
     public @Nullable Object value() {
         return scan.value();
     }
 
-    private RowReader readerAt(byte[] bytes, int offset) {
-        return reader.at(bytes, offset, reader.forms);
+    /** The row's share in the hash of its table. */
+    public long rowHash() {
+        return RowType.hashOfRow(scan.keyHash(), scan.valueHash());
     }
 }

@@ -3,14 +3,18 @@ package io.balsa.typed.internal.table;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.balsa.typed.internal.model.ScalarHash;
+import io.balsa.typed.internal.schema.Scalar;
+import java.util.Arrays;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Reads what a {@link RowWriter} wrote. */
 public final class RowReader {
     private static final long EACH_BYTE = 0x0101010101010101L;
 
-    Forms forms;
+    private static final Form[] SCALARS =
+            Arrays.stream(Scalar.values()).map(ScalarForms::of).toArray(Form[]::new);
+
+    final Forms forms;
     byte[] bytes;
     int offset;
 
@@ -18,14 +22,6 @@ public final class RowReader {
         this.bytes = bytes;
         this.offset = offset;
         this.forms = forms;
-    }
-
-    /** Reuses this reader. */
-    RowReader at(byte[] newBytes, int newOffset, Forms newForms) {
-        bytes = newBytes;
-        offset = newOffset;
-        forms = newForms;
-        return this;
     }
 
     public byte[] bytes() {
@@ -40,23 +36,42 @@ public final class RowReader {
         offset = position;
     }
 
-    /** Null unless the tag stands for a class. */
-    public @Nullable Class<?> classOf(int tag) {
-        return forms.classAt(tag);
+    @SuppressWarnings("EnumOrdinal")
+    private static Form formOf(Scalar scalar) {
+        return SCALARS[scalar.ordinal()];
     }
 
-    /** Builds the value that follows a tag. */
-    public Object read(int tag) {
-        return Objects.requireNonNull(forms.get(tag).read(this));
+    /** The length of a primitive, whose number is its hash; 0 for any other scalar. */
+    public static int widthOf(Scalar scalar) {
+        return formOf(scalar).packedLength();
     }
 
-    /** Builds a value that has no tag. */
-    public Object read(Class<?> type) {
-        return Objects.requireNonNull(Forms.of(type).read(this));
+    public Object read(Scalar scalar) {
+        return Objects.requireNonNull(formOf(scalar).read(this));
+    }
+
+    /** Refuses a string that a writer would encode differently, because a search would miss it as a key. */
+    public long hashStored(Scalar scalar) {
+        if (scalar != Scalar.STRING) {
+            return formOf(scalar).hash(this);
+        }
+        int length = plainLength();
+        return length < 0 ? hashStoredUnits() : ScalarHash.ofAscii(bytes, skip(length + 1), length);
+    }
+
+    private long hashStoredUnits() {
+        int start = offset;
+        String text = readUnits();
+        RowWriter again = new RowWriter(forms);
+        again.putText(text);
+        if (!Arrays.equals(bytes, start, offset, again.bytes, 0, again.length)) {
+            throw new IllegalArgumentException("a string is malformed");
+        }
+        return ScalarHash.ofText(text);
     }
 
     /** The bytes of the next string, without the zero that ends it. */
-    public int textLength() {
+    private int textLength() {
         int length = plainLength();
         if (length >= 0) {
             return length;
@@ -85,17 +100,13 @@ public final class RowReader {
         return number;
     }
 
-    public long numberAt(int position, int width) {
-        return Bytes.getNumber(bytes, position, width);
-    }
-
     /** Passes over bytes, and returns their offset. */
-    public int skip(int count) {
+    int skip(int count) {
         offset += count;
         return offset - count;
     }
 
-    public String readText() {
+    String readText() {
         int length = plainLength();
         return length < 0 ? readUnits() : new String(bytes, skip(length + 1), length, ISO_8859_1);
     }
@@ -106,7 +117,7 @@ public final class RowReader {
     }
 
     /** The length of the next string if each of its bytes is a character; else -1. */
-    public int plainLength() {
+    private int plainLength() {
         int at = offset;
         long special = specialBytes(Bytes.getLong(bytes, at));
         while (special == 0) {

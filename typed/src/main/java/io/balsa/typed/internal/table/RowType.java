@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes keys and values by their runtime classes, because a table does not know its declared types. Values that a codec stores alike have
- * the same hash. A change of this function needs a new {@link #VERSION}.
+ * the same hash. A change of this function needs a new {@link #VERSION}, and a new layout in {@code docs/table-format.md}.
  */
 public final class RowType {
-    static final long ABSENT = 0xA0761D6478BD642FL;
+    public static final long ABSENT = 0xA0761D6478BD642FL;
 
     private static final int VERSION = 1;
     private static final MethodHandle TO_BITS =
@@ -99,7 +99,7 @@ public final class RowType {
     }
 
     /** Not linear in either argument, so that swapping the values of two rows changes their sum. */
-    static long hashOfRow(long keyHash, long valueHash) {
+    public static long hashOfRow(long keyHash, long valueHash) {
         return mix(mix(0, keyHash), valueHash);
     }
 

@@ -6,9 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the bytes of keys or rows. It stops at {@link #MAX_LENGTH}, or at a part that has no form, and then ignores the rest. */
-public class RowWriter {
+class RowWriter {
     /** Decoding a longer row at every read would cost more than the cache misses of an object. */
-    public static final int MAX_LENGTH = 255;
+    static final int MAX_LENGTH = 255;
 
     private static final byte[] EMPTY = new byte[Bytes.PADDING];
 
@@ -39,15 +39,7 @@ public class RowWriter {
         nestedComponents = 0;
     }
 
-    public final int length() {
-        return length;
-    }
-
-    public final boolean isStopped() {
-        return isStopped;
-    }
-
-    public final boolean isSortKey() {
+    final boolean isSortKey() {
         return forms == null;
     }
 
@@ -68,21 +60,10 @@ public class RowWriter {
         if (value instanceof Optional) {
             return Forms.OPTIONAL;
         }
-        return Forms.isPlainList(value) ? Forms.LIST : tagOfClass(type);
+        return Forms.isPlainList(value) ? Forms.LIST : newTag(type);
     }
 
-    /** Writes the tag of a class, or stops if it cannot have one. */
-    public final void putTag(Class<?> type) {
-        int tag = tagOfClass(type);
-        isStopped |= tag == Forms.OBJECT;
-        putByte(tag);
-    }
-
-    private int tagOfClass(Class<?> type) {
-        int tag = forms().tagOf(type);
-        if (tag != Forms.OBJECT) {
-            return tag;
-        }
+    private int newTag(Class<?> type) {
         forms = forms().with(type);
         return forms().tagOf(type);
     }
@@ -97,11 +78,11 @@ public class RowWriter {
         }
     }
 
-    public final void stop() {
+    final void stop() {
         isStopped = true;
     }
 
-    public final void putByte(int value) {
+    final void putByte(int value) {
         if (!isStopped) {
             reserve(1);
             bytes[length] = (byte) value;
@@ -109,7 +90,7 @@ public class RowWriter {
         }
     }
 
-    public final void putNumber(long number, int width) {
+    final void putNumber(long number, int width) {
         if (!isStopped) {
             reserve(Long.BYTES);
             Bytes.putNumber(bytes, length, number, width);
@@ -117,25 +98,13 @@ public class RowWriter {
         }
     }
 
-    /** Leaves room for numbers that are {@linkplain #setNumber set} in any order, and returns its offset. */
-    public final int leaveRoom(int count) {
-        int offset = length;
-        reserve(count);
-        advance(count);
-        return offset;
-    }
-
-    public final void setNumber(int offset, long number, int width) {
-        Bytes.replaceNumber(bytes, offset, number, width);
-    }
-
     /** The bits of floating-point numbers do not sort like them. */
-    public final void putFloating(long bits, int width) {
+    final void putFloating(long bits, int width) {
         isStopped |= isSortKey();
         putNumber(bits, width);
     }
 
-    public final void putBytes(byte[] source, int offset, int count) {
+    final void putBytes(byte[] source, int offset, int count) {
         if (!isStopped) {
             int taken = Math.min(count, limit + 1 - length);
             reserve(taken);
@@ -186,24 +155,6 @@ public class RowWriter {
             }
         }
         return at;
-    }
-
-    /**
-     * Reorders the last parts that were written.
-     *
-     * @param offsets from {@code first} on: where each part begins, and then where the last one ends
-     * @param order for each new position, the number of the part that moves there
-     */
-    public final void reorder(int[] offsets, int first, int[] order) {
-        int start = offsets[first];
-        reserve(length - start + Bytes.PADDING);
-        int copied = length + Bytes.PADDING;
-        for (int part : order) {
-            int count = offsets[first + part + 1] - offsets[first + part];
-            Bytes.copyWords(bytes, offsets[first + part], bytes, copied, count);
-            copied += count;
-        }
-        Bytes.copyWords(bytes, length + Bytes.PADDING, bytes, start, length - start);
     }
 
     final void expectSame(long component, long rebuilt) {

@@ -4,24 +4,23 @@ import io.balsa.typed.internal.model.Container;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Builds one table from rows in ascending order: first full leaves, and then each level above them. */
+/** Builds one table from rows or stored leaves in ascending order: first the leaves, and then each level above them. */
 public final class TableBuilder {
     private final Map<@Nullable Object, @Nullable Object> table = Container.TABLE.newMap();
     private final Tree tree = Tables.treeOf(table);
     private final int expectedSize;
 
-    /** The rows of the next leaf. Their bytes follow each other in the tree's writer. */
+    /** The rows of the next leaf. Their bytes follow each other in the tree's writer, or lie in a stored leaf. */
     private final List<Row> rows = new ArrayList<>();
 
     private final List<Branch> bottom = new ArrayList<>();
-    /** The rows that arrive as bytes, for each position in a leaf. */
-    private @Nullable Row[] reused = {};
+    /** At a row of a stored leaf. */
+    private final Cursor stored = new Cursor(tree);
 
-    private final RowReader reader = new RowReader(new byte[0], 0, Forms.NONE);
-    private @Nullable Row begun;
+    private boolean hasLayout;
+    private boolean hasConstructors;
     private int nextOffset;
     private boolean keepsRows = true;
     private @Nullable Key lastKey;
@@ -38,7 +37,7 @@ public final class TableBuilder {
 
     /** Receives rows in any order, and keeps only their {@link #hash}. */
     public static TableBuilder onlyHashing() {
-        TableBuilder builder = new TableBuilder(Integer.MAX_VALUE);
+        TableBuilder builder = new TableBuilder();
         builder.keepsRows = false;
         return builder;
     }
@@ -58,77 +57,121 @@ public final class TableBuilder {
         if (key == null) {
             throw new IllegalArgumentException("a table has a null key");
         }
-        if (tree.size == 0) {
+        if (!keepsRows) {
+            tree.hash += Tables.hashOfRow(key, value);
+            return true;
+        }
+        if (!hasLayout) {
             tree.adopt(Layout.of(key, value));
+            hasLayout = true;
         }
         Key encoded = tree.layout.encode(key);
-        if (isBuilt || !follows(encoded)) {
+        if (!follows(encoded)) {
             insert(key, value);
             return false;
         }
-        append(tree.encoder.newRow(encoded, value, isSmall(), nextOffset));
-        return true;
-    }
-
-    /** Begins a row that arrives as bytes, and returns the writer of its sort key. Null if this row must be added as objects. */
-    public @Nullable RowWriter beginKey() {
-        if (tree.size == 0 || isBuilt || isSmall()) {
-            return null;
-        }
-        begun = nextRow();
-        begun.key.begin(0);
-        return begun.key;
-    }
-
-    /** The writer of that row's value, which begins with its tag. */
-    public RowWriter beginValue() {
-        tree.encoder.out.begin(nextOffset);
-        return tree.encoder.out;
-    }
-
-    /** Adds that row. Returns false, with nothing added, if a writer has stopped or the key is out of order. */
-    public boolean endRow() {
-        Row row = Objects.requireNonNull(begun);
-        RowWriter out = tree.encoder.out;
-        if (row.key.isStopped || out.isStopped) {
-            return false;
-        }
-        long keyHash = tree.layout.keys.hash(reader.at(row.key.bytes, 0, Forms.NONE));
-        if (row.key.isNumber) {
-            row.key.number = keyHash;
-            row.key.length = 0;
-        }
-        if (!follows(row.key)) {
-            return false;
-        }
-        row.bytes = out.bytes;
-        row.tag = out.bytes[nextOffset];
-        row.offset = nextOffset + 1;
-        row.length = out.length - row.offset;
-        Forms forms = out.forms();
-        row.hash = RowType.hashOfRow(
-                keyHash,
-                row.tag == Forms.NULL
-                        ? RowType.ABSENT
-                        : forms.get(row.tag).hash(reader.at(row.bytes, row.offset, forms)));
+        Row row = tree.encoder.newRow(encoded, value, isSmall(), nextOffset);
+        nextOffset = row.offset + row.length;
         append(row);
         return true;
     }
 
-    private Row nextRow() {
-        if (reused.length == 0) {
-            reused = new Row[Leaf.MAX_SIZE];
+    /**
+     * Takes the layout and the tags of a stored table, before the first row.
+     *
+     * @param classes as {@link PageScan#classes}
+     * @param packs as {@link PageScan#packs}
+     * @param runsConstructors whether each row is built once, because a constructor may now reject or change it
+     */
+    public void expectLeaves(Class<?> keyType, List<Class<?>> classes, boolean packs, boolean runsConstructors) {
+        Forms forms = Forms.NONE;
+        for (Class<?> type : classes) {
+            forms = forms.with(type);
         }
-        Row row = reused[rows.size()];
-        if (row == null) {
-            row = new Row(tree.layout.hasNumericKeys ? new Key(0) : new Key(null, 0), tree.encoder.out.bytes, 0);
-            reused[rows.size()] = row;
+        Leaf.require(forms.classes().equals(classes), "a type cannot have a tag");
+        tree.layout = Layout.ofClasses(keyType, packs ? classes.getFirst() : null);
+        tree.encoder = new RowEncoder(tree.layout, forms);
+        hasLayout = true;
+        hasConstructors = runsConstructors;
+    }
+
+    /**
+     * Adds a copy of a leaf without objects. Returns false, with nothing added, if its rows must be added one by one.
+     *
+     * @param hashes of its rows
+     */
+    public boolean tryAddLeaf(StoredLeaf leaf, long[] hashes) {
+        Leaf.require(tree.layout.packs || !leaf.isPacked(), "it is packed, unlike its table");
+        boolean mayChange = hasConstructors || !leaf.hasNumericKeys();
+        long sum = 0;
+        for (int at = 0, size = leaf.size(); at < size; at++) {
+            if (mayChange && !comesBack(leaf, at, hashes[at])) {
+                return false;
+            }
+            sum += hashes[at];
         }
-        return row;
+        if (keepsRows) {
+            Key first = moveTo(leaf, 0).storedKey();
+            if (!follows(first)) {
+                return false;
+            }
+            byte[] copy = Leaf.withLength(leaf.bytes, Leaf.usedLength(leaf.bytes));
+            Leaf.setEpoch(copy, tree.epoch);
+            nextParent().append(first, copy);
+            lastKey = moveTo(leaf, leaf.size() - 1).storedKey();
+        }
+        tree.hash += sum;
+        tree.size += leaf.size();
+        return true;
+    }
+
+    /**
+     * Adds a row of a leaf as its bytes, which must not change until {@link #closeLeaf}.
+     *
+     * @return false, with nothing added, if it must be added as objects
+     */
+    public boolean tryAddRow(StoredLeaf leaf, int at, long hash) {
+        if (!comesBack(leaf, at, hash)) {
+            return false;
+        }
+        if (!keepsRows) {
+            tree.hash += hash;
+            return true;
+        }
+        Row row = new Row(moveTo(leaf, at).storedKey(), leaf.bytes, Leaf.rowOffset(leaf.bytes, at));
+        if (!follows(row.key)) {
+            return false;
+        }
+        row.tag = Leaf.tag(leaf.bytes, at);
+        row.length = Leaf.rowLength(leaf.bytes, at);
+        row.hash = hash;
+        append(row);
+        return true;
+    }
+
+    /** Whether a search finds a stored row, and a read gives what was hashed. The hash does not cover a lossy sort key. */
+    private boolean comesBack(StoredLeaf leaf, int at, long hash) {
+        if (Leaf.tag(leaf.bytes, at) >= Row.HAS_KEY) {
+            Cursor row = moveTo(leaf, at);
+            if (tree.layout.encode(row.key()).compareTo(row.storedKey()) != 0) {
+                return false;
+            }
+        }
+        if (!hasConstructors) {
+            return true;
+        }
+        Cursor row = moveTo(leaf, at);
+        return Tables.hashOfRow(row.key(), row.value()) == hash;
+    }
+
+    private Cursor moveTo(StoredLeaf leaf, int at) {
+        stored.leaf = leaf.bytes;
+        stored.at = at;
+        return stored;
     }
 
     private boolean follows(Key key) {
-        return !keepsRows || lastKey == null || key.compareTo(lastKey) > 0;
+        return !isBuilt && (lastKey == null || key.compareTo(lastKey) > 0);
     }
 
     private void insert(Object key, @Nullable Object value) {
@@ -145,7 +188,6 @@ public final class TableBuilder {
     private void append(Row row) {
         rows.add(row);
         lastKey = row.key;
-        nextOffset = row.offset + row.length;
         tree.hash += row.hash;
         tree.size++;
         if (rows.size() == Leaf.MAX_SIZE) {
@@ -153,23 +195,28 @@ public final class TableBuilder {
         }
     }
 
-    private void closeLeaf() {
+    /** Makes a leaf of the rows that were added one by one. Must precede {@link #tryAddLeaf}. */
+    public void closeLeaf() {
         nextOffset = 0;
-        if (rows.isEmpty() || !keepsRows) {
+        if (!rows.isEmpty()) {
+            Branch parent = nextParent();
+            tree.insertLeaf(parent, parent.size, rows, 0);
             rows.clear();
-            return;
         }
+    }
+
+    private Branch nextParent() {
         if (bottom.isEmpty() || bottom.getLast().size == Branch.MAX_SIZE) {
             bottom.add(new Branch(tree.epoch, true, tree.layout.hasNumericKeys, 1));
         }
-        tree.insertLeaf(bottom.getLast(), bottom.getLast().size, rows, 0);
-        rows.clear();
+        return bottom.getLast();
     }
 
     public Map<@Nullable Object, @Nullable Object> build() {
         closeLeaf();
         List<Branch> level = isBuilt ? List.of() : bottom;
         isBuilt = true;
+        level.forEach(Branch::reindex);
         if (level.size() > 1 && level.getLast().size == 1) {
             level.get(level.size() - 2).resize(Branch.MAX_SIZE - 1, level.getLast());
         }
