@@ -215,7 +215,7 @@ final class CommandGate<C> {
         if (!isReadable) {
             throw new IllegalStateException("the command may be in the format " + format
                     + ", which this node cannot read: "
-                    + (format.equals(Schema.JSON) ? DualCodec.ADD_JACKSON : "use the codec that wrote the log"));
+                    + (format.equals(Schema.JSON) ? JacksonDependency.ADVICE : "use the codec that wrote the log"));
         }
     }
 

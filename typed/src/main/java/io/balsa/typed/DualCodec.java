@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * The codecs of one type: the binary one, that of a {@link Codec.Factory}, or both. The first byte of a value selects the one that reads it.
  */
 final class DualCodec<T> implements Codec<T> {
-    static final String ADD_JACKSON = "add the dependency tools.jackson.core:jackson-databind in version 3.1 or later";
-
     final Class<T> type;
     final boolean writesBinary;
 
@@ -76,6 +74,12 @@ final class DualCodec<T> implements Codec<T> {
         return writesBinary ? new BinaryPartReader(type, in) : ((ValidatingCodec<T>) other()).partReader(in);
     }
 
+    void loadJson() {
+        if (other instanceof DeferredJsonCodec<T> deferred) {
+            deferred.load();
+        }
+    }
+
     boolean hasBinary() {
         return binary != null;
     }
@@ -95,7 +99,8 @@ final class DualCodec<T> implements Codec<T> {
 
     Codec<T> other() {
         if (other == null) {
-            throw new IllegalArgumentException("the bytes are not in the binary format; to read JSON, " + ADD_JACKSON);
+            throw new IllegalArgumentException(
+                    "the bytes are not in the binary format; to read JSON, " + JacksonDependency.ADVICE);
         }
         return other;
     }

@@ -88,9 +88,8 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         this.unmarkedReplies = resortedReplies == null ? null : BinaryCodec.ofUnmarkedReplies(replies);
         this.limits = Limits.DEFAULT;
         this.breakingChange = 0;
-        this.requests = codecs == null || codecs instanceof JacksonCodecs
-                ? describe(null, 1).schema()
-                : null;
+        this.requests =
+                isBinary || codecs instanceof JacksonCodecs ? describe(null, 1).schema() : null;
     }
 
     private Protocol(Protocol<C, Q, R> base, Limits limits, int breakingChange) {
@@ -116,7 +115,8 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
      * @throws IllegalArgumentException if a type is not supported; the message names the component
      */
     public static <C, Q, R> Protocol<C, Q, R> binary(Class<C> commands, Class<Q> queries, Class<R> replies) {
-        return new Protocol<>(commands, queries, replies, hasJackson() ? JacksonCodecs.json() : null, true);
+        return new Protocol<>(
+                commands, queries, replies, JacksonDependency.isPresent() ? DeferredJsonCodec::new : null, true);
     }
 
     /**
@@ -126,7 +126,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
      * @throws IllegalStateException if Jackson 3.1 or later is not on the class path
      */
     public static <C, Q, R> Protocol<C, Q, R> of(Class<C> commands, Class<Q> queries, Class<R> replies) {
-        requireJackson();
+        JacksonDependency.require();
         return of(commands, queries, replies, JacksonCodecs.json());
     }
 
@@ -134,24 +134,6 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     public static <C, Q, R> Protocol<C, Q, R> of(
             Class<C> commands, Class<Q> queries, Class<R> replies, Codec.Factory codecs) {
         return new Protocol<>(commands, queries, replies, Objects.requireNonNull(codecs, "codecs"), false);
-    }
-
-    static void requireJackson() {
-        if (!hasJackson()) {
-            throw new IllegalStateException(
-                    "JSON needs Jackson 3: " + DualCodec.ADD_JACKSON + ", or use Protocol.binary");
-        }
-    }
-
-    /** Looks for a class that came with 3.1. An older Jackson, which the application may have for itself, counts as none. */
-    private static boolean hasJackson() {
-        try {
-            Class.forName(
-                    "tools.jackson.databind.ser.std.DelegatingSerializer", false, Protocol.class.getClassLoader());
-            return true;
-        } catch (ClassNotFoundException | NoClassDefFoundError e) {
-            return false;
-        }
     }
 
     /**
@@ -503,7 +485,15 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
                 IntStream.rangeClosed(revisions.first(), revisions.last())
                         .mapToObj(revision -> describe(stateCodec(revisions.typeOf(revision), revision), revision))
                         .toList(),
-                readableFormats());
+                readableFormats(),
+                this::loadJson);
+    }
+
+    /** A cluster that has written JSON may still have clients that send it. Snapshots are not read on the event loop. */
+    private void loadJson() {
+        commands.loadJson();
+        queries.loadJson();
+        replies.loadJson();
     }
 
     /** @param state null to leave the state out */
