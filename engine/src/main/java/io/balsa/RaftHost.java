@@ -17,6 +17,8 @@ import io.balsa.internal.host.server.GroupListeners;
 import io.balsa.internal.host.server.HostMetrics;
 import io.balsa.internal.host.server.HostSummary;
 import io.balsa.internal.host.server.HostThreads;
+import io.balsa.internal.host.server.Shard;
+import io.balsa.internal.platform.ClassPreloader;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.Libraries;
@@ -108,6 +110,7 @@ public final class RaftHost implements AutoCloseable {
      */
     public static Builder builder(BalsaConfig config) {
         JvmFlags.checkForNode();
+        ClassPreloader.start(Shard.class);
         return new Builder(config);
     }
 

@@ -12,6 +12,7 @@ import io.balsa.config.ClusterConfig;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.platform.ClassPreloader;
 import io.balsa.internal.platform.DirectMemory;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
@@ -20,6 +21,7 @@ import io.balsa.internal.platform.WaitingThreads;
 import io.balsa.internal.runtime.AdminModule;
 import io.balsa.internal.runtime.ListenerThread;
 import io.balsa.internal.runtime.NodeHandle;
+import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.internal.runtime.NodeThreads;
 import io.balsa.internal.runtime.ReplicaAssembly;
 import io.balsa.internal.runtime.ShardThreads;
@@ -71,6 +73,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
      */
     public static Builder builder(BalsaConfig config) {
         JvmFlags.checkForNode();
+        ClassPreloader.start(NodeLoop.class);
         return new Builder(config);
     }
 
