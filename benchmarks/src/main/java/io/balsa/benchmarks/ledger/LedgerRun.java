@@ -265,7 +265,10 @@ final class LedgerRun {
                 Thread.sleep(RESTART_POLL_MS);
                 return follower.facts().applied() >= missed;
             });
-            findings.find("restart, s", (System.nanoTime() - follower.facts().beganNs()) / 1e9);
+            long levelNs = System.nanoTime();
+            findings.find("restart, s", (levelNs - follower.facts().beganNs()) / 1e9);
+            follower.startTimeline().forEach((step, value) -> findings.find("restart: " + step, value));
+            findings.find("restart: catch-up, ms", (levelNs - follower.facts().openedNs()) / 1e6);
             load.drain();
         }
     }

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.peer;
 
 import java.time.Duration;
+import java.util.Map;
 
 /** A node that runs the ledger. One thread. */
 public interface LedgerNode extends Node {
@@ -13,6 +14,11 @@ public interface LedgerNode extends Node {
     long snapshots();
 
     long term();
+
+    /** Measurements of the steps of its start, in order and by name. */
+    default Map<String, Double> startTimeline() {
+        return Map.of();
+    }
 
     /** The port of {@code /readyz} on the loopback interface. The first call opens it. */
     default int adminPort() {

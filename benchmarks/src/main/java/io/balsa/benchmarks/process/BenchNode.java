@@ -8,10 +8,12 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
+import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
 /** One node of a benchmark in a process of its own, which answers requests on its standard input. One thread, and another that stops and resumes. */
@@ -53,6 +55,11 @@ public final class BenchNode extends ChildProcess {
     /** What the node says of itself. Waits until it has started. */
     public NodeFacts facts() throws IOException, InterruptedException {
         return JSON.readValue(ask(NodeMain.STATUS), NodeFacts.class);
+    }
+
+    /** Only for a node of the ledger. */
+    public Map<String, Double> startTimeline() throws IOException, InterruptedException {
+        return JSON.readValue(ask(NodeMain.START_TIMELINE), new TypeReference<>() {});
     }
 
     /** What its process holds. */

@@ -20,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class NodeMain {
     static final String STATUS = "status";
     static final String MEMORY = "memory";
+    static final String START_TIMELINE = "start-timeline";
     static final String CLOSE = "close";
     static final String COMPILED = "compiled";
     static final String WRITE_BACK = "write-back";
@@ -75,6 +76,7 @@ public final class NodeMain {
             switch (question) {
                 case STATUS -> answers.println(JSON.writeValueAsString(facts()));
                 case MEMORY -> answers.println(JSON.writeValueAsString(MemoryFacts.ofThisProcess()));
+                case START_TIMELINE -> answers.println(JSON.writeValueAsString(((LedgerNode) node).startTimeline()));
                 case SNAPSHOT -> node.takeSnapshot();
                 case COMPILED ->
                     answers.println(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());

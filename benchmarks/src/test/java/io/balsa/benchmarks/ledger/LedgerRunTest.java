@@ -52,6 +52,8 @@ class LedgerRunTest {
                     assertThat(run.values().containsKey("with futures, commands/s"))
                             .isEqualTo(peer.equals("balsa"));
                     assertThat(run.values().get("client, cpu us/command")).isPositive();
+                    assertThat(run.values().getOrDefault("restart: journal, classes", 0.0) > 0)
+                            .isEqualTo(peer.equals("balsa"));
                     assertThat(run.timeline().get("max us"))
                             .isNotEmpty()
                             .hasSameSizeAs(run.timeline().get("s"));

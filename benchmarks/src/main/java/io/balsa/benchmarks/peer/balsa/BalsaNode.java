@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.agrona.CloseHelper;
@@ -30,21 +31,27 @@ final class BalsaNode implements LedgerNode {
     private final RaftNode node;
     private final Tape tape;
     private final Leadership leadership;
+    private final StartTimeline timeline;
     private @Nullable AdminServer admin;
 
-    private BalsaNode(RaftNode node, Tape tape, Leadership leadership) {
+    private BalsaNode(RaftNode node, Tape tape, Leadership leadership, StartTimeline timeline) {
         this.node = node;
         this.tape = tape;
         this.leadership = leadership;
+        this.timeline = timeline;
     }
 
     static BalsaNode start(Spec spec, Members members, int node, Function<Tape, StateMachine> machine) {
+        StartTimeline timeline = new StartTimeline();
         Tape tape = new Tape();
         Leadership leadership = new Leadership();
         String drivers = "\nbalsa.transport.driver.directory = \"" + members.drivers() + "\"";
         BalsaConfig config = new ClusterSettings(spec.durability(), spec.mode(), spec.settings() + drivers)
                 .at(node + 1, members.addresses(), spec.directory());
-        RaftNode started = builder(config, machine.apply(tape))
+        RaftNode started = RaftNode.builder(timeline.after("configuration", config))
+                .journal((identity, own) -> timeline.after("journal", ChronicleJournal.open(identity, own)))
+                .transport((identity, own) -> timeline.after("transport", AeronTransport.open(identity, own)))
+                .stateMachine(timeline.after("state machine", machine.apply(tape)))
                 .listener(new RaftListener() {
                     @Override
                     public void onRole(RoleName role, long term) {
@@ -52,7 +59,7 @@ final class BalsaNode implements LedgerNode {
                     }
                 })
                 .start();
-        return new BalsaNode(started, tape, leadership);
+        return new BalsaNode(timeline.after("restore", started), tape, leadership, timeline);
     }
 
     static RaftNode.Builder builder(BalsaConfig config, StateMachine machine) {
@@ -93,6 +100,11 @@ final class BalsaNode implements LedgerNode {
     @Override
     public long snapshots() {
         return node.counters().get(Counter.SNAPSHOTS);
+    }
+
+    @Override
+    public Map<String, Double> startTimeline() {
+        return timeline.values();
     }
 
     @Override
