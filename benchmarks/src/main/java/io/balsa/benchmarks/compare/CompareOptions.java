@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -26,8 +27,8 @@ final class CompareOptions extends MeasureOptions {
     private static final int QUICK_FILL_S = 45;
     private static final int FILL_S = 600;
     private static final int REPETITIONS = 5;
-    private static final int FIGURES_WARMUP_S = 24;
-    private static final int FIGURES_SECONDS = 10;
+    private static final int FIGURES_WARMUP_S = 5;
+    private static final int FIGURES_SECONDS = 5;
 
     @Option(
             names = "--quick",
@@ -40,9 +41,11 @@ final class CompareOptions extends MeasureOptions {
 
     @Option(
             names = "--figures",
-            description = "Measures the figures of docs/performance.md into target/figures: 3 repetitions, in about 45"
-                    + " minutes. It has its own rows: ledger, default, cold, typed, tls, idle-clients and hosts, and on"
-                    + " request page-cache and many-groups.")
+            description =
+                    "Measures the figures of docs/performance.md into target/figures, in about 25 minutes. It has its"
+                        + " own rows: ledger and default with 3 repetitions; ledger-uuid, failover, rolling-restart,"
+                        + " hosts and tls with a third as many; and on request cold, typed, idle-clients, page-cache"
+                        + " and many-groups.")
     private boolean figures;
 
     @Option(
@@ -52,6 +55,13 @@ final class CompareOptions extends MeasureOptions {
                     "With --figures: measures nothing, and writes the saved results into the README and the manual of"
                             + " that checkout (default: none).")
     private @Nullable Path checkout;
+
+    @Option(
+            names = "--time-limit",
+            paramLabel = "MINUTES",
+            description = "Starts no run that is expected to end later, and gives up sooner on one that is stuck. The"
+                    + " same command later adds what is missing (default: none).")
+    private @Nullable Integer timeLimitMinutes;
 
     @Option(
             names = "--peers",
@@ -175,6 +185,14 @@ final class CompareOptions extends MeasureOptions {
         return windows;
     }
 
+    boolean hasTimeLimit() {
+        return timeLimitMinutes != null;
+    }
+
+    long timeLimitS() {
+        return timeLimitMinutes == null ? Long.MAX_VALUE : TimeUnit.MINUTES.toSeconds(timeLimitMinutes);
+    }
+
     int p99LimitUs() {
         return p99LimitUs;
     }
@@ -248,6 +266,9 @@ final class CompareOptions extends MeasureOptions {
         }
         if (p99LimitUs < 1) {
             throw new IllegalArgumentException("--p99-limit is 1 or more");
+        }
+        if (timeLimitS() < 1) {
+            throw new IllegalArgumentException("--time-limit is 1 or more");
         }
         checkFigures();
         machines.check();

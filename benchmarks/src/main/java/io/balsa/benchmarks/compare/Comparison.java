@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -45,6 +46,7 @@ final class Comparison {
                 }
             }
         }
+        jobs.sort(Comparator.comparing(job -> job.row() instanceof FigureRow figure && figure.runsLast()));
         return jobs;
     }
 
@@ -71,10 +73,11 @@ final class Comparison {
     }
 
     private int expectedS(Job job) {
-        return job.row().expectedS(job.peer(), options.warmupS(), options.seconds());
+        return job.row().expectedS(job.peer(), options.warmupS(), options.seconds())
+                + (job.repetition() == 1 ? job.row().firstExtraS(job.peer()) : 0);
     }
 
-    /** Runs what was not run yet. @return how many failed */
+    /** Runs what was not run yet. @return how many failed, or did not fit into the time limit */
     int run() throws IOException, InterruptedException {
         List<Job> jobs = jobs();
         List<Job> left = jobs.stream()
@@ -98,12 +101,16 @@ final class Comparison {
                 if (isOutclassed(job)) {
                     say("        left out: another mode of this peer was far better wherever both were measured%n");
                     estimate.leftOut(job);
-                    continue;
+                } else if (estimate.endsWithin(job, options.timeLimitS())) {
+                    long beganNs = System.nanoTime();
+                    fill(memory);
+                    failed += run(job) ? 0 : 1;
+                    estimate.took(job, (System.nanoTime() - beganNs) / 1e9);
+                } else {
+                    say("        left out: it would exceed --time-limit; run the command again to add it%n");
+                    estimate.leftOut(job);
+                    failed++;
                 }
-                long beganNs = System.nanoTime();
-                fill(memory);
-                failed += run(job) ? 0 : 1;
-                estimate.took(job, (System.nanoTime() - beganNs) / 1e9);
             }
         }
         floor(Floors.AFTER);
@@ -140,7 +147,7 @@ final class Comparison {
             exit = Launcher.run(
                     BenchProgram.command(job.build().classPath(scratch), flags, arguments),
                     log,
-                    PATIENCE_S + PATIENCE_FACTOR * expectedS(job));
+                    PATIENCE_S + (options.hasTimeLimit() ? PATIENCE_FACTOR / 2 : PATIENCE_FACTOR) * expectedS(job));
         } finally {
             Directories.delete(scratch);
         }

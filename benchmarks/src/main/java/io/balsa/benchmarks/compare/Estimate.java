@@ -35,8 +35,16 @@ final class Estimate {
 
     /** The time that is left, in words. */
     String left() {
-        double pace = expectedSoFarS == 0 ? 1 : tookS / expectedSoFarS;
-        return words(leftS * pace + floorS);
+        return words(leftS * pace() + floorS);
+    }
+
+    /** Whether that job, if it starts now, is expected to end within so many seconds of the first one's start. */
+    boolean endsWithin(Job job, long limitS) {
+        return tookS + pace() * expectedS.applyAsInt(job) <= limitS;
+    }
+
+    private double pace() {
+        return expectedSoFarS == 0 ? 1 : tookS / expectedSoFarS;
     }
 
     /** What is ahead. {@code jobs}: those too that were run already. */

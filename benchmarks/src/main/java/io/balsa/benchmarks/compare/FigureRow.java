@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.engine.ClusterSettings;
+import io.balsa.benchmarks.load.Plateau;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.util.EnumSet;
@@ -22,18 +23,25 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     private static final String LOAD = "load --processes --state-kb 64 ";
     private static final String PACES = "--window 1,4096 --rate 20000";
 
-    /** Hosts are warmed up before each of their loads. */
-    private static final int HOSTS_WARMUP_DIVISOR = 4;
+    private static final int COLD_S = 10;
+    private static final int SUSTAINED_S = 60;
+    private static final int KILLS = 7;
+
+    /** The published rows that the README does not compare have so many times fewer repetitions. */
+    private static final int FEWER_REPETITIONS = 3;
 
     /** In the order in which they run. */
     enum Part {
         LEDGER,
         DEFAULT,
+        LEDGER_UUID,
+        FAILOVER,
+        ROLLING_RESTART,
+        HOSTS,
+        TLS,
         COLD,
         TYPED,
-        TLS,
         IDLE_CLIENTS,
-        HOSTS,
         PAGE_CACHE,
         MANY_GROUPS;
 
@@ -49,7 +57,16 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     }
 
     boolean runsByDefault() {
-        return part != Part.PAGE_CACHE && part != Part.MANY_GROUPS;
+        return EnumSet.range(Part.LEDGER, Part.TLS).contains(part);
+    }
+
+    /** Whether it follows all repetitions of the other rows, so that a time limit costs it first. */
+    boolean runsLast() {
+        return part == Part.HOSTS || part == Part.TLS;
+    }
+
+    private boolean isLedger() {
+        return part == Part.LEDGER || part == Part.LEDGER_UUID || part == Part.ROLLING_RESTART;
     }
 
     @Override
@@ -64,7 +81,7 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     @Override
     public boolean isFor(Peer peer) {
-        boolean hasRival = EnumSet.of(Part.LEDGER, Part.DEFAULT, Part.COLD, Part.PAGE_CACHE)
+        boolean hasRival = EnumSet.of(Part.LEDGER, Part.LEDGER_UUID, Part.DEFAULT, Part.COLD, Part.PAGE_CACHE)
                 .contains(part);
         return isOurs(peer) || (hasRival && peer.name().equals(AERON));
     }
@@ -85,14 +102,18 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     @Override
     public List<String> jvmFlags() {
         boolean isLinux = System.getProperty("os.name").equals("Linux");
-        return part == Part.LEDGER && isLinux ? List.of("-XX:+UseTransparentHugePages") : List.of();
+        return isLedger() && isLinux ? List.of("-XX:+UseTransparentHugePages") : List.of();
     }
 
     @Override
     public List<String> arguments() {
         String line = switch (part) {
-            case LEDGER -> "ledger " + (isTiny ? "--accounts 5000 --rate 200" : "--accounts 10000000 --rate 20000");
-            case DEFAULT, PAGE_CACHE -> LOAD + PACES;
+            case LEDGER -> ledger(10_000_000);
+            case LEDGER_UUID -> ledger(1_000_000) + " --keys uuid";
+            case ROLLING_RESTART -> ledger(1_000_000) + " --scenario rolling-restart --priority";
+            case FAILOVER -> "failover --kind kill --rate 1000 --times " + (isTiny ? 1 : KILLS);
+            case DEFAULT -> LOAD + PACES + " --cold " + coldS();
+            case PAGE_CACHE -> LOAD + PACES;
             case TYPED, COLD -> LOAD + "--window 4096";
             case TLS -> LOAD + "--window 4096 --tls";
             case IDLE_CLIENTS -> LOAD + "--window 1 --idle-clients " + (isTiny ? 3 : 200);
@@ -102,9 +123,30 @@ record FigureRow(Part part, boolean isTiny) implements Row {
         return List.of((line + " --durability " + (part == Part.PAGE_CACHE ? "page-cache" : "fsync")).split(" ", -1));
     }
 
+    private String ledger(int accounts) {
+        return "ledger --accounts " + (isTiny ? "5000 --rate 200" : accounts + " --rate 20000");
+    }
+
+    private int coldS() {
+        return isTiny ? 1 : COLD_S;
+    }
+
+    @Override
+    public List<String> firstArguments(Peer peer) {
+        return firstExtraS(peer) == 0 ? List.of() : List.of("--sustain", Integer.toString(firstExtraS(peer)));
+    }
+
+    @Override
+    public int firstExtraS(Peer peer) {
+        if (part != Part.LEDGER || !isOurs(peer)) {
+            return 0;
+        }
+        return isTiny ? 1 : SUSTAINED_S;
+    }
+
     @Override
     public List<String> peerArguments(Peer peer, String mode) {
-        if (part == Part.LEDGER) {
+        if (isLedger()) {
             return isOurs(peer)
                     ? List.of("--peers", peer.name())
                     : List.of("--peers", peer.name(), "--aeron-mode", mode);
@@ -114,34 +156,54 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     @Override
     public String settings(Peer peer) {
-        return isOurs(peer) ? ClusterSettings.usualTimes() : "";
+        // Tests share their machine, where new JVMs can need longer than the default for their first commands.
+        String timeout = isTiny ? "\nbalsa.limits.submit-timeout = 1m" : "";
+        return isOurs(peer) ? ClusterSettings.usualTimes() + timeout : "";
     }
 
     @Override
     public int warmupS(int asked) {
         return switch (part) {
             case COLD -> 0;
-            case HOSTS, MANY_GROUPS -> Math.ceilDiv(asked, HOSTS_WARMUP_DIVISOR);
+            // Its first ten seconds are a warm-up too.
+            case DEFAULT -> Math.max(1, asked - COLD_S / Plateau.MOST_WARMUPS);
+            // Its warm-up has a fixed length.
+            case ROLLING_RESTART -> 2 * asked;
+            default -> asked;
+        };
+    }
+
+    @Override
+    public int seconds(int asked) {
+        return switch (part) {
+            case COLD -> coldS();
+            case FAILOVER -> 1;
             default -> asked;
         };
     }
 
     @Override
     public int repetitions(int asked) {
-        return asked;
+        boolean isHeadline = part == Part.LEDGER || part == Part.DEFAULT;
+        return isHeadline || !runsByDefault() ? asked : Math.ceilDiv(asked, FEWER_REPETITIONS);
     }
 
-    /** The time to start and end, the warm-ups, and the measurements. */
+    /** The time to start and end, the longest warm-ups, and the measurements. */
     @Override
     public int expectedS(Peer peer, int warmupS, int seconds) {
+        int longestS = Plateau.MOST_WARMUPS * warmupS(warmupS);
         return switch (part) {
-            case LEDGER -> 60 + 2 * warmupS + 3 * seconds + (isOurs(peer) ? warmupS + 2 * seconds : 0);
-            case DEFAULT, PAGE_CACHE -> 6 + 3 * warmupS + 3 * seconds;
-            case COLD -> 6 + seconds;
-            case TYPED, TLS -> 6 + 3 * warmupS + seconds;
-            case IDLE_CLIENTS -> 16 + 2 * warmupS + 5 * seconds;
-            case HOSTS -> 30 + 2 * warmupS + 6 * seconds;
-            case MANY_GROUPS -> 120 + warmupS + 2 * seconds;
+            case LEDGER -> 40 + longestS + 3 * seconds;
+            case LEDGER_UUID -> 22 + longestS + 3 * seconds;
+            case ROLLING_RESTART -> 30 + 3 * warmupS + 2 * seconds;
+            case FAILOVER -> 5 + warmupS + 4 * KILLS;
+            case DEFAULT -> 6 + coldS() + longestS + 3 * seconds;
+            case PAGE_CACHE -> 6 + longestS + 3 * seconds;
+            case COLD -> 6 + coldS();
+            case TYPED, TLS -> 6 + longestS + seconds;
+            case IDLE_CLIENTS -> 16 + longestS + 5 * seconds;
+            case HOSTS -> 30 + 7 * warmupS + 6 * seconds;
+            case MANY_GROUPS -> 120 + 4 * warmupS + 2 * seconds;
         };
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadReport;
 import io.balsa.benchmarks.load.LoadReport.PaceReport;
 import io.balsa.benchmarks.load.Measured;
+import io.balsa.benchmarks.load.ProcessorTime;
 import io.balsa.benchmarks.load.WarmUp;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -65,9 +66,9 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
 
     private static FindingsReport.Found read(Part part, Path file) throws IOException {
         return switch (part) {
-            case LEDGER -> ledger(ReportFiles.read(file, LedgerCommand.Report.class));
+            case LEDGER, LEDGER_UUID, ROLLING_RESTART -> ledger(ReportFiles.read(file, LedgerCommand.Report.class));
             case COLD -> cold(ReportFiles.read(file, LoadReport.class));
-            case HOSTS, MANY_GROUPS -> hosts(ReportFiles.read(file, FindingsReport.class));
+            case HOSTS, MANY_GROUPS, FAILOVER -> findings(ReportFiles.read(file, FindingsReport.class));
             case DEFAULT, TYPED, TLS, IDLE_CLIENTS, PAGE_CACHE -> load(ReportFiles.read(file, LoadReport.class));
         };
     }
@@ -85,7 +86,7 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
                 Map.of(FAILED, 0.0, "cold throughput", report.paces().getFirst().throughput()), Map.of());
     }
 
-    private static FindingsReport.Found hosts(FindingsReport report) {
+    private static FindingsReport.Found findings(FindingsReport report) {
         Map<String, Double> values = new HashMap<>();
         for (FindingsReport.Found found : report.rows().values()) {
             found.values()
@@ -101,6 +102,7 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
         Map<String, Double> values = new HashMap<>(Map.of(FAILED, 0.0));
         report.paces().forEach(pace -> add(values, pace.pace(), pace));
         report.besideIdle().forEach(pace -> add(values, "idle " + pace.pace(), pace));
+        Optional.ofNullable(report.cold()).ifPresent(cold -> values.put("cold throughput", cold.throughput()));
         LoadReport.Idle idle = report.idle();
         if (idle != null) {
             values.put("idle nodes", idle.nodesPercent());
@@ -121,6 +123,11 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
         Map.of(" p50", pace.p50Us(), " p99", pace.p99Us(), " p99.9", pace.p999Us())
                 .forEach((key, us) -> values.put(name + key, isOverloaded ? Double.POSITIVE_INFINITY : us / US_PER_MS));
         values.put(name + " throughput", pace.throughput());
+        if (pace.byProcess() instanceof ProcessorTime time) {
+            Optional.ofNullable(time.leaderUs()).ifPresent(us -> values.put(name + " leader", us));
+            Optional.ofNullable(time.followerUs()).ifPresent(us -> values.put(name + " follower", us));
+            values.put(name + " client", time.clientUs());
+        }
         if (!isOverloaded) {
             Optional.ofNullable(pace.diskBytes()).ifPresent(bytes -> values.put(name + " written", bytes));
             Optional.ofNullable(pace.syncs()).ifPresent(syncs -> values.put(name + " syncs", syncs));
@@ -144,14 +151,26 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
 
     /** Of the best mode for that value: the median, and the range unless all runs agree. */
     String spread(String name) {
-        int sign = name.endsWith("throughput") ? -1 : 1;
+        return best(name).map(FigureRuns::text).orElse(NONE);
+    }
+
+    /** Whether both have that value, and this median is the worse one. */
+    boolean isBehind(FigureRuns other, String name) {
+        return best(name)
+                .flatMap(own -> other.best(name).map(theirs -> cost(name, own) > cost(name, theirs)))
+                .orElse(false);
+    }
+
+    private static double cost(String name, Spread spread) {
+        return name.endsWith("throughput") || name.endsWith("commands/s") ? -spread.median() : spread.median();
+    }
+
+    private Optional<Spread> best(String name) {
         return byMode.values().stream()
                 .map(runs -> values(runs, name))
                 .filter(values -> !values.isEmpty())
                 .map(Spread::of)
-                .min(Comparator.comparingDouble(spread -> sign * spread.median()))
-                .map(FigureRuns::text)
-                .orElse(NONE);
+                .min(Comparator.comparingDouble(spread -> cost(name, spread)));
     }
 
     private static String text(Spread spread) {
@@ -159,12 +178,17 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
         return number(spread.median()) + (spread.least() < spread.most() ? range : "");
     }
 
+    /** False for a benchmark that does not count failed commands, unless one of its runs was aborted. */
+    boolean reportsFailures() {
+        return aborted > 0 || !values(runs(), FAILED).isEmpty();
+    }
+
     /** The sum of all runs, because a median would hide the one that went wrong. */
     String failures() {
         double sum =
                 values(runs(), FAILED).stream().mapToDouble(Double::doubleValue).sum();
         String count = Double.isNaN(sum) ? "at least 1" : String.format(Locale.ROOT, "%,.0f", sum);
-        return (byMode.isEmpty() ? NONE : count) + (aborted == 0 ? "" : "; aborted runs: " + aborted);
+        return (values(runs(), FAILED).isEmpty() ? NONE : count) + (aborted == 0 ? "" : "; aborted runs: " + aborted);
     }
 
     /** Runs whose warm-up did not come to an end. */
@@ -173,7 +197,11 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
     }
 
     String count() {
-        return byMode.values().stream().mapToInt(List::size).max().orElse(0)
+        List<String> counts = byMode.values().stream()
+                .map(runs -> Integer.toString(runs.size()))
+                .distinct()
+                .toList();
+        return (counts.isEmpty() ? "0" : String.join(" or ", counts))
                 + (byMode.size() > 1 ? " in each mode" : "")
                 + (compiling() == 0 ? "" : ", " + compiling() + " still compiling");
     }

@@ -1,7 +1,9 @@
 package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.command.Machine;
+import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.command.ReportFiles;
+import io.balsa.benchmarks.load.Plateau;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -14,13 +16,26 @@ record Figures(Path directory) {
     private static final String SETUP = "setup.json";
     private static final String PLOT = "snapshot.svg";
     private static final String END = "<!-- end -->";
+    private static final String NOT_MEASURED = "The published run did not measure this.\n";
 
     /** Saved with the results, which may be published on another day or machine. */
-    record Setup(String machine, int seconds, boolean isTiny) {}
+    record Setup(String machine, String version, int warmupS, int seconds, boolean isTiny) {
+        String text() {
+            int afterColdS = new FigureRow(FigureRow.Part.DEFAULT, isTiny).warmupS(warmupS);
+            return """
+                All figures are of Balsa %s. %s
 
-    void begin(int seconds, boolean isTiny) throws IOException {
+                Each measurement took %d s, unless its line says otherwise. A warm-up took at most %d s, or %d s after the measured first ten seconds.
+                """.formatted(
+                    version, machine, seconds, Plateau.MOST_WARMUPS * warmupS, Plateau.MOST_WARMUPS * afterColdS);
+        }
+    }
+
+    void begin(int warmupS, int seconds, boolean isTiny) throws IOException {
         if (!Files.exists(directory.resolve(SETUP))) {
-            ReportFiles.write(directory.resolve(SETUP), new Setup(Machine.words(), seconds, isTiny));
+            ReportFiles.write(
+                    directory.resolve(SETUP),
+                    new Setup(Machine.words(), Peers.of(Results.OURS).version(), warmupS, seconds, isTiny));
         }
     }
 
@@ -38,39 +53,27 @@ record Figures(Path directory) {
         return tables.toString();
     }
 
-    /** Replaces the marked tables in a checkout's pages. Those without results stay as they are. */
+    /** Replaces all marked tables in a checkout's pages, also those without results, so that no figure of another run remains. */
     void publish(Path checkout, PrintWriter out) throws IOException {
         Setup setup = setup();
         Map<Path, String> pages = new LinkedHashMap<>();
-        replace(
-                pages,
-                checkout.resolve(FigureTable.PERFORMANCE),
-                "machine",
-                "%s Each measurement took %d s.\n".formatted(setup.machine, setup.seconds));
+        replace(pages, checkout.resolve(FigureTable.PERFORMANCE), "machine", setup.text());
         for (FigureTable table : FigureTable.ALL) {
             String text = table.markdown(directory);
             if (table.page().equals(FigureTable.UNPUBLISHED)) {
                 continue;
             }
-            requireWarm(table);
             if (text.isEmpty()) {
-                out.println("no results, so unchanged: " + table.name() + " in " + table.page());
-            } else {
-                replace(pages, checkout.resolve(table.page()), table.name(), text);
+                out.println("no results, so emptied: " + table.name() + " in " + table.page());
+            } else if (table.read(directory).stream().anyMatch(runs -> runs.compiling() > 0)) {
+                out.println("marked as still compiling, which a longer --warmup avoids: " + table.name());
             }
+            replace(pages, checkout.resolve(table.page()), table.name(), text.isEmpty() ? NOT_MEASURED : text);
         }
         for (Map.Entry<Path, String> page : pages.entrySet()) {
             out.println("wrote " + Files.writeString(page.getKey(), page.getValue()));
         }
         plot(checkout.resolve("docs"));
-    }
-
-    private void requireWarm(FigureTable table) throws IOException {
-        if (table.read(directory).stream().anyMatch(runs -> runs.compiling() > 0)) {
-            throw new IllegalArgumentException("a run of the table '" + table.name()
-                    + "' was still compiling; delete its JSON file and run --figures again, or start over with"
-                    + " a longer --warmup");
-        }
     }
 
     private Setup setup() throws IOException {
@@ -81,6 +84,10 @@ record Figures(Path directory) {
         Setup setup = ReportFiles.read(directory.resolve(SETUP), Setup.class);
         if (setup.isTiny) {
             throw new IllegalArgumentException("the results of --rough cannot be published");
+        }
+        if (FigureTable.LEDGER.read(directory).stream()
+                .allMatch(system -> system.runs().isEmpty())) {
+            throw new IllegalArgumentException("the plot needs a run of the row ledger; run --figures again");
         }
         return setup;
     }

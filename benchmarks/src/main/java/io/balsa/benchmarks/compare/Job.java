@@ -57,6 +57,9 @@ record Job(Row row, Peer peer, String mode, int repetition, Build build) {
     List<String> arguments(Path directory, int warmupS, int seconds) {
         List<String> arguments = new ArrayList<>(row.arguments());
         arguments.addAll(row.peerArguments(peer, mode));
+        if (repetition == 1) {
+            arguments.addAll(row.firstArguments(peer));
+        }
         arguments.addAll(List.of(
                 "--warmup",
                 Integer.toString(row.warmupS(warmupS)),

@@ -25,6 +25,16 @@ sealed interface Row permits LoadRow, PercentileRow, FindingsRow, TimelineRow, F
         return List.of("--peer", peer.name(), "--mode", mode);
     }
 
+    /** Further arguments of that peer's first repetition, for what is too long to be measured in each. */
+    default List<String> firstArguments(Peer peer) {
+        return List.of();
+    }
+
+    /** The seconds that {@link #firstArguments} add. */
+    default int firstExtraS(Peer peer) {
+        return 0;
+    }
+
     /** Flags for the JVMs of this row. */
     default List<String> jvmFlags() {
         return List.of();

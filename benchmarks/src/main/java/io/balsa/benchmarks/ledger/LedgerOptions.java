@@ -40,8 +40,8 @@ final class LedgerOptions extends MeasureOptions {
     @Option(
             names = "--scenario",
             paramLabel = "NAME",
-            description = "figures; peak for only the rates and processor times; or for Balsa alone faults or"
-                    + " rolling-restart (default: figures).")
+            description = "figures; peak for only the rates and processor times, also with futures; or for Balsa alone"
+                    + " faults or rolling-restart (default: figures).")
     private String scenario = Scenario.FIGURES.word();
 
     @Option(
@@ -61,6 +61,13 @@ final class LedgerOptions extends MeasureOptions {
             paramLabel = "PER-SECOND",
             description = "Transfers per second while latencies are measured (default: 20000).")
     long ratePerSec = 20_000;
+
+    @Option(
+            names = "--sustain",
+            paramLabel = "SECONDS",
+            description = "After the warm-up, also measures full load for this long, with the automatic snapshots that"
+                    + " it causes. Aeron Cluster takes none (default: 0).")
+    int sustainS;
 
     @Option(names = "--runs", paramLabel = "N", description = "Repetitions, each with new processes (default: 1).")
     int runs = 1;
@@ -99,6 +106,9 @@ final class LedgerOptions extends MeasureOptions {
         }
         if (runs < 1 || ratePerSec < 1) {
             throw new IllegalArgumentException("--runs and --rate are 1 or more");
+        }
+        if (sustainS < 0 || (sustainS > 0 && scenario().disrupts())) {
+            throw new IllegalArgumentException("--sustain is 0 or more, and needs --scenario figures or peak");
         }
         Choice.of("kind of keys", keys, List.of("dense", "uuid"), Function.identity());
         peers().forEach(name -> Choice.of("peer", name, PEERS, Function.identity()));

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.ledger;
 
 import io.balsa.benchmarks.command.Findings;
+import io.balsa.benchmarks.command.Spread;
 import io.balsa.benchmarks.load.Connector;
 import io.balsa.benchmarks.load.LatencyTimeline;
 import io.balsa.benchmarks.load.LoadClient;
@@ -18,6 +19,7 @@ import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.LedgerRequest;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -44,7 +46,7 @@ final class LedgerRun {
     private final Findings findings;
     private final Transfers transfers;
     private final Connector connector;
-    /** Those that were requested, or that a warm-up caused. */
+    /** Those that were requested, or that a warm-up or {@code --sustain} caused. */
     private long expectedSnapshots;
 
     LedgerRun(LedgerOptions options, ProcessCluster cluster, Findings findings) {
@@ -64,13 +66,17 @@ final class LedgerRun {
                 client.run(PEAK, options.warmupS() * SECOND_NS);
             } else {
                 findings.find(WarmUp.STILL_COMPILING, warmUp(client, options.warmupS()) ? 0 : 1);
+                if (options.sustainS > 0) {
+                    measureSustained(client);
+                }
+                beginAfterSnapshot(client, expectedSnapshots);
             }
             measurePeak(client);
         }
         if (options.scenario().disrupts()) {
             measureDisruptions();
         } else {
-            if (hasFutures) {
+            if (hasFutures && options.scenario() == LedgerOptions.Scenario.PEAK) {
                 measureFutures();
             }
             measureFigures();
@@ -90,14 +96,46 @@ final class LedgerRun {
         expectedSnapshots = max(LedgerRequest.SNAPSHOTS);
     }
 
-    /** The figures begin after a snapshot, so that the log of a long warm-up causes none while they are measured. */
     private boolean warmUp(LoadClient client, int warmupS) throws IOException, InterruptedException {
-        long before = max(LedgerRequest.SNAPSHOTS);
-        boolean isWarm = WarmUp.run(cluster, client, List.of(PEAK), warmupS);
+        return WarmUp.run(cluster, client, List.of(PEAK), warmupS);
+    }
+
+    /** The figures begin after a snapshot, so that the log of a long warm-up causes none while they are measured. */
+    private void beginAfterSnapshot(LoadClient client, long snapshotsBeforeWarmUp)
+            throws IOException, InterruptedException {
         takeSnapshot(client.sender(), Pace.open(options.ratePerSec));
         client.run(PEAK, Math.ceilDiv(options.seconds(), 2) * SECOND_NS);
-        expectedSnapshots += max(LedgerRequest.SNAPSHOTS) - before;
-        return isWarm;
+        expectedSnapshots += max(LedgerRequest.SNAPSHOTS) - snapshotsBeforeWarmUp;
+    }
+
+    /** Begins wherever the warm-up has left the log, because a start just after a snapshot would include too few. */
+    private void measureSustained(LoadClient client) throws IOException, InterruptedException {
+        long snapshotsBefore = snapshotsOfAllNodes();
+        long succeededBefore = transfers.sent() - transfers.failed();
+        List<Double> rates = new ArrayList<>();
+        long cpuNs = 0;
+        long beganNs = System.nanoTime();
+        do {
+            long failedBefore = transfers.failed();
+            Measured second = client.run(PEAK, SECOND_NS);
+            rates.add(succeededPerSec(second, failedBefore));
+            cpuNs += second.cpuNs();
+        } while (System.nanoTime() - beganNs < options.sustainS * SECOND_NS);
+        long tookNs = System.nanoTime() - beganNs;
+        long succeeded = transfers.sent() - transfers.failed() - succeededBefore;
+        Spread spread = Spread.of(rates);
+        findings.find("sustained, commands/s", succeeded * 1e9 / tookNs);
+        findings.find("sustained, median second", spread.median());
+        findings.find("sustained, slowest second", spread.least());
+        findings.find("sustained, cpu us/command", cpuNs / 1e3 / Math.max(1, succeeded));
+        findings.find("sustained, snapshots/node", (snapshotsOfAllNodes() - snapshotsBefore) / (double) Spec.NODES);
+        findings.keep("sustained, commands/s", rates);
+    }
+
+    private long snapshotsOfAllNodes() throws IOException, InterruptedException {
+        return LedgerRequest.SNAPSHOTS.askAll(cluster).stream()
+                .mapToLong(Long::longValue)
+                .sum();
     }
 
     private void takeSnapshot(Sender sender, Pace meanwhile) throws IOException {
@@ -146,7 +184,9 @@ final class LedgerRun {
         Connector futures = transfers.over(replies ->
                 TypedPeer.connectWithFutures(cluster.spec(), cluster.ground().members(), replies));
         try (LoadClient client = new LoadClient(cluster, Accounts.COMMAND_BYTES, futures)) {
+            long snapshots = max(LedgerRequest.SNAPSHOTS);
             boolean isWarm = warmUp(client, Math.ceilDiv(options.warmupS(), 2));
+            beginAfterSnapshot(client, snapshots);
             findings.find("with futures, " + WarmUp.STILL_COMPILING, isWarm ? 0 : 1);
             long failedBefore = transfers.failed();
             Measured peak = client.run(PEAK, options.seconds() * SECOND_NS);

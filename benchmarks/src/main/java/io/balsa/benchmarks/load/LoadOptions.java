@@ -9,6 +9,8 @@ import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -76,6 +78,13 @@ final class LoadOptions extends PeerOptions {
                             + " without commands, and repeats the loads beside them (default: 0).")
     private int idleClients;
 
+    @Option(
+            names = "--cold",
+            paramLabel = "SECONDS",
+            description = "Before the warm-up, also measures the largest window for this long, from the first command"
+                    + " on (default: 0).")
+    private int coldS;
+
     @Override
     public void check() {
         super.check();
@@ -105,7 +114,19 @@ final class LoadOptions extends PeerOptions {
         if (idleClients < 0 || (idleClients > 0 && !peer().name().equals("balsa"))) {
             throw new IllegalArgumentException("--idle-clients is 0 or more, and needs --peer balsa");
         }
-        paces();
+        Pace largest = largestWindow();
+        if (coldS < 0 || (coldS > 0 && largest.isOpen())) {
+            throw new IllegalArgumentException("--cold is 0 or more, and needs a --window");
+        }
+    }
+
+    int coldS() {
+        return coldS;
+    }
+
+    /** An open loop only if there is no closed one. */
+    Pace largestWindow() {
+        return Collections.max(paces(), Comparator.comparingInt(pace -> pace.isOpen() ? 0 : pace.window()));
     }
 
     int idleClients() {

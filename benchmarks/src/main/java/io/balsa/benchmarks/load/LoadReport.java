@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param paces   what was measured, in order
  * @param idle    null without idle clients
  * @param besideIdle the paces again, beside the idle clients
+ * @param cold    the first seconds of the new processes; null without {@code --cold}
  */
 public record LoadReport(
         Subject subject,
         String place,
         List<PaceReport> paces,
         @Nullable Idle idle,
-        List<PaceReport> besideIdle) {
+        List<PaceReport> besideIdle,
+        @Nullable PaceReport cold) {
     /** The percentiles that tables show. A curve has a point for each. */
     public static final List<Double> PERCENTILES = List.of(50.0, 90.0, 99.0, 99.9, 99.99);
 

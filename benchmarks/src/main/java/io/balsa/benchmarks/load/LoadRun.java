@@ -85,12 +85,14 @@ final class LoadRun {
     private LoadReport measureAll(Cluster cluster, Spec spec) throws Exception {
         String place = options.place().word();
         List<PaceReport> paces;
+        PaceReport cold;
         try (LoadClient client = connect(cluster, spec)) {
+            cold = options.coldS() == 0 ? null : measureCold(client);
             warmUp(cluster, client);
             paces = measurePaces(cluster, client, "");
         }
         if (options.idleClients() == 0) {
-            return new LoadReport(options.subject(), place, paces, null, List.of());
+            return new LoadReport(options.subject(), place, paces, null, List.of(), cold);
         }
         try (IdleClients clients = new IdleClients(cluster)) {
             clients.connect(options.idleClients());
@@ -100,9 +102,17 @@ final class LoadRun {
             onIdle.accept(idle);
             try (LoadClient client = connect(cluster, spec)) {
                 client.run(options.paces().getFirst(), options.seconds() * SECOND_NS);
-                return new LoadReport(options.subject(), place, paces, idle, measurePaces(cluster, client, "-idle"));
+                return new LoadReport(
+                        options.subject(), place, paces, idle, measurePaces(cluster, client, "-idle"), cold);
             }
         }
+    }
+
+    private PaceReport measureCold(LoadClient client) throws IOException, InterruptedException {
+        Measured measured =
+                client.run(options.largestWindow(), options.coldS() * SECOND_NS).cold();
+        onMeasured.accept(measured);
+        return PaceReport.of(measured);
     }
 
     /** {@code suffix}: for the names of the raw histograms. */

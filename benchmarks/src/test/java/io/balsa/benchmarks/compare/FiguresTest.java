@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,13 +23,10 @@ import picocli.CommandLine;
 
 class FiguresTest {
     private static final Subject SUBJECT = new Subject("balsa", "1", "balanced", "", "fsync", 256);
-    private static final String PAGE = """
-        <!-- figures: machine --><!-- end -->
-        <!-- figures: headline --><!-- end -->
-        <!-- figures: ledger -->outdated<!-- end -->
-        prose
-        <!-- figures: default -->not measured<!-- end -->
-        """;
+    private static final String PAGE = FigureTable.ALL.stream()
+            .filter(table -> !table.page().equals(FigureTable.UNPUBLISHED))
+            .map(table -> "<!-- figures: " + table.name() + " -->outdated<!-- end -->")
+            .collect(Collectors.joining("\nprose\n", "<!-- figures: machine --><!-- end -->\n", "\n"));
 
     @TempDir
     private Path directory;
@@ -48,7 +46,15 @@ class FiguresTest {
     private void ledger(int repetition, double maxMs, double failed) throws IOException {
         var run = new LedgerCommand.Run(
                 SUBJECT,
-                Map.of("through a snapshot, max ms", maxMs, "snapshot at, s", 5.0, "failed commands", failed),
+                Map.of(
+                        "through a snapshot, max ms",
+                        maxMs,
+                        "snapshot at, s",
+                        5.0,
+                        "failed commands",
+                        failed,
+                        "commands/s",
+                        1000.0 * repetition),
                 Map.of("s", List.of(4.0, 6.0), "max us", List.of(1000.0, 1000 * maxMs)));
         ReportFiles.write(
                 directory.resolve("ledger/balsa-balanced-" + repetition + ".json"),
@@ -75,11 +81,11 @@ class FiguresTest {
                 null);
         ReportFiles.write(
                 directory.resolve("default/balsa-balanced-" + repetition + ".json"),
-                new LoadReport(SUBJECT, "remote", List.of(pace), null, List.of()));
+                new LoadReport(SUBJECT, "remote", List.of(pace), null, List.of(), null));
     }
 
     private Path prepare(String readme) throws IOException {
-        new Figures(directory).begin(10, false);
+        new Figures(directory).begin(5, 10, false);
         ledger(1, 42, 0);
         Files.writeString(checkout.resolve("README.md"), readme);
         return Files.writeString(Files.createDirectory(checkout.resolve("docs")).resolve("performance.md"), PAGE);
@@ -90,14 +96,18 @@ class FiguresTest {
         CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--figures");
         List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
 
-        assertThat(jobs).hasSize(33).extracting(Job::repetition).isSorted();
+        assertThat(jobs).hasSize(21).extracting(job -> job.row().id()).endsWith("hosts", "tls");
+        assertThat(jobs.subList(0, 19)).extracting(Job::repetition).isSorted();
+        assertThat(jobs)
+                .filteredOn(job -> job.arguments(directory, 1, 1).contains("--sustain"))
+                .containsExactly(jobs.getFirst());
         assertThat(jobs)
                 .filteredOn(job -> job.row().id().equals("ledger"))
                 .extracting(job -> job.peer().name())
                 .containsExactly("balsa", "aeron", "aeron", "balsa", "balsa", "aeron");
         assertThat(jobs.getFirst().arguments(directory, options.warmupS(), options.seconds()))
                 .containsSequence("--accounts", "10000000")
-                .containsSequence("--seconds", "10");
+                .containsSequence("--sustain", "60");
     }
 
     @Test
@@ -137,14 +147,15 @@ class FiguresTest {
     }
 
     @Test
-    void publishingReplacesOnlyWhatWasMeasured() throws IOException {
+    void publishingLeavesNoFigureOfAnotherRun() throws IOException {
         Path page = prepare(PAGE);
 
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
         String published = Files.readString(page);
         assertThat(published)
-                .contains("took 10 s", "| 42 |", "prose", "not measured")
-                .doesNotContain("outdated");
+                .contains("took 10 s", "| 42 |", "prose", "at most 30 s, or 24 s", "did not measure")
+                .as("only the README's table is not this page's")
+                .containsOnlyOnce("outdated");
         assertThat(checkout.resolve("README.md")).content().contains("| 42 |");
         assertThat(checkout.resolve("docs/snapshot.svg")).exists();
 
@@ -153,18 +164,49 @@ class FiguresTest {
     }
 
     @Test
-    void aRunThatWasStillCompilingIsNotPublished() throws IOException {
+    void aRunThatWasStillCompilingIsMarkedInBothPages() throws IOException {
         Path page = prepare(PAGE);
         load(1, 20_000, 1000);
 
-        assertThat(figures("--publish " + checkout)).isEqualTo(2);
+        assertThat(figures("--publish " + checkout)).isZero();
         assertThat(out.toString()).contains("still compiling", "--warmup");
-        assertThat(page).hasContent(PAGE);
+        assertThat(page).content().contains("| runs | 1, 1 still compiling |");
+        assertThat(checkout.resolve("README.md")).content().contains("still compiling", "1 of Balsa's 2 runs");
+    }
+
+    @Test
+    void theRealPagesKeepNoMeasuredRangeOutsideTheirMarkers() throws IOException {
+        Path page = prepare(Files.readString(Path.of("..", FigureTable.README)));
+        Files.writeString(page, Files.readString(Path.of("..", FigureTable.PERFORMANCE)));
+
+        assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
+        assertThat(Files.readString(page) + Files.readString(checkout.resolve(FigureTable.README)))
+                .doesNotContainPattern("\\d–\\d");
+    }
+
+    @Test
+    void theReadmeNamesTheRowsInWhichBalsaIsBehind() throws IOException {
+        prepare(PAGE);
+        ledger(2, 50, 0);
+        Files.move(directory.resolve("ledger/balsa-balanced-2.json"), directory.resolve("ledger/aeron-shared-1.json"));
+
+        assertThat(figures("--publish " + checkout)).isZero();
+        assertThat(checkout.resolve("README.md"))
+                .content()
+                .contains("worse median in *ledger: transfers/s between snapshots*.");
+    }
+
+    @Test
+    void aRunThatWouldExceedTheTimeLimitIsNeitherStartedNorCountedAsAborted() {
+        assertThat(figures("--rows ledger --time-limit 1")).isEqualTo(1);
+        assertThat(directory.resolve("ledger")).doesNotExist();
+        assertThat(figures("--publish " + checkout)).isEqualTo(2);
+        assertThat(out.toString()).contains("would exceed --time-limit", "needs a run of the row ledger");
     }
 
     @Test
     void aMissingMarkerChangesNoPage() throws IOException {
-        Path page = prepare(PAGE.replace("headline --><!-- end -->", "headline -->"));
+        Path page = prepare(PAGE.replace("headline -->outdated<!-- end -->", "headline -->"));
 
         assertThat(figures("--publish " + checkout)).isEqualTo(2);
         assertThat(out.toString()).contains("README.md lacks");
@@ -175,14 +217,14 @@ class FiguresTest {
     void onlyTheDescribedSetupIsPublished() throws IOException {
         assertThat(figures("--set a=1")).isEqualTo(2);
         assertThat(figures("--publish " + checkout)).isEqualTo(2);
-        new Figures(directory).begin(1, true);
+        new Figures(directory).begin(1, 1, true);
         assertThat(figures("--publish " + checkout)).isEqualTo(2);
         assertThat(out.toString()).contains("cannot be combined", "has no results", "cannot be published");
     }
 
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(strings = {"ledger", "hosts"})
+    @ValueSource(strings = {"ledger", "failover", "rolling-restart", "hosts"})
     void aRunFillsEveryLineOfItsTable(String row) {
         assertThat(figures("--rough --reps 1 --warmup 1 --seconds 1 --peers balsa --rows " + row))
                 .as("%s", out)

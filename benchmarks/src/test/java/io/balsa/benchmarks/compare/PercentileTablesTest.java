@@ -30,7 +30,7 @@ class PercentileTablesTest {
 
     private void ran(String mode, int repetition, PaceReport... paces) throws IOException {
         LoadReport report = new LoadReport(
-                new Subject("aeron", "1", mode, "", "fsync", 256), "remote", List.of(paces), null, List.of());
+                new Subject("aeron", "1", mode, "", "fsync", 256), "remote", List.of(paces), null, List.of(), null);
         ReportFiles.write(directory.resolve("default/aeron-" + mode + "-" + repetition + ".json"), report);
     }
 

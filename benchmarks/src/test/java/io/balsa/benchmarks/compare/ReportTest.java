@@ -28,7 +28,7 @@ class ReportTest {
 
     private void ran(String row, String peer, String mode, int repetition, LoadReport.PaceReport... paces)
             throws IOException {
-        LoadReport report = new LoadReport(subject(peer, mode), "remote", List.of(paces), null, List.of());
+        LoadReport report = new LoadReport(subject(peer, mode), "remote", List.of(paces), null, List.of(), null);
         ReportFiles.write(directory.resolve(row).resolve(peer + "-" + mode + "-" + repetition + ".json"), report);
     }
 

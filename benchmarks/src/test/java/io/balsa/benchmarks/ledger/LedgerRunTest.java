@@ -47,10 +47,8 @@ class LedgerRunTest {
                 .satisfies(run -> {
                     assertThat(run.values())
                             .containsEntry("replicas verified", 3.0)
-                            .containsEntry("snapshots", peer.equals("balsa") ? 4.0 : 3.0)
+                            .containsEntry("snapshots", 3.0)
                             .containsEntry("automatic snapshots", 0.0);
-                    assertThat(run.values().containsKey("with futures, commands/s"))
-                            .isEqualTo(peer.equals("balsa"));
                     assertThat(run.values().get("client, cpu us/command")).isPositive();
                     assertThat(run.values().getOrDefault("restart: journal, classes", 0.0) > 0)
                             .isEqualTo(peer.equals("balsa"));
@@ -68,6 +66,15 @@ class LedgerRunTest {
                 .containsKeys("with futures, commands/s", "with futures, client, cpu us/command")
                 .containsEntry("replicas verified", 3.0)
                 .doesNotContainKeys("snapshot took, s", "restart, s");
+    }
+
+    @Test
+    void theSustainedRateIncludesAutomaticSnapshots() throws Exception {
+        Map<String, Double> values = run("--peers balsa --sustain 5", ",balsa.snapshots.min-log-bytes=64KiB");
+
+        assertThat(values.get("sustained, snapshots/node")).isPositive();
+        assertThat(values.get("sustained, commands/s")).isPositive();
+        assertThat(values).containsEntry("replicas verified", 3.0);
     }
 
     @Test
@@ -89,10 +96,14 @@ class LedgerRunTest {
     }
 
     private Map<String, Double> run(String scenario) throws Exception {
+        return run(scenario, "");
+    }
+
+    private Map<String, Double> run(String scenario, String moreSettings) throws Exception {
         Path file = directory.resolve("ledger.json");
         StringWriter out = new StringWriter();
         String arguments = "--accounts 5000 --rate 200 --warmup 1 --seconds 1 --durability page-cache --report " + file
-                + " " + scenario + SETTINGS;
+                + " " + scenario + SETTINGS + moreSettings;
 
         int exit = new CommandLine(new LedgerCommand())
                 .setOut(new PrintWriter(out))
