@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.typed.internal.schema.Schema;
 import io.balsa.typed.internal.state.PartReader;
 import java.io.IOException;
@@ -8,7 +9,7 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON codec of a binary protocol, created at its first use. Most such protocols never meet JSON, and loading Jackson would be the longest
+ * The JSON codec of a binary protocol, created in the background or at its first use. Most such protocols never meet JSON, and loading Jackson would be the longest
  * step of their start. Thread safe.
  */
 final class DeferredJsonCodec<T> implements ValidatingCodec<T> {
@@ -19,6 +20,20 @@ final class DeferredJsonCodec<T> implements ValidatingCodec<T> {
     DeferredJsonCodec(Class<T> type, Use use) {
         this.type = type;
         this.use = use;
+    }
+
+    /** Otherwise the first JSON request would stall the event loop for about an election timeout. */
+    static void loadInBackground(Runnable loader) {
+        Thread.ofPlatform()
+                .daemon()
+                .name("balsa-json-preload")
+                .uncaughtExceptionHandler((_, failure) -> new CarrierSafeLogger("io.balsa.typed")
+                        .log(
+                                System.Logger.Level.ERROR,
+                                "this node cannot read JSON; check that the Jackson jars are of one version, or remove"
+                                        + " them",
+                                failure))
+                .start(loader);
     }
 
     /** Threads that race create equivalent codecs. */

@@ -481,6 +481,9 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     }
 
     private OwnSchema newSchema(StateType.Revisions revisions) {
+        if (commands.defersJson()) {
+            DeferredJsonCodec.loadInBackground(this::loadJson);
+        }
         return new OwnSchema(
                 IntStream.rangeClosed(revisions.first(), revisions.last())
                         .mapToObj(revision -> describe(stateCodec(revisions.typeOf(revision), revision), revision))
@@ -489,7 +492,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
                 this::loadJson);
     }
 
-    /** A cluster that has written JSON may still have clients that send it. Snapshots are not read on the event loop. */
+    /** The codecs that the event loop uses. Snapshots are read on another thread. */
     private void loadJson() {
         commands.loadJson();
         queries.loadJson();

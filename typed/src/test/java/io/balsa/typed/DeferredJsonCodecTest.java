@@ -9,8 +9,9 @@ import io.balsa.api.StateMachine;
 import io.balsa.typed.internal.schema.OwnSchema;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -24,9 +25,9 @@ class DeferredJsonCodecTest {
 
     @Test
     @SuppressWarnings("unchecked")
-    void aBinaryProtocolCreatesAMapperOnlyForALogThatWasWrittenInJson() throws Exception {
+    void aBinaryProtocolCreatesItsMapperOnAnotherThread() throws Exception {
         String ofMapper = "tools.jackson.databind.deser.DeserializerCache";
-        List<String> loaded = new ArrayList<>();
+        CompletableFuture<Thread> loading = new CompletableFuture<>();
         URL[] all = Stream.of(
                         Protocol.class,
                         Add.class,
@@ -40,7 +41,9 @@ class DeferredJsonCodecTest {
         try (URLClassLoader loader = new URLClassLoader(all, ClassLoader.getPlatformClassLoader()) {
             @Override
             protected Class<?> findClass(String name) throws ClassNotFoundException {
-                loaded.add(name);
+                if (name.equals(ofMapper)) {
+                    loading.complete(Thread.currentThread());
+                }
                 return super.findClass(name);
             }
         }) {
@@ -50,11 +53,9 @@ class DeferredJsonCodecTest {
 
             start.accept(
                     schemaOf(Protocol.binary(Add.class, Long.class, Long.class)).text());
-            assertThat(loaded).doesNotContain(ofMapper);
-
-            start.accept(
-                    schemaOf(Protocol.of(Add.class, Long.class, Long.class)).text());
-            assertThat(loaded).contains(ofMapper);
+            Thread thread = loading.get(1, TimeUnit.MINUTES);
+            assertThat(thread).isNotSameAs(Thread.currentThread());
+            thread.join();
         }
     }
 
