@@ -213,6 +213,9 @@ final class StateKeeper<S> implements StateInspector {
         ReadBack readBack = new ReadBack(part, largeBytes, !codec.writesBinary);
         StateSnapshot.Verifier check = written -> verify(readBack, written);
         boolean asPages = allowsPages;
+        if (asPages && hidesTables) {
+            readBack.streamPages();
+        }
         StateSnapshot direct = out -> {
             readBack.expect(live);
             codec.write(live, out, asPages);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A read may call the constructors of keys and values again, so they must depend only on their arguments.
  *
- * <p>Otherwise it behaves like a {@link java.util.TreeMap}, and is stored like one. It is not thread safe, and its iterators fail fast.
+ * <p>Otherwise it behaves like a {@link java.util.TreeMap}, and each restores the snapshots of the other. It is not thread safe, and its iterators fail fast.
  *
  * @param <K> keys
  * @param <V> values

@@ -3,19 +3,23 @@ package io.balsa.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.balsa.api.Command;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.NondeterminismError;
+import io.balsa.typed.annotation.Default;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -84,6 +88,42 @@ class TableClusterTest {
                 .isNotEqualTo(bytes);
         machine.restore(new ByteArrayInputStream(bytes)).run();
         assertThat(machine.state.counts()).isEqualTo(plain.state.counts());
+    }
+
+    @Test
+    void verifyingKeepsNoPagesEvenIfTheyWouldFitTheHeap() throws IOException {
+        Counter<Tabled> machine = new Counter<>(Tabled.class, new Tabled(new Table<>()));
+        LongStream.range(0, 100_000).forEach(key -> machine.state.counts().put(key, 1L));
+        machine.stateInspector().allowPages(true);
+        byte[] bytes = verifiedBytes(machine.snapshot());
+        StateSnapshot again = machine.snapshot();
+        again.writeTo(new ByteArrayOutputStream());
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        Objects.requireNonNull(again.verifier()).verify(new ByteArrayInputStream(bytes));
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(bytes.length / 2);
+    }
+
+    record Nested(
+            TreeMap<String, Table<Long, Long>> byName,
+            List<Optional<Table<Long, Long>>> listed,
+            @Default Table<Long, Long> omitted) {}
+
+    @Test
+    void pagesAreVerifiedAndRestoredWhereverTheirTableIs() throws IOException {
+        Table<Long, Long> large = new Table<>();
+        LongStream.range(0, 5000).forEach(key -> large.put(key, -key));
+        Nested state = new Nested(
+                new TreeMap<>(Map.of("large", large, "empty", new Table<>())),
+                List.of(Optional.empty(), Optional.of(new Table<>(large))),
+                new Table<>());
+        Scripted<Nested> machine = new Scripted<>(Scripted.Format.BINARY, Nested.class, state);
+        machine.stateInspector().allowPages(true);
+
+        machine.restore(new ByteArrayInputStream(verifiedBytes(machine.snapshot())))
+                .run();
+        assertThat(machine.state).isNotSameAs(state).isEqualTo(state);
     }
 
     private static byte[] verifiedBytes(StateSnapshot snapshot) throws IOException {

@@ -43,6 +43,11 @@ public final class ReadBack {
         this.written = new StateHash(unusual, largeBytes);
     }
 
+    /** Verifies the pages of tables without keeping them, even if they would fit: the collector would pause the node to move the copies. */
+    public void streamPages() {
+        written.arePagesLarge = true;
+    }
+
     /** Notes the state itself, if a copy of it is written, while it cannot change. */
     public void expectCopyOf(Object state) {
         original = new StateHash(unusual, Long.MAX_VALUE).addDeferring(root, state);

@@ -5,6 +5,7 @@ import static io.balsa.typed.internal.model.ScalarHash.mix;
 import io.balsa.api.StateInspector;
 import io.balsa.typed.internal.model.ScalarHash;
 import io.balsa.typed.internal.table.Footprint;
+import io.balsa.typed.internal.table.PageScan;
 import io.balsa.typed.internal.table.Tables;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -37,6 +38,8 @@ public final class StateHash implements StateInspector.PendingHash {
     final @Nullable Set<String> unusual;
     /** The values that are too large to hold twice, by their place. */
     final Map<Long, Large> large = new LinkedHashMap<>();
+    /** Whether every table that is stored as pages counts as one of those. */
+    boolean arePagesLarge;
 
     private final List<Runnable> deferred = new ArrayList<>();
     private final long largeBytes;
@@ -166,6 +169,9 @@ public final class StateHash implements StateInspector.PendingHash {
 
     /** Visits only the rows that are objects, and none if the table is known to be large. */
     private long bytesOfRows(Part part, Map<?, ?> table) {
+        if (arePagesLarge && PageScan.suits(table)) {
+            return largeBytes + 1;
+        }
         long least = 2L * VALUE_BYTES * table.size();
         if (least > largeBytes) {
             return least;
