@@ -44,6 +44,15 @@ groups:
           summary: "member {{ $labels.member }} of {{ $labels.job }} lacks {{ $value }} entries for 5 minutes"
           action: "Look at its disk and its processors: balsa doctor --config FILE on its machine."
 
+      - alert: BalsaStandbyLags
+        # The learner reports it, so a Prometheus at the standby site needs no link to the first site.
+        expr: balsa_standby_lag_seconds > 30
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "a promotion of the learner {{ $labels.instance }} could lose the commands of the last {{ $value }} seconds"
+          action: "balsa status --config FILE shows the entries that it lacks, and whether it has a leader. See docs/standby.md."
+
       - alert: BalsaLeadersChange
         # A node that starts again forgets how often it led, and remembers the term.
         expr: changes(max by (job) (balsa_term)[10m:]) > 3

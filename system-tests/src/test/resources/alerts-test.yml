@@ -27,6 +27,19 @@ tests:
       - { eval_time: 30m, alertname: BalsaLeadersChange }
       - { eval_time: 30m, alertname: BalsaDiskNearlyFull }
 
+  - name: one learner follows, and one has lost its leader
+    interval: 5s
+    input_series:
+      - { series: 'balsa_standby_lag_seconds{job="balsa", instance="d"}', values: "0.3x40" }
+      - { series: 'balsa_standby_lag_seconds{job="balsa", instance="e"}', values: "0+5x40" }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: BalsaStandbyLags }
+      - eval_time: 2m
+        alertname: BalsaStandbyLags
+        exp_alerts: [ { exp_labels: { job: balsa, instance: e, severity: warning }, exp_annotations: {
+          summary: "a promotion of the learner e could lose the commands of the last 120 seconds",
+          action: "balsa status --config FILE shows the entries that it lacks, and whether it has a leader. See docs/standby.md." } } ]
+
   - name: nodes answer, and none leads
     interval: 5s
     input_series:

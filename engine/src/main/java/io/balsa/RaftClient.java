@@ -15,6 +15,7 @@ import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.client.remote.Client;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientSettings;
+import io.balsa.internal.client.remote.SeenLog;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.Libraries;
@@ -141,6 +142,21 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
         }
     }
 
+    /**
+     * A recovery or a restore has lost entries that this client has seen: as the result of a command or a query, as a message, or as a change of
+     * its session.
+     *
+     * @param seenIndex the highest index that the client had seen
+     * @param lastIndex of the last entry up to there that has survived; 0 if the cluster cannot tell, so that any result may be lost
+     * @param lastTerm of that entry, or 0
+     */
+    public record LostResults(long seenIndex, long lastIndex, long lastTerm) {
+        /** Whether a result from before this notice comes after the entry that has survived. */
+        public boolean includes(Outcome.Applied result) {
+            return result.index() > lastIndex || result.term() > lastTerm;
+        }
+    }
+
     /** Builds a client. Every setting except cluster and transport has a default. */
     public static final class Builder {
         private static final int MIB = 1 << 20;
@@ -169,6 +185,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
         private SessionCalls.@Nullable Name resumed;
         private long lastMessage;
         private @Nullable MessageListener messages;
+        private SeenLog.@Nullable Listener losses;
         private int messageQueueBytes = SessionConfig.Messages.DEFAULT.queueBytes();
 
         private Builder(List<String> addresses) {
@@ -248,6 +265,16 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
         /** Receives the messages that the state machine sends to this client's session. None by default. */
         public Builder messages(MessageListener heard) {
             messages = heard;
+            return this;
+        }
+
+        /**
+         * Is called when the cluster has lost results that this client has seen, for example because a standby site was promoted. It runs on
+         * the event loop, before any call is sent to the new cluster, and must not block. The client also logs a warning.
+         */
+        public Builder onLostResults(Consumer<LostResults> listener) {
+            Objects.requireNonNull(listener);
+            losses = (seen, last, term) -> listener.accept(new LostResults(seen, last, term));
             return this;
         }
 
@@ -372,6 +399,10 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
             if (isPolled) {
                 throw new IllegalArgumentException("a client of hosts has a thread of its own; leave out .polled()");
             }
+            if (losses != null) {
+                throw new IllegalArgumentException(
+                        "each group has its own log; set .onLostResults(...) in RaftHostClient.group(name, settings)");
+            }
             if (messages != null || resumed != null) {
                 throw new IllegalArgumentException(
                         "each group has its own session; set .messages(...) and .resume(...) in"
@@ -446,7 +477,8 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
                     heard,
                     kept,
                     readsFromFollowers,
-                    isOrdered);
+                    isOrdered,
+                    losses);
         }
 
         /** Of a node's limits a client needs only some; it has no clients, results or reads of its own to limit. */

@@ -9,6 +9,7 @@ import io.balsa.internal.membership.Configurations;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.wire.MessageCheck;
+import io.balsa.spi.RestoredTerms;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
@@ -196,12 +197,19 @@ final class Contacts {
         }
         boolean isCommitted = message.committedRaw() == BooleanType.TRUE.value();
         // A removed member is still answered, so that it learns of its removal, but not believed.
-        if (!state.isShutOut(from)) {
+        if (!state.isShutOut(from) && !isOfLostCluster(from, message.index(), message.term())) {
             state.bootstrap.onIntroduction(from, membership);
             onTold(message.index(), message.term(), isCommitted, membership);
         }
         answer(from, message.index(), message.term(), membership);
         return true;
+    }
+
+    /** Rule 83: terms never fall along a log, so a later index with a term from before a recovery is of the members that were given up. */
+    private boolean isOfLostCluster(int from, long index, long term) {
+        long present = state.configurations.index();
+        long ownTerm = state.log.termAt(Math.clamp(present, state.log.firstIndex() - 1, state.log.lastIndex()));
+        return state.membership().find(from) == null && index > present && RestoredTerms.isBetween(term, ownTerm);
     }
 
     /** Answers a node that takes itself for a member by an older configuration than the committed one, or by its file alone. */

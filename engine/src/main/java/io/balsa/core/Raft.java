@@ -595,6 +595,11 @@ public final class Raft implements RaftView {
         return role == roles.leader ? roles.leader.peers() : List.of();
     }
 
+    /** The last index up to {@code limit} whose term is at most {@code term}. It may lie before the log. */
+    public long lastIndexWithTermAtMost(long term, long limit) {
+        return state.log.terms().lastIndexWithTermAtMost(term, Math.min(limit, lastIndex()));
+    }
+
     /** Highest index of which this node knows that it is committed, also where its own log does not reach so far. */
     public long knownCommitIndex() {
         long told = role == roles.follower ? roles.follower.leaderCommit() : 0;

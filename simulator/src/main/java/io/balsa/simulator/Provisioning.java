@@ -1,9 +1,12 @@
 package io.balsa.simulator;
 
+import io.balsa.RaftClient;
 import io.balsa.api.Membership;
+import io.balsa.internal.runtime.StandbyLag;
 import io.balsa.simulator.machine.OfflineRecovery;
 import io.balsa.simulator.machine.OfflineRestore;
 import io.balsa.spi.NodeIdentity;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 
@@ -60,6 +63,16 @@ public final class Provisioning {
         NodeIdentity identity = new NodeIdentity(group.options().cluster(), group.groupId(), node.id());
         return new OfflineRecovery(
                 node.host().hardware, identity, node.options().journal());
+    }
+
+    /** Makes a node that has just started measure its lag as a learner, as every real node does. */
+    public static StandbyLag measureStandbyLag(Node node) {
+        return Objects.requireNonNull(node.host().process()).loop().measureStandbyLag();
+    }
+
+    /** What a remote client was told after recoveries. */
+    public static List<RaftClient.LostResults> lostResultsOf(SimClient client) {
+        return List.copyOf(((RemoteProcess) client.caller()).losses);
     }
 
     /** As {@code balsa restore}, after the node was killed and its directory deleted. */

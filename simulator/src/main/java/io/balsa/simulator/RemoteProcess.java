@@ -1,5 +1,6 @@
 package io.balsa.simulator;
 
+import io.balsa.RaftClient;
 import io.balsa.api.CommandId;
 import io.balsa.api.Member;
 import io.balsa.api.OutcomeHandler;
@@ -19,6 +20,7 @@ import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.SimClientTransport;
 import io.balsa.simulator.machine.VirtualClock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -33,6 +35,7 @@ final class RemoteProcess implements Caller {
     private static final int HEARING = 1;
     private static final LoopConfig UNUSED = LoopConfig.builder().build();
 
+    final List<RaftClient.LostResults> losses = new ArrayList<>();
     private final Simulation simulation;
     private final EventQueue time;
     private final SimClientTransport transport;
@@ -93,7 +96,8 @@ final class RemoteProcess implements Caller {
                 null,
                 kept,
                 readsFromFollowers,
-                false);
+                false,
+                (seen, last, term) -> losses.add(new RaftClient.LostResults(seen, last, term)));
     }
 
     private List<String> addresses() {

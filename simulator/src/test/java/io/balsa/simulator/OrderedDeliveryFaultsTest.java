@@ -223,7 +223,8 @@ class OrderedDeliveryFaultsTest {
                 new ClientSettings.Messages(gateway, 1 << 20),
                 kept,
                 false,
-                true);
+                true,
+                null);
         PendingCalls calls = new PendingCalls(settings.limits(), simulation::nowNs, 7, CallEvents.logged());
         turn(
                 simulation,

@@ -18,12 +18,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -76,10 +78,36 @@ final class RecoverCommand implements Callable<Integer> {
                             + " first lost entry.")
     private boolean salvages;
 
+    @Option(
+            names = "--standby",
+            description =
+                    "Promotes a standby site: makes learners the voters, unless one of the present voters answers. Not"
+                            + " for hosts.")
+    private boolean isStandby;
+
+    @Option(names = "--force", description = "With --standby: does not check whether a voter answers.")
+    private boolean isForced;
+
+    @Mixin
+    private TlsOptions tls = new TlsOptions();
+
     @Override
     public Integer call() throws IOException {
         StoppedNode node = StoppedNode.of(configuration);
         boolean isHost = JournalDump.isOfHost(node.directory());
+        checkOptions(isHost);
+        return run(node, isHost);
+    }
+
+    private void checkOptions(boolean isHost) {
+        if (!isStandby && (isForced || tls.isGiven())) {
+            throw new UserError("--force and the TLS options need --standby");
+        }
+        if (isStandby && isHost) {
+            throw new UserError(
+                    "hosts have no standby site, because a host that is a learner votes in its groups, and lacks the"
+                            + " others; see \"Hosts\" in docs/standby.md");
+        }
         if (reportFile != null && (!isHost || isMeant || !words.isEmpty())) {
             throw new UserError("--report is for a host, and a step of its own: leave out --yes and --survivors");
         }
@@ -87,6 +115,9 @@ final class RecoverCommand implements Callable<Integer> {
             throw new UserError(
                     "--salvage is for a host, and a step of its own: leave out --yes, --report and --survivors");
         }
+    }
+
+    private int run(StoppedNode node, boolean isHost) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         try {
             if (isHost) {
@@ -95,8 +126,10 @@ final class RecoverCommand implements Callable<Integer> {
             if (!isWhole(node, out)) {
                 return ExitCode.SOFTWARE;
             }
-            if (!words.isEmpty()) {
-                recoverTogether(node, out);
+            if (isStandby) {
+                promote(node, out);
+            } else if (!words.isEmpty()) {
+                recoverTogether(node, named(node), logOf(node), out);
             } else if (isMeant) {
                 recover(node, out);
             } else {
@@ -167,11 +200,50 @@ final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private void recoverTogether(StoppedNode node, PrintWriter out) throws IOException {
-        ClusterConfig cluster = node.config().cluster();
-        Survivors survivors = new Survivors(
-                words.stream().map(word -> Survivor.parse(word, cluster.name())).toList());
+    private void promote(StoppedNode node, PrintWriter out) throws IOException {
         SurvivingLog log = logOf(node);
+        Survivors survivors = words.isEmpty() ? new Survivors(List.of(log.survivor())) : named(node);
+        Promotion promotion = new Promotion(node.config(), log);
+        promotion.requireLearner();
+        List<Integer> others = promotion.learnersExcept(survivors.ids());
+        boolean needsTokens = words.isEmpty() && !others.isEmpty();
+        if (needsTokens && isMeant) {
+            throw new UserError("the learners " + others
+                    + " may have more log: run this without --yes on each, and give the tokens of all that are"
+                    + " left to --survivors");
+        }
+        if (!isForced) {
+            try (StillBusy busy = busy("asking the voters")) {
+                promotion.requireSilentVoters(tls, survivors.ids());
+            }
+        }
+        if (words.isEmpty() && !isMeant) {
+            out.println("the token of this learner is "
+                    + log.survivor().word(node.config().cluster().name()));
+        }
+        if (needsTokens) {
+            out.println("nothing was changed; give --survivors this token, and those of the learners " + others);
+            return;
+        }
+        if (!others.isEmpty()) {
+            out.println("the learners " + others + " are left out, and cease to be members");
+        }
+        long timeMs = log.lastTimeMs();
+        if (survivors.best().last().equals(log.survivor().last()) && timeMs > 0) {
+            out.println("the last entry has the cluster time " + Instant.ofEpochMilli(timeMs));
+        }
+        recoverTogether(node, survivors, log, out);
+    }
+
+    private Survivors named(StoppedNode node) {
+        String cluster = node.config().cluster().name();
+        return new Survivors(
+                words.stream().map(word -> Survivor.parse(word, cluster)).toList());
+    }
+
+    private void recoverTogether(StoppedNode node, Survivors survivors, SurvivingLog log, PrintWriter out)
+            throws IOException {
+        ClusterConfig cluster = node.config().cluster();
         survivors.check(log);
         tellLosses(survivors, log.survivor(), out);
         if (!isMeant) {

@@ -3,6 +3,7 @@ package io.balsa.server.cli;
 import io.balsa.server.console.Table;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.HostsStatus;
+import io.balsa.server.survey.LearnerReport;
 import io.balsa.server.survey.MemberReport;
 import io.balsa.server.survey.ReleaseReport;
 import io.balsa.server.survey.StorageReport;
@@ -12,6 +13,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -80,7 +82,7 @@ final class StatusCommand implements Callable<Integer> {
                 ? new Table("id", "role", "address", "clients", "applied", "lag", "heard", "note")
                 : new Table("id", "role", "address", "applied", "lag", "heard", "note");
         for (MemberReport member : report.members()) {
-            List<Object> cells = new ArrayList<>(List.of(member.id(), member.role(), member.address()));
+            List<Object> cells = new ArrayList<>(List.of(member.id(), report.roleOf(member), member.address()));
             if (hasRedis) {
                 cells.add(member.clients().isEmpty() ? "-" : member.clients());
             }
@@ -90,8 +92,24 @@ final class StatusCommand implements Callable<Integer> {
             cells.add(member.isWell() ? "ok" : member.note());
             table.row(cells.toArray());
         }
-        return report.summary() + "\n\n" + table + releases(report.releases()) + storage(report.storage())
-                + tls(report.tls());
+        return report.summary() + "\n\n" + table + learners(report.learners()) + releases(report.releases())
+                + storage(report.storage()) + tls(report.tls());
+    }
+
+    private static String learners(List<LearnerReport> learners) {
+        if (learners.isEmpty()) {
+            return "";
+        }
+        Table table = new Table("learner", "last index", "a promotion would lose");
+        for (LearnerReport learner : learners) {
+            String loss = String.format(
+                    Locale.ROOT,
+                    "%d known entries, at most the last %.3f s",
+                    learner.lagEntries(),
+                    learner.lagMs() / 1e3);
+            table.row(learner.id(), known(learner.lastIndex()), learner.lagMs() < 0 ? "-" : loss);
+        }
+        return "\n" + table;
     }
 
     private static String releases(List<ReleaseReport> members) {

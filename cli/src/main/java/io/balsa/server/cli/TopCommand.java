@@ -148,7 +148,7 @@ final class TopCommand implements Callable<Integer> {
             long rate = rates.of(member);
             table.row(
                     member.id(),
-                    member.role(),
+                    report.roleOf(member),
                     rate == Rates.UNKNOWN ? "-" : String.format(Locale.ROOT, "%,d", rate),
                     member.lag() < 0 ? "-" : member.lag(),
                     member.id() == report.leader() ? "-" : StatusCommand.heard(member.silentMs()),

@@ -14,6 +14,7 @@ import java.util.List;
  * @param tls         of the members that answer, by id
  * @param storage     of the same members
  * @param releases    of the same members
+ * @param learners    all members that do not vote, by id
  */
 public record ClusterReport(
         boolean isWell,
@@ -24,11 +25,18 @@ public record ClusterReport(
         List<MemberReport> members,
         List<TlsReport> tls,
         List<StorageReport> storage,
-        List<ReleaseReport> releases) {
+        List<ReleaseReport> releases,
+        List<LearnerReport> learners) {
     public ClusterReport {
         members = List.copyOf(members);
         tls = List.copyOf(tls);
         storage = List.copyOf(storage);
         releases = List.copyOf(releases);
+        learners = List.copyOf(learners);
+    }
+
+    /** For tables. In JSON the role of a learner is {@code follower}, as released. */
+    public String roleOf(MemberReport member) {
+        return learners.stream().anyMatch(learner -> learner.id() == member.id()) ? "learner" : member.role();
     }
 }

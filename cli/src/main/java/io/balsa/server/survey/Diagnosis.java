@@ -105,7 +105,8 @@ final class Diagnosis {
                     : "node " + followed + " leads in term " + term
                             + ", as the others say, and does not answer clients; " + unwell + " of " + members.size()
                             + " members need attention";
-            return new ClusterReport(false, followed, term, commit, summary, reports, tls(), storage(), releases());
+            return new ClusterReport(
+                    false, followed, term, commit, summary, reports, tls(), storage(), releases(), learners());
         }
         int id = (int) leader.number("node_id");
         String others =
@@ -113,7 +114,7 @@ final class Diagnosis {
         String writes = leader.text("read_only").equals("yes") ? "commands are refused because disks are full, " : "";
         String summary = "node " + id + " leads in term " + leader.term() + ", " + writes + others;
         return new ClusterReport(
-                unwell == 0, id, leader.term(), commit, summary, reports, tls(), storage(), releases());
+                unwell == 0, id, leader.term(), commit, summary, reports, tls(), storage(), releases(), learners());
     }
 
     /** Id of a leader that works and does not answer this question; 0 for none. A majority has to name it, itself included. */
@@ -136,6 +137,14 @@ final class Diagnosis {
         return answers.values().stream()
                 .map(TlsReport::of)
                 .sorted(Comparator.comparingInt(TlsReport::id))
+                .toList();
+    }
+
+    private List<LearnerReport> learners() {
+        List<Place> voters = voters();
+        return members.stream()
+                .filter(member -> !voters.contains(member))
+                .map(member -> LearnerReport.of(member.id(), answers.get(member.id())))
                 .toList();
     }
 

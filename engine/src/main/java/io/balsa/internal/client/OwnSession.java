@@ -329,6 +329,21 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         }
     }
 
+    /**
+     * The cluster was recovered (Rule 82). If it has all that this process has seen, that is like any failover. Otherwise the numbers of commands
+     * and messages cannot go on, so a session that is kept alive is resumed under a new id, and any other is replaced.
+     */
+    public void onRecovered(boolean hasAllSeen) {
+        if (hasAllSeen) {
+            calls.delivery().drain();
+            return;
+        }
+        if (kept != null) {
+            kept.resumesOwn |= isOpen();
+        }
+        onClusterLost();
+    }
+
     private void onOpened(long index, SessionCalls.Name name, OrderLevel level) {
         isWithout = false;
         isWanted = false;
@@ -658,7 +673,9 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         private static final int KEEP_ALIVES = 4;
 
         private final SessionReplyDecoder reply = new SessionReplyDecoder();
-        private final SessionTerms wanted;
+        private SessionTerms wanted;
+        /** Whether {@link #last} was given up after a recovery, and is resumed if the cluster still has it. */
+        private boolean resumesOwn;
 
         /** The id that the next request to resume replaces; 0 when there is nothing to resume. */
         private long replaced;
@@ -768,6 +785,11 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
                 pauseNs = intervalNs;
                 return;
             }
+            if (holder == last && resumesOwn) {
+                wanted = new SessionTerms(wanted.timeoutMs(), name(), Long.MAX_VALUE);
+                replaced = last;
+            }
+            resumesOwn = false;
             if (holder != 0 && holder != last) {
                 refusal = Reason.FENCED;
             }

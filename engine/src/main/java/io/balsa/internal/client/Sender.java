@@ -75,6 +75,9 @@ public final class Sender {
         /** The node applied something. */
         default void onApplied() {}
 
+        /** Results of a request have come, the last of them from that entry. */
+        default void onResult(Request request, long index, long term) {}
+
         /** The first epoch in which requests went to the node that replies; 0 when none go there now. */
         default long firstEpoch() {
             return 1;
@@ -390,6 +393,7 @@ public final class Sender {
             return true;
         }
         listener.onApplied();
+        listener.onResult(request, reply.index() + results.count() - 1, reply.term());
         return onApplied(request, results.at(reply.index(), reply.term(), reply.reason() != 0));
     }
 

@@ -87,6 +87,15 @@ public final class SessionCalls {
         return request;
     }
 
+    /** Whether a client relies on the entry that answered a request. The loss of a keep-alive changes nothing. */
+    public static boolean revealsState(Request request) {
+        if (request.kind() != CallKinds.SESSION) {
+            return request.kind() != CallKinds.CLUSTER;
+        }
+        return request.buffer().getByte(request.offset() + SessionEntryEncoder.changeEncodingOffset())
+                != SessionChange.KEEP_ALIVE.value();
+    }
+
     /** The payload of a {@link CallForms#LOOKUP}. */
     public static DirectBuffer question(CommandId id) {
         return encode(SessionChange.SETTLE, id.session(), id.number(), id.check(), 0);

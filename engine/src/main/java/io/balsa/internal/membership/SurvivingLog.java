@@ -6,6 +6,7 @@ import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.RestoredTerms;
 import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.TimeStamps;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +105,13 @@ public final class SurvivingLog {
         return other.index() < committed.index()
                 || other.equals(committed)
                 || other.index() <= last.index() && other.equals(entryAt(other.index()));
+    }
+
+    /** The cluster time of its last entry; 0 if only a snapshot has that. */
+    public long lastTimeMs() {
+        return last.index() > held.lastIndex() || !last.equals(entryAt(last.index()))
+                ? 0
+                : TimeStamps.millis(held.clusterTimeMs());
     }
 
     /** The configuration in force at its end. */

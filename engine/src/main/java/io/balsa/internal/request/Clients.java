@@ -7,12 +7,15 @@ import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.ElsewhereEncoder;
 import io.balsa.codec.GoodbyeEncoder;
 import io.balsa.codec.MemberKind;
+import io.balsa.codec.SurvivingEntryEncoder;
 import io.balsa.codec.WelcomeEncoder;
+import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
+import io.balsa.spi.RestoredTerms;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -131,16 +134,39 @@ public final class Clients implements LoopPart {
             }
             context.counters().set(Counter.CLIENTS, clients.size());
         }
-        client.isSubscriber =
-                blockLength >= ClientHelloDecoder.BLOCK_LENGTH && hello.subscribesRaw() == BooleanType.TRUE.value();
+        client.isSubscriber = blockLength >= ClientHelloDecoder.seenIndexEncodingOffset()
+                && hello.subscribesRaw() == BooleanType.TRUE.value();
         if (client.isSubscriber && reportedMembers == null) {
             reportedMembers = context.raft().membership();
+        }
+        if (blockLength >= ClientHelloDecoder.BLOCK_LENGTH && hello.seenIndex() > 0 && context.isLeader()) {
+            reportSurvivingEntry(link, hello);
         }
         client.nonce = hello.nonce();
         client.answeredAtNs = context.clock().nowNs();
         owe(client);
         triedNs = context.clock().nowNs() - RETRY_NS;
         return true;
+    }
+
+    /** Rule 82. The client repeats its question until it has an answer. */
+    private void reportSurvivingEntry(long link, ClientHelloDecoder hello) {
+        Raft raft = context.raft();
+        long purged = raft.firstIndex() - 1;
+        long index = raft.lastIndexWithTermAtMost(hello.seenTerm(), hello.seenIndex());
+        raft.envelope()
+                .write(frame, Requester.NONE, SurvivingEntryEncoder.TEMPLATE_ID, SurvivingEntryEncoder.BLOCK_LENGTH);
+        SurvivingEntryEncoder reply =
+                new SurvivingEntryEncoder().wrap(frame, Envelope.LENGTH).nonce(hello.nonce());
+        if (index >= purged) {
+            reply.index(index).term(raft.termAt(index));
+        } else if (hello.seenIndex() < purged && RestoredTerms.areOfOneCluster(hello.seenTerm(), raft.termAt(purged))) {
+            // A snapshot from before the recovery holds everything that was committed up to its index.
+            reply.index(hello.seenIndex()).term(hello.seenTerm());
+        } else {
+            reply.index(0).term(0);
+        }
+        context.transport().reply(link, frame, 0, reply.limit());
     }
 
     /** A long frame is arriving from a client. Its hellos wait behind that, so the last one is answered again: else it would give this node up. */

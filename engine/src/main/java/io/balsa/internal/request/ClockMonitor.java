@@ -104,21 +104,27 @@ public final class ClockMonitor {
         majority.onResumed(nowNs, leapsNs, hasSlept);
     }
 
-    /** Once a turn. @param appliedStamp the time stamp that the state machine has reached */
-    public void poll(long appliedStamp) {
+    /**
+     * Once a turn.
+     *
+     * @param appliedStamp the time stamp that the state machine has reached
+     * @return whether a check was due, so that other periodic work needs no timer of its own
+     */
+    public boolean poll(long appliedStamp) {
         long nowNs = clock.nowNs();
         majority.onTime(nowNs);
-        if (limitMs == 0 || (wasChecked && nowNs - checkedAtNs < CHECK_INTERVAL_NS)) {
-            return;
+        if (wasChecked && nowNs - checkedAtNs < CHECK_INTERVAL_NS) {
+            return false;
         }
-        if (context.isLeader()) {
+        if (limitMs > 0 && context.isLeader()) {
             checkAsLeader(nowNs);
-        } else if (raft.leaderId() != 0) {
+        } else if (limitMs > 0 && raft.leaderId() != 0) {
             checkAsFollower(appliedStamp);
         }
         wasChecked = true;
         checkedAtNs = nowNs;
         checkedAtMs = clock.wallMs();
+        return true;
     }
 
     private void checkAsLeader(long nowNs) {

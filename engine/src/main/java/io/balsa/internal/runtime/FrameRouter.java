@@ -163,7 +163,11 @@ final class FrameRouter implements FrameReceiver {
 
     private void onReadIndex(DirectBuffer frame) {
         readIndexReply.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-        queries.onReadIndex(readIndexReply.correlationId(), readIndexReply.readIndex());
+        if (readIndexReply.correlationId() < 0 && status.standby != null) {
+            status.standby.onReadIndex(readIndexReply.correlationId(), readIndexReply.readIndex());
+        } else {
+            queries.onReadIndex(readIndexReply.correlationId(), readIndexReply.readIndex());
+        }
     }
 
     private int admitPeer(DirectBuffer frame, int offset, int length) {

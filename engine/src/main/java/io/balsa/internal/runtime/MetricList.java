@@ -44,6 +44,7 @@ final class MetricList {
         raft();
         log();
         status.members().forEach(this::member);
+        standby();
         values.addAll(SecurityMetrics.of(status.security()));
         values.addAll(
                 SecurityMetrics.ofCertificate(loop.parts.context.transport().statusValues()));
@@ -158,6 +159,25 @@ final class MetricList {
             double seconds = member.roundTripNs() / NS_PER_SECOND;
             String help = "Time that the member takes to acknowledge entries, smoothed.";
             gauge("balsa.member.round.trip", "seconds", help, tags, seconds);
+        }
+    }
+
+    private void standby() {
+        StandbyLag.Reading lag = loop.details.standby();
+        if (lag != null) {
+            gauge("balsa.learner", "", "1 on a learner, 0 on a voter.", NO_TAGS, lag.isLearner() ? 1 : 0);
+            gauge(
+                    "balsa.standby.lag.entries",
+                    "",
+                    "Committed entries that this learner knows that it lacks.",
+                    NO_TAGS,
+                    lag.entries());
+            gauge(
+                    "balsa.standby.lag",
+                    "seconds",
+                    "This learner has every command that was committed longer ago.",
+                    NO_TAGS,
+                    lag.ms() / MS_PER_SECOND);
         }
     }
 

@@ -247,6 +247,13 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         parts.session.deliverInOrder(parts.messages.own(), listener, parts.service.messageQueueBytes());
     }
 
+    /** From now on this node measures its lag while it is a learner. Before the first turn. */
+    public StandbyLag measureStandbyLag() {
+        StandbyLag lag = new StandbyLag(parts.context);
+        parts.router.status.standby = lag;
+        return lag;
+    }
+
     /** A leader hands over first. */
     @Override
     public void refuseCalls() {
@@ -448,7 +455,9 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     /** Checks the clocks, whether members answer, and whether the state machine and the disks keep up. */
     private void watchCluster(long nowNs) {
-        parts.clocks.poll(parts.applier.clusterTimeMs());
+        if (parts.clocks.poll(parts.applier.clusterTimeMs()) && parts.router.status.standby != null) {
+            parts.router.status.standby.poll();
+        }
         parts.failureDetector.look(raft.envelope().nodeId(), nowNs);
         if (raft.backfillTarget() != null) {
             parts.failureDetector.watchVoters(raft.repair().latest());

@@ -34,6 +34,7 @@ public final class NodeThreads {
         int nodeId = setup.identity.nodeId();
         long closeTimeoutNs = setup.limits.closeTimeoutNs();
         NodeLoop loop = setup.assemble();
+        loop.measureStandbyLag();
         Completions completions = loop.pendingCalls().completions();
         SingleLoopShard shard = new SingleLoopShard(
                 ShardThreads.threadName(config),

@@ -36,6 +36,10 @@ final class StatusAnswers {
     /** What the program around the node adds. Must not block. */
     volatile Supplier<? extends Map<String, ?>> added = Map::of;
 
+    /** Null for a group on a host. */
+    @Nullable
+    StandbyLag standby;
+
     private volatile long freeBytes = UNKNOWN;
     private volatile boolean isMeasuring;
     private boolean hasMeasured;
@@ -123,6 +127,7 @@ final class StatusAnswers {
         }
         values.putAll(context.transport().statusValues());
         values.putAll(added.get());
+        StatusValues.addStandby(values, standby);
         StatusValues.addPlainText(values, status.security());
         CodeGauges code = new CodeGauges();
         code.add(loop);

@@ -79,6 +79,15 @@ public final class StatusValues {
         values.put("disk_slow", SlowDiskLog.isSlow(syncNs, config) ? "yes" : "no");
     }
 
+    /** Adds what a promotion would lose, if the node is a learner. */
+    static void addStandby(Map<String, Object> values, @Nullable StandbyLag standby) {
+        StandbyLag.Reading lag = standby == null ? null : standby.read();
+        if (lag != null && lag.isLearner()) {
+            values.put("standby_lag_entries", lag.entries());
+            values.put("standby_lag_ms", lag.ms());
+        }
+    }
+
     /** Names a cursor that holds the log, and ends with the command that deletes it. */
     public static String describeCursor(String name, long entries) {
         return "the cursor " + name + " holds " + entries + " entries of the log: let its reader catch up, or run"

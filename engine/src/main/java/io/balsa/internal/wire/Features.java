@@ -109,5 +109,8 @@ public final class Features {
     /** Snapshots hold large tables as their pages. */
     public static final int STORED_PAGES = 16;
 
+    /** A leader answers with a {@code SurvivingEntry}. */
+    public static final int SURVIVING_ENTRY = 16;
+
     private Features() {}
 }

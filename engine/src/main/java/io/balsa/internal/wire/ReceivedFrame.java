@@ -34,6 +34,7 @@ import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.codec.SnapshotUnavailableDecoder;
 import io.balsa.codec.SnapshotWantedDecoder;
+import io.balsa.codec.SurvivingEntryDecoder;
 import io.balsa.codec.TakeSnapshotDecoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
@@ -328,6 +329,7 @@ public final class ReceivedFrame {
             case WelcomeDecoder.TEMPLATE_ID -> inVersion(version, templateId, WelcomeDecoder.BLOCK_LENGTH);
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.reasonEncodingOffset();
             case MessagesDecoder.TEMPLATE_ID -> MessagesDecoder.appliedIndexEncodingOffset();
+            case SurvivingEntryDecoder.TEMPLATE_ID -> SurvivingEntryDecoder.BLOCK_LENGTH;
             case FeedPageDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedPageDecoder.BLOCK_LENGTH);
             default -> NOT_SPOKEN;
         };

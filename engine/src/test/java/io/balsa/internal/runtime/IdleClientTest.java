@@ -58,7 +58,8 @@ class IdleClientTest {
                     null,
                     kept,
                     false,
-                    false);
+                    false,
+                    null);
             calls = new PendingCalls(settings.limits(), cluster.clock::nowNs, clients.size() + 1, CallEvents.logged());
             loop = new ClientLoop(settings, link, calls, cluster.clock::nowNs, 4711L + clients.size());
             clients.add(this);

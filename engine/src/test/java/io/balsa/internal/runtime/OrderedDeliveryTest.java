@@ -261,7 +261,8 @@ class OrderedDeliveryTest {
                 new ClientSettings.Messages(recorder, queueBytes),
                 kept,
                 false,
-                true);
+                true,
+                null);
         ClientTransport link = cluster.network.client();
         ClientTransport lossy = (ClientTransport) Proxy.newProxyInstance(
                 getClass().getClassLoader(),

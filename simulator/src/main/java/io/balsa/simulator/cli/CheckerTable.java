@@ -35,6 +35,8 @@ final class CheckerTable {
             "a shared journal may refuse any write, so every held entry is exempt",
             "VersionAgreed",
             "only nodes play an upgrade; HostVersionTest covers hosts",
+            "StandbyTruth",
+            "hosts have no standby site",
             "OneHistory",
             "only nodes play operator errors",
             Demand.A_LEADER_ELECTED.word(),

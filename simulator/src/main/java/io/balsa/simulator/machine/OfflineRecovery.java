@@ -62,6 +62,13 @@ public final class OfflineRecovery {
         }
     }
 
+    /** With {@code --standby}, which treats a single learner as it does several. */
+    public void promote(Survivors survivors, Membership file) throws IOException {
+        try (RecordJournal journal = open(hardware.store)) {
+            new OfflineLog(journal, hardware.clock::wallMs).goOnWith(survivors, identity.nodeId(), file);
+        }
+    }
+
     public StoppedHost readHost(BalsaConfig file) throws IOException {
         Map<Integer, SnapshotHead> heads = new TreeMap<>();
         for (int groupId : hardware.snapshots.openGroups()) {

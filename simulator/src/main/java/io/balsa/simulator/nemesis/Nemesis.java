@@ -29,6 +29,7 @@ public final class Nemesis {
     private static final int PROVISIONING = 1 << 16;
     private static final int UPGRADE = PROVISIONING + 8_000;
     private static final int RECOVERY = PROVISIONING + 80;
+    private static final int STANDBY = PROVISIONING + 8_100;
     private static final int SLOWNESS = PROVISIONING + 75;
     private static final int MISTYPED_ADDRESSES = 1 << 20;
     private static final int NARROW_LINKS = 1 << 24;
@@ -108,6 +109,7 @@ public final class Nemesis {
         plan = withProvisioningMistake(plan, new Chance(seed).branch(PROVISIONING));
         plan = withUpgrade(plan, new Chance(seed).branch(UPGRADE));
         plan = withRecovery(plan, new Chance(seed).branch(RECOVERY));
+        plan = withStandby(plan, new Chance(seed).branch(STANDBY));
         plan = withSlowness(plan, new Chance(seed).branch(SLOWNESS));
         plan = withFeed(plan, new Chance(seed).branch(FEED));
         boolean hasSessions = plan.parameters().get(Parameter.SESSIONS) != 0;
@@ -122,6 +124,10 @@ public final class Nemesis {
         plan = plan.and(SnapshotLoss.draw(new Chance(seed).branch(SNAPSHOT_LOSS), plan));
         plan = withClientRestarts(plan, new Chance(seed).branch(CLIENT_RESTARTS));
         return OrderTrouble.draw(new Chance(seed).branch(ORDER), plan);
+    }
+
+    private static Plan withStandby(Plan plan, Chance chance) {
+        return plan.with(plan.parameters().with(Parameter.STANDBY, chance.below(12) == 0 ? 1 : 0));
     }
 
     private static Plan withPacedRounds(Plan plan, Chance chance) {

@@ -89,6 +89,8 @@ public enum Parameter {
     PROVISIONING(0, 0, 4),
     /** 1: after the run, another cluster loses machines for good, and the others are recovered. */
     RECOVERY(0, 0, 1),
+    /** 1: after the run, another cluster of nodes loses its first site, promotes its standby site, and returns. */
+    STANDBY(0, 0, 1),
     /** 1: after the run, another cluster of nodes is upgraded from an earlier release, and raises its version. */
     UPGRADE(0, 0, 1),
     /** After the run, another cluster must serve although 1: a member replays a long log; 2: its disks are slow. */
@@ -146,6 +148,7 @@ public enum Parameter {
         APART.add(BOOTSTRAP_WAIT_TIMES);
         APART.add(PROVISIONING);
         APART.add(RECOVERY);
+        APART.add(STANDBY);
         APART.add(UPGRADE);
         APART.add(SLOWNESS);
         APART.add(DISCARDS_STATE);

@@ -33,6 +33,7 @@ public final class Jury {
         judges.addAll(List.of(
                 OneHistory.NAME,
                 SurvivorTruth.NAME,
+                StandbyTruth.NAME,
                 MajorityServes.NAME,
                 LeadSettles.NAME,
                 FeedTruth.NAME,

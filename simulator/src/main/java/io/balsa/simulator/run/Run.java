@@ -123,6 +123,9 @@ public final class Run {
                         && ConstantConditions.JUDGES.stream().anyMatch(jury::includes)) {
                     mistakeHash ^= ConstantConditions.playOnNodes(plan, onAnother);
                 }
+                if (plan.parameters().get(Parameter.STANDBY) != 0 && jury.includes(StandbyTruth.NAME)) {
+                    mistakeHash ^= StandbySite.play(plan, onAnother);
+                }
             } catch (RuntimeException | AssertionError e) {
                 failure = failureOf(e);
             }

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -192,6 +193,33 @@ class HostCommandsTest {
     }
 
     @Test
+    void aClientOfHostsLearnsWhatARecoveryHasLost() throws IOException {
+        startWithGroups(1);
+        host(1).createGroup("orders", "kv").join();
+        List<RaftClient.LostResults> losses = new CopyOnWriteArrayList<>();
+        byte[] put = KvRequests.put("key", new byte[1]);
+        try (RaftHostClient hosts = RaftHostClient.start(RaftClient.builder(List.of(address(1), address(2)))
+                .cluster("hosts")
+                .submitTimeout(Duration.ofMinutes(1))
+                .transport(AeronClientTransport::open))) {
+            RaftClient orders = hosts.group("orders", settings -> settings.onLostResults(losses::add))
+                    .join();
+            var kept = (Outcome.Applied) orders.submit(put).join();
+            eventually(() -> assertThat(host(1).node("orders").join().status().durableIndex())
+                    .isGreaterThanOrEqualTo(kept.index()));
+            host(1).close();
+            var lost = (Outcome.Applied) orders.submit(put).join();
+            List.of(3, 2).forEach(id -> host(id).close());
+
+            expect(0, "recover --yes", "data1.before-recovery");
+            start(1);
+
+            eventually(() -> assertThat(orders.submit(put).join().isApplied()).isTrue());
+            assertThat(losses).singleElement().matches(notice -> notice.includes(lost) && !notice.includes(kept));
+        }
+    }
+
+    @Test
     void oneSurvivorGoesOnWithoutAnySnapshot() throws IOException {
         startWithGroups(3);
         host(1).createGroup("elsewhere", "kv", List.of(2, 3)).join();
@@ -199,6 +227,7 @@ class HostCommandsTest {
         List.of(3, 2, 1).forEach(id -> host(id).close());
 
         expect(0, "recover", "3 groups continue", "no survivor has the data of", "elsewhere", "nothing was changed");
+        expect(2, "recover --standby --yes", "hosts have no standby site");
         expect(0, "recover --yes", "data1.before-recovery");
         start(1);
         assertAllValuesOn(1, 3);

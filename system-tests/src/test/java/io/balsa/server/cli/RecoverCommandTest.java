@@ -68,6 +68,14 @@ class RecoverCommandTest {
     }
 
     @Test
+    void aVoterIsNoStandby() {
+        assertThat(run("recover", "--config", file().toString(), "--standby", "--force", "--yes"))
+                .contains("node 1 is a voter");
+        assertThat(run("recover", "--config", file().toString(), "--force", "--yes"))
+                .contains("need --standby");
+    }
+
+    @Test
     void aDamagedSnapshotIsLeftOut() throws IOException {
         try (var files = Files.list(folder.resolve("data/snapshots"))) {
             Path snapshot = files.findFirst().orElseThrow();

@@ -84,7 +84,7 @@ public final class ClientLoop implements Loop {
         own = new OwnSession(pendingCalls);
         sender = new Sender(pendingCalls, own, envelope, session, settings.limits());
         search = new LeaderSearch(addresses, transport instanceof SharedLinks shared ? shared : SharedLinks.NONE);
-        greeting = new Greeting(envelope, session, messages);
+        greeting = new Greeting(envelope, session, messages, new SeenLog(settings.losses()));
         connection = new NodeConnection(transport, settings.times(), search, greeting, sender, own);
         fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope);
         incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);

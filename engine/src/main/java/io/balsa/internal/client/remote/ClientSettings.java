@@ -5,6 +5,7 @@ import io.balsa.config.Address;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.SessionTerms;
+import io.balsa.internal.client.remote.SeenLog.Listener;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param kept        null unless the client keeps its session alive
  * @param readsFromFollowers whether it looks for the leader only for other calls than reads
  * @param isOrdered   whether the loop delivers outcomes and messages, in log order
+ * @param losses      receives the results that a recovery has lost; null for none
  */
 public record ClientSettings(
         String clusterName,
@@ -32,7 +34,8 @@ public record ClientSettings(
         @Nullable Messages messages,
         @Nullable SessionTerms kept,
         boolean readsFromFollowers,
-        boolean isOrdered) {
+        boolean isOrdered,
+        @Nullable Listener losses) {
     /** @throws IllegalArgumentException when there is no address, or a malformed one */
     public ClientSettings {
         addresses = List.copyOf(addresses);
@@ -51,13 +54,13 @@ public record ClientSettings(
             LimitsConfig limits,
             LoopConfig loop,
             Times times) {
-        this(clusterName, groupId, addresses, limits, loop, times, null, null, false, false);
+        this(clusterName, groupId, addresses, limits, loop, times, null, null, false, false, null);
     }
 
     /** These settings for one group of hosts. */
     public ClientSettings forGroup(int id, List<String> members) {
         return new ClientSettings(
-                clusterName, id, members, limits, loop, times, messages, kept, readsFromFollowers, isOrdered);
+                clusterName, id, members, limits, loop, times, messages, kept, readsFromFollowers, isOrdered, losses);
     }
 
     /** {@code queueBytes}: of messages that wait for the listener; a power of two. */

@@ -24,6 +24,7 @@ final class Greeting {
     private final Envelope envelope;
     private final long clientId;
     private final OwnMessages messages;
+    final SeenLog seen;
     private long toldSession;
     private long firstNonce;
     private long nonce;
@@ -37,7 +38,8 @@ final class Greeting {
     private long barrierIndex;
 
     /** @param messages that this client wants, of the session that they name */
-    Greeting(Envelope envelope, long clientId, OwnMessages messages) {
+    Greeting(Envelope envelope, long clientId, OwnMessages messages, SeenLog seen) {
+        this.seen = seen;
         this.envelope = envelope;
         this.clientId = clientId;
         this.messages = messages;
@@ -45,7 +47,12 @@ final class Greeting {
 
     /** Whether the node does not know yet for which session this client wants messages, or a barrier is due. */
     boolean hasNews() {
-        return messages.session() != toldSession || dueBarrier() != 0;
+        return session() != toldSession || dueBarrier() != 0;
+    }
+
+    /** A recovered cluster may have given the id to the session of another client. */
+    private long session() {
+        return seen.isInDoubt() ? 0 : messages.session();
     }
 
     /** Whether the last hello asked the node to report changes. */
@@ -83,7 +90,9 @@ final class Greeting {
         hello.wrap(frame, Envelope.LENGTH)
                 .clientId(clientId)
                 .nonce(nonce + 1)
-                .session(messages.session())
+                .session(session())
+                .seenIndex(seen.isInDoubt() ? seen.index() : 0)
+                .seenTerm(seen.isInDoubt() ? seen.term() : 0)
                 .heard(messages.heard())
                 .subscribes(transport.monitorsLink() ? BooleanType.TRUE : BooleanType.FALSE)
                 .ordered(messages.ordered() == null ? BooleanType.FALSE : BooleanType.TRUE);
@@ -96,7 +105,7 @@ final class Greeting {
             barrierIndex = dueBarrier();
             barrierNonce = nonce;
         }
-        toldSession = messages.session();
+        toldSession = session();
         return true;
     }
 

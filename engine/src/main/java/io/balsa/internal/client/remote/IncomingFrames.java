@@ -6,6 +6,7 @@ import io.balsa.codec.GoodbyeDecoder;
 import io.balsa.codec.MessagesDecoder;
 import io.balsa.codec.MessagesDecoder.MessageDecoder;
 import io.balsa.codec.RepliesDecoder;
+import io.balsa.codec.SurvivingEntryDecoder;
 import io.balsa.codec.WelcomeDecoder;
 import io.balsa.internal.client.OrderedDelivery;
 import io.balsa.internal.client.OwnMessages;
@@ -120,7 +121,10 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             }
             case MessagesDecoder.TEMPLATE_ID -> {
                 connection.onTraffic(nowNs);
-                return onMessages(frame);
+                return connection.greeting.seen.isInDoubt() || onMessages(frame);
+            }
+            case SurvivingEntryDecoder.TEMPLATE_ID -> {
+                return onSurvivingEntry(frame);
             }
             case FeedPageDecoder.TEMPLATE_ID -> {
                 connection.onTraffic(nowNs);
@@ -130,6 +134,17 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             default -> throw new IllegalStateException("no node says " + received.template());
         }
         return true;
+    }
+
+    private boolean onSurvivingEntry(DirectBuffer frame) {
+        var entry = new SurvivingEntryDecoder()
+                .wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        boolean isSound =
+                connection.isEcho(entry.nonce()) && Plausible.isCount(entry.index()) && Plausible.isCount(entry.term());
+        if (isSound) {
+            connection.onSurvivingEntry(entry.index(), entry.term());
+        }
+        return isSound;
     }
 
     private void onGoodbye(DirectBuffer frame) {
@@ -197,6 +212,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
                 return false;
             }
             message.to(of, next.number()).at(next.index());
+            connection.onMessage(next.index());
             int payload = messages.limit() + MessageDecoder.payloadHeaderLength();
             ownMessages.onMessage(message.payload(frame, payload, next.payloadLength()));
             next.skipPayload();

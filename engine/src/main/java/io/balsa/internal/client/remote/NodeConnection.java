@@ -2,10 +2,13 @@ package io.balsa.internal.client.remote;
 
 import io.balsa.api.Reason;
 import io.balsa.internal.client.OwnSession;
+import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.ClientTransport;
+import io.balsa.spi.RestoredTerms;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -227,6 +230,7 @@ final class NodeConnection implements Sender.Listener {
                 && search.leaderId() != 0
                 && !isLeaving
                 && !isOfOtherHistory
+                && !greeting.seen.isInDoubt()
                 && version >= Features.SESSION_EVENTS;
     }
 
@@ -295,6 +299,7 @@ final class NodeConnection implements Sender.Listener {
         }
         if (isOther) {
             requests.loseCluster();
+            greeting.seen.continueFrom(0, 0);
             search.forgetTerm();
         }
         history = reported;
@@ -307,14 +312,18 @@ final class NodeConnection implements Sender.Listener {
         if (state == State.GREETING) {
             state = State.OPEN;
         }
-        asksAgain = false;
-        isUnsure = false;
         isWelcomed = true;
         isHelloAnswered = true;
         if (search.isNewCluster(term)) {
-            requests.loseCluster();
+            requests.loseSentBefore(Long.MAX_VALUE);
+            greeting.seen.doubt();
         }
         search.arrived(nodeId, leaderId, term, electionNs);
+        if (greeting.seen.index() == 0 || version < Features.SURVIVING_ENTRY) {
+            endDoubt(0, 0);
+        }
+        isUnsure = greeting.seen.isInDoubt();
+        asksAgain = isUnsure;
         if (search.isAtLeader()) {
             if (backoff != null) {
                 backoff.onLeaderAnswered(term, nowNs);
@@ -328,6 +337,33 @@ final class NodeConnection implements Sender.Listener {
             home = search.aimedAt();
         } else {
             uselessTries += Math.min(slowdown(), TRIES / 4);
+        }
+    }
+
+    /** Rule 82. Requests leave again after the next welcome. */
+    void onSurvivingEntry(long index, long term) {
+        if (isAtLeader()) {
+            endDoubt(index, term);
+        }
+    }
+
+    private void endDoubt(long index, long term) {
+        if (greeting.seen.isInDoubt()) {
+            session.onRecovered(index > 0 && greeting.seen.endsAt(index, term));
+            greeting.seen.continueFrom(index, term);
+        }
+    }
+
+    /** The client has received a message of that entry. */
+    void onMessage(long index) {
+        greeting.seen.add(index, search.term());
+    }
+
+    /** A node of the cluster before a recovery may still answer stale reads, which say nothing about the present log. */
+    @Override
+    public void onResult(Request request, long index, long term) {
+        if (SessionCalls.revealsState(request) && !(request.isRead() && RestoredTerms.isBetween(term, search.term()))) {
+            greeting.seen.add(index, term);
         }
     }
 

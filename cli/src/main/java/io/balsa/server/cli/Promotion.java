@@ -1,0 +1,66 @@
+package io.balsa.server.cli;
+
+import io.balsa.api.Member;
+import io.balsa.config.BalsaConfig;
+import io.balsa.internal.membership.SurvivingLog;
+import io.balsa.server.survey.Inquiry;
+import io.balsa.server.survey.NodeInfo;
+import io.balsa.server.survey.RaftPorts;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What {@code balsa recover --standby} checks before learners become the voters. */
+record Promotion(BalsaConfig config, SurvivingLog log) {
+    /** @throws UserError if the node is a voter */
+    void requireLearner() {
+        int id = config.cluster().nodeId();
+        if (voters().stream().anyMatch(voter -> voter.id() == id)) {
+            throw new UserError("node " + id
+                    + " is a voter, and --standby promotes learners; see \"Lost majority\" in docs/recovery.md");
+        }
+    }
+
+    /** The learners that the log names, other than these. */
+    List<Integer> learnersExcept(List<Integer> ids) {
+        return log.members().learners().stream()
+                .map(Member::id)
+                .filter(id -> !ids.contains(id))
+                .toList();
+    }
+
+    /**
+     * A node that refuses the certificate runs too.
+     *
+     * @param survivors ids that are not asked, because they may already run as the new cluster
+     * @throws UserError if a voter answers
+     */
+    void requireSilentVoters(TlsOptions tls, List<Integer> survivors) {
+        String cluster = config.cluster().name();
+        List<Member> voters = voters().stream()
+                .filter(voter -> !survivors.contains(voter.id()))
+                .toList();
+        List<String> running = new ArrayList<>();
+        try (RaftPorts ports =
+                new RaftPorts(tls.transport(config), cluster, config.cluster().groupId())) {
+            List<Inquiry> answers =
+                    ports.identify(voters.stream().map(Member::address).toList());
+            for (int i = 0; i < voters.size(); i++) {
+                NodeInfo info = answers.get(i).info();
+                if (info == null ? answers.get(i).outcome() == Inquiry.Outcome.REFUSED : info.isOf(cluster)) {
+                    running.add(voters.get(i).id() + "=" + voters.get(i).address());
+                }
+            }
+        }
+        if (!running.isEmpty()) {
+            throw new UserError("voters still answer: " + String.join(", ", running)
+                    + ". Nothing was changed, because two clusters could accept commands. Stop them, or add"
+                    + " --force; see docs/standby.md");
+        }
+    }
+
+    private List<Member> voters() {
+        return log.members().all().stream()
+                .filter(member -> !log.members().learners().contains(member))
+                .toList();
+    }
+}

@@ -1,0 +1,19 @@
+package io.balsa.server.survey;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the promotion of a learner would lose, by its own account. The numbers are -1 if it does not report them.
+ *
+ * @param lastIndex of its log
+ * @param lagEntries committed entries that it knows that it lacks
+ * @param lagMs it has every command that was committed longer ago
+ */
+public record LearnerReport(int id, long lastIndex, long lagEntries, long lagMs) {
+    static LearnerReport of(int id, @Nullable NodeInfo own) {
+        if (own == null || own.text("standby_lag_ms").isEmpty()) {
+            return new LearnerReport(id, own == null ? -1 : own.lastIndex(), -1, -1);
+        }
+        return new LearnerReport(id, own.lastIndex(), own.number("standby_lag_entries"), own.number("standby_lag_ms"));
+    }
+}

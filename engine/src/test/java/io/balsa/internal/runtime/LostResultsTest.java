@@ -1,0 +1,149 @@
+package io.balsa.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.RaftClient;
+import io.balsa.api.Freshness;
+import io.balsa.api.Outcome;
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.Heard;
+import io.balsa.internal.client.SessionCalls.Name;
+import io.balsa.internal.runtime.SessionCluster.Remote;
+import io.balsa.internal.runtime.TurnedCluster.Node;
+import java.io.IOException;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Rule 82: after a recovery, a client learns whether what it has seen is lost, and keeps its session as far as the log allows. */
+class LostResultsTest {
+    private final SessionCluster cluster = new SessionCluster();
+    private final TurnedCluster nodes = cluster.nodes;
+
+    /** @return its id. It has everything so far, and gets no more */
+    private int stopSurvivor() {
+        cluster.pass(50);
+        Node survivor = nodes.follower();
+        nodes.kill(survivor);
+        return survivor.id;
+    }
+
+    @Test
+    void aCommandInFlightIsAppliedOnceInTheSameSession() throws IOException {
+        Remote client = cluster.client();
+        client.submit(Adder.add(1));
+        Name session = client.session();
+        var inFlight = client.calls.call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(10)), 0, Long.BYTES);
+        Node survivor = nodes.follower();
+        long before = survivor.loop.raft().lastIndex();
+        cluster.pass(1);
+        client.isPaused = true;
+        cluster.until("the entry", () -> survivor.loop.raft().durableIndex() > before);
+
+        client.transport.poll((frame, offset, length) -> {}, 100);
+        client.isPaused = false;
+
+        nodes.recover(survivor.id);
+
+        cluster.pass(1);
+        assertThat(inFlight).isNotDone();
+        assertThat(cluster.await(inFlight).asLong()).isEqualTo(11);
+        assertThat(client.submit(Adder.add(0)).asLong()).isEqualTo(11);
+        assertThat(client.session()).isEqualTo(session);
+        assertThat(client.losses).isEmpty();
+    }
+
+    @Test
+    void aLostResultIsReportedOnceAlthoughItsIndexIsUsedAgain() throws IOException {
+        Remote client = cluster.client();
+        var kept = (Outcome.Applied) client.submit(Adder.add(1));
+        int survivor = stopSurvivor();
+        var lost = (Outcome.Applied) client.submit(Adder.add(10));
+
+        nodes.recover(survivor);
+
+        assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(3);
+        nodes.recover(survivor);
+        assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(5);
+        assertThat(client.losses).singleElement().satisfies(notice -> {
+            assertThat(notice.seenIndex()).isEqualTo(lost.index());
+            assertThat(notice.includes(lost)).isTrue();
+            assertThat(notice.includes(kept)).isFalse();
+        });
+    }
+
+    @Test
+    void aReaderOfLostStateIsTold() throws IOException {
+        nodes.leader();
+        int survivor = stopSurvivor();
+        long index = ((Outcome.Applied) cluster.client().submit(Adder.add(10))).index();
+        Remote reader = cluster.reader(nodes.follower());
+        assertThat(reader.read(Freshness.since(index)).asLong()).isEqualTo(10);
+
+        nodes.recover(survivor);
+
+        cluster.until("the notice", () -> !reader.losses.isEmpty());
+        assertThat(reader.losses.getFirst().lastIndex()).isBetween(1L, index - 1);
+        assertThat(reader.read(Freshness.since(1)).asLong()).isZero();
+    }
+
+    @Test
+    void lostKeepAlivesAreNoLoss() throws IOException {
+        Remote client = cluster.keptAlive();
+        Name session = client.session();
+        int survivor = stopSurvivor();
+        cluster.pass(SessionCluster.SESSION_MS);
+
+        nodes.recover(survivor);
+
+        assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(2);
+        assertThat(client.session()).isEqualTo(session);
+        assertThat(client.losses).isEmpty();
+        assertThat(client.heard.numbers).doesNotContain(Heard.MISSED);
+    }
+
+    @Test
+    void aKeptSessionOutlastsLostMessagesAndReceivesNewOnes() throws IOException {
+        Remote client = cluster.keptAlive();
+        Name session = client.session();
+        int survivor = stopSurvivor();
+        cluster.await(nodes.leader().submit(Adder.addAndTell(10, session.id(), 3)));
+        cluster.pass(50);
+        client.heard.numbers.clear();
+
+        nodes.recover(survivor);
+
+        assertThat(client.submit(Adder.addAndTell(2, session.id(), 1)).asLong()).isEqualTo(2);
+        cluster.pass(2 * SessionCluster.SESSION_MS);
+        assertThat(client.losses).hasSize(1);
+        assertThat(client.heard.numbers).hasSize(2).startsWith(Heard.MISSED).doesNotHaveDuplicates();
+        assertThat(client.session()).isEqualTo(session);
+        assertThat(nodes.leader().sessions.of(session.id())).containsExactly(SessionRecorder.OPENED);
+    }
+
+    @Test
+    void aSessionWhoseOpeningIsLostIsReplaced() throws IOException {
+        nodes.leader();
+        int survivor = stopSurvivor();
+        Remote client = cluster.keptAlive();
+        Name session = client.session();
+
+        nodes.recover(survivor);
+
+        assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(2);
+        assertThat(client.session()).isNotEqualTo(session);
+        assertThat(client.losses).hasSize(1);
+    }
+
+    @Test
+    void aRestoreMayHaveLostAnyResult() throws Exception {
+        Remote client = cluster.client();
+        client.submit(Adder.add(1));
+        cluster.snapshotAll();
+        var lost = (Outcome.Applied) client.submit(Adder.add(10));
+
+        nodes.restore(nodes.store(nodes.leader().id));
+
+        assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(3);
+        assertThat(client.losses).containsExactly(new RaftClient.LostResults(lost.index(), 0, 0));
+    }
+}
