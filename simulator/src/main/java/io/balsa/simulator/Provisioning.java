@@ -1,6 +1,6 @@
 package io.balsa.simulator;
 
-import io.balsa.RaftClient;
+import io.balsa.api.LostResults;
 import io.balsa.api.Membership;
 import io.balsa.internal.runtime.StandbyLag;
 import io.balsa.simulator.machine.OfflineRecovery;
@@ -71,7 +71,7 @@ public final class Provisioning {
     }
 
     /** What a remote client was told after recoveries. */
-    public static List<RaftClient.LostResults> lostResultsOf(SimClient client) {
+    public static List<LostResults> lostResultsOf(SimClient client) {
         return List.copyOf(((RemoteProcess) client.caller()).losses);
     }
 

@@ -1,7 +1,7 @@
 package io.balsa.simulator;
 
-import io.balsa.RaftClient;
 import io.balsa.api.CommandId;
+import io.balsa.api.LostResults;
 import io.balsa.api.Member;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.config.LoopConfig;
@@ -35,7 +35,7 @@ final class RemoteProcess implements Caller {
     private static final int HEARING = 1;
     private static final LoopConfig UNUSED = LoopConfig.builder().build();
 
-    final List<RaftClient.LostResults> losses = new ArrayList<>();
+    final List<LostResults> losses = new ArrayList<>();
     private final Simulation simulation;
     private final EventQueue time;
     private final SimClientTransport transport;
@@ -97,7 +97,7 @@ final class RemoteProcess implements Caller {
                 kept,
                 readsFromFollowers,
                 false,
-                (seen, last, term) -> losses.add(new RaftClient.LostResults(seen, last, term)));
+                (seen, last, term) -> losses.add(new LostResults(seen, last, term)));
     }
 
     private List<String> addresses() {

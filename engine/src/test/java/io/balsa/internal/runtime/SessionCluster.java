@@ -1,7 +1,7 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.RaftClient;
 import io.balsa.api.Freshness;
+import io.balsa.api.LostResults;
 import io.balsa.api.Outcome;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.RaftConfig;
@@ -38,7 +38,7 @@ final class SessionCluster {
     final class Remote {
         final MemoryClientTransport transport = nodes.network.client();
         final Heard heard = new Heard();
-        final List<RaftClient.LostResults> losses = new ArrayList<>();
+        final List<LostResults> losses = new ArrayList<>();
         final CallForms calls;
         boolean isPaused;
         private final PendingCalls pending;
@@ -58,7 +58,7 @@ final class SessionCluster {
                     kept,
                     readsFromFollowers,
                     false,
-                    (seen, last, term) -> losses.add(new RaftClient.LostResults(seen, last, term)));
+                    (seen, last, term) -> losses.add(new LostResults(seen, last, term)));
             pending = new PendingCalls(settings.limits(), nodes.clock::nowNs, ++processes, CallEvents.logged());
             loop = new ClientLoop(settings, transport, pending, nodes.clock::nowNs, Long.MAX_VALUE - processes);
             loop.deliverTo(heard);
