@@ -104,8 +104,9 @@ final class StatusCommand implements Callable<Integer> {
         for (LearnerReport learner : learners) {
             String loss = String.format(
                     Locale.ROOT,
-                    "%d known entries, at most the last %.3f s",
+                    "%d known entries, %s the last %.3f s",
                     learner.lagEntries(),
+                    learner.isEstimate() ? "about" : "at most",
                     learner.lagMs() / 1e3);
             table.row(learner.id(), known(learner.lastIndex()), learner.lagMs() < 0 ? "-" : loss);
         }

@@ -8,12 +8,18 @@ import org.jspecify.annotations.Nullable;
  * @param lastIndex of its log
  * @param lagEntries committed entries that it knows that it lacks
  * @param lagMs it has every command that was committed longer ago
+ * @param isEstimate whether {@code lagMs} is only the age of its last entry by its clock, and no bound
  */
-public record LearnerReport(int id, long lastIndex, long lagEntries, long lagMs) {
+public record LearnerReport(int id, long lastIndex, long lagEntries, long lagMs, boolean isEstimate) {
     static LearnerReport of(int id, @Nullable NodeInfo own) {
         if (own == null || own.text("standby_lag_ms").isEmpty()) {
-            return new LearnerReport(id, own == null ? -1 : own.lastIndex(), -1, -1);
+            return new LearnerReport(id, own == null ? -1 : own.lastIndex(), -1, -1, false);
         }
-        return new LearnerReport(id, own.lastIndex(), own.number("standby_lag_entries"), own.number("standby_lag_ms"));
+        return new LearnerReport(
+                id,
+                own.lastIndex(),
+                own.number("standby_lag_entries"),
+                own.number("standby_lag_ms"),
+                own.text("standby_lag_estimated").equals("yes"));
     }
 }

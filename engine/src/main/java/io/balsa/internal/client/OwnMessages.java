@@ -10,6 +10,7 @@ public final class OwnMessages {
     private @Nullable MessageTaker taker;
     private long session;
     private long heard;
+    private boolean endsInGap;
     private boolean isGapOwed;
     private long former;
 
@@ -49,6 +50,11 @@ public final class OwnMessages {
         return heard;
     }
 
+    /** Whether the message of the number {@link #heard} was missed, so that its entry is unknown. */
+    public boolean endsInGap() {
+        return endsInGap;
+    }
+
     /** Once a turn. @param own the session of this process; 0 while it has none */
     public void follow(long own) {
         follow(own, 0);
@@ -64,6 +70,7 @@ public final class OwnMessages {
             former = session == 0 ? former : session;
             session = own;
             heard = Math.max(0, heardBefore);
+            endsInGap = false;
         }
         tellGap(taker);
     }
@@ -75,6 +82,7 @@ public final class OwnMessages {
         }
         isGapOwed |= message.number() > heard + 1;
         heard = message.number();
+        endsInGap = false;
         tellGap(taker);
         isGapOwed = isGapOwed || !taker.message(message);
     }
@@ -83,6 +91,7 @@ public final class OwnMessages {
     public void onNewest(long of, long number) {
         if (taker != null && of == session && number > heard) {
             heard = number;
+            endsInGap = true;
             isGapOwed = true;
             tellGap(taker);
         }

@@ -165,6 +165,7 @@ public final class Request extends CallBuffer {
     private Stage stage = Stage.NONE;
     private Rejection rejection = Rejection.IGNORED;
     private boolean isInDoubt;
+    private boolean wasSuperseded;
     private boolean isCancelled;
     private boolean isReserved;
     private long token;
@@ -225,6 +226,7 @@ public final class Request extends CallBuffer {
         stage = whole.stage;
         rejection = whole.rejection;
         isInDoubt = whole.isInDoubt;
+        wasSuperseded = whole.wasSuperseded;
         isCancelled = whole.isCancelled;
         knownIndex = whole.knownIndex;
         session = whole.session;
@@ -377,6 +379,16 @@ public final class Request extends CallBuffer {
         isInDoubt |= mayHaveApplied;
     }
 
+    /** Another leader has replaced the entries of a sending. A member that lags may still hold them. */
+    void markSuperseded() {
+        wasSuperseded = true;
+    }
+
+    /** A recovery commits all that its survivor holds. */
+    void doubtIfSuperseded() {
+        isInDoubt |= wasSuperseded && number != 0;
+    }
+
     /** After {@link #onRetry}. */
     void onTooLarge() {
         on(Event.REFUSE_LENGTH);
@@ -401,6 +413,7 @@ public final class Request extends CallBuffer {
         stage = Stage.NONE;
         rejection = Rejection.IGNORED;
         isInDoubt = false;
+        wasSuperseded = false;
         isCancelled = false;
         isReserved = false;
         number = 0;

@@ -430,6 +430,8 @@ public final class Sender {
         boolean isAdmitted = request.stage() == Stage.ADMITTED;
         if (reason == Reason.BUSY && request.number() != 0) {
             session.onBusy();
+        } else if (reason == Reason.SUPERSEDED) {
+            request.markSuperseded();
         }
         if (request.isVoid() && reason != Reason.DISK_FULL && !OwnSession.isDenial(reason)) {
             sendAgain(request);
@@ -579,8 +581,16 @@ public final class Sender {
 
     /** Another cluster took the place of the one that was asked so far: it may have given the name of this process's session to another. */
     public void loseCluster() {
-        loseSentBefore(Long.MAX_VALUE);
+        onRecovery();
         session.onClusterLost();
+    }
+
+    /** The cluster goes on from another log, which may hold entries that the lost one had replaced. */
+    public void onRecovery() {
+        loseSentBefore(Long.MAX_VALUE);
+        for (Request request = calls.first(); request != null; request = request.next) {
+            request.doubtIfSuperseded();
+        }
     }
 
     /** What was sent in an earlier epoch is not answered any more. It is sent again where that is harmless, and else ends as unknown. */

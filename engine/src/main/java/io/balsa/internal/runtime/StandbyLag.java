@@ -8,6 +8,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.Plausible;
 import io.balsa.spi.TimeStamps;
 import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a promotion of this learner would lose (Rule 81). An append does not say how long it was on its way, or whether its sender still leads.
@@ -35,8 +36,9 @@ public final class StandbyLag {
      *
      * @param entries that this node knows to be committed, and has not stored as such
      * @param ms it has stored every command that was committed longer ago
+     * @param isEstimate whether {@code ms} is only the age of its last entry by the wall clock, and no bound
      */
-    public record Reading(boolean isLearner, long entries, long ms) {}
+    public record Reading(boolean isLearner, long entries, long ms, boolean isEstimate) {}
 
     StandbyLag(LoopContext context) {
         this.context = context;
@@ -79,17 +81,24 @@ public final class StandbyLag {
         }
     }
 
+    /** For metrics and the status. Null on an empty node that waits to be added. */
+    @Nullable
+    Reading report() {
+        return isLearner() && raft.lastIndex() == 0 && raft.term() == 0 ? null : read();
+    }
+
     /** Until a leader has answered this process, only the time of the last entry is known. */
     public Reading read() {
         if (!isLearner()) {
-            return new Reading(false, 0, 0);
+            return new Reading(false, 0, 0, false);
         }
         confirm();
         long ns = completeAtNs == NONE
                 ? Math.max(0, context.clock().wallMs() - TimeStamps.millis(raft.lastTimeStamp())) * NS_PER_MS
                 : nowNs() - completeAtNs;
         long ms = Math.ceilDiv(ns + context.clock().elapsedNs(), NS_PER_MS);
-        return new Reading(true, Math.max(highestIndex, raft.knownCommitIndex()) - storedIndex(), ms);
+        return new Reading(
+                true, Math.max(highestIndex, raft.knownCommitIndex()) - storedIndex(), ms, completeAtNs == NONE);
     }
 
     private boolean isLearner() {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isRejected whether the other members drop this one's frames
  * @param isCatchingUp whether the state machine has yet to reach the leader's commit index, or has fallen behind it (Rule 75)
- * @param standby null for a group on a host
+ * @param standby null for a group on a host, and on a node that waits to be added
  */
 public record StatusDetails(
         boolean isRejected,
@@ -31,6 +31,6 @@ public record StatusDetails(
                 !loop.raft().readiness().isReady(),
                 loop.raft().obstacle(),
                 gauges,
-                standby == null ? null : standby.read());
+                standby == null ? null : standby.report());
     }
 }

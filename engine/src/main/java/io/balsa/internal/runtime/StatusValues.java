@@ -81,10 +81,11 @@ public final class StatusValues {
 
     /** Adds what a promotion would lose, if the node is a learner. */
     static void addStandby(Map<String, Object> values, @Nullable StandbyLag standby) {
-        StandbyLag.Reading lag = standby == null ? null : standby.read();
+        StandbyLag.Reading lag = standby == null ? null : standby.report();
         if (lag != null && lag.isLearner()) {
             values.put("standby_lag_entries", lag.entries());
             values.put("standby_lag_ms", lag.ms());
+            values.put("standby_lag_estimated", lag.isEstimate() ? "yes" : "no");
         }
     }
 

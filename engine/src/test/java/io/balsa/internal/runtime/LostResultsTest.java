@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Freshness;
 import io.balsa.api.LostResults;
+import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Heard;
 import io.balsa.internal.client.SessionCalls.Name;
 import io.balsa.internal.runtime.SessionCluster.Remote;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -118,6 +122,89 @@ class LostResultsTest {
         assertThat(client.heard.numbers).hasSize(2).startsWith(Heard.MISSED).doesNotHaveDuplicates();
         assertThat(client.session()).isEqualTo(session);
         assertThat(nodes.leader().sessions.of(session.id())).containsExactly(SessionRecorder.OPENED);
+    }
+
+    @Test
+    void theNumbersOfMissedMessagesThatAreLostHideNoNewOnes() throws IOException {
+        Remote client = cluster.keptAlive();
+        long session = client.session().id();
+        int survivor = stopSurvivor();
+        client.heard.numbers.clear();
+        client.isPaused = true;
+        cluster.await(nodes.leader().submit(Adder.addAndTell(10, session, 3)));
+        cluster.snapshotAll();
+        cluster.restartAll();
+        client.transport.poll((frame, offset, length) -> {}, 100);
+        client.isPaused = false;
+        cluster.until("the gap", () -> !client.heard.numbers.isEmpty());
+        assertThat(client.heard.numbers).containsExactly(Heard.MISSED);
+
+        nodes.recover(survivor);
+
+        assertThat(client.submit(Adder.addAndTell(2, session, 1)).asLong()).isEqualTo(2);
+        cluster.pass(100);
+        assertThat(client.heard.numbers).endsWith(2L);
+    }
+
+    @Test
+    void aNodeOfTheLostSiteDeliversNoMessagesAndServesNoReads() throws IOException {
+        Remote client = cluster.keptAlive();
+        long session = client.session().id();
+        Remote reader = cluster.reader(nodes.follower());
+        int survivor = stopSurvivor();
+        client.heard.numbers.clear();
+        client.isPaused = true;
+        // More than a frame, so that their replay begins before the welcome.
+        cluster.await(nodes.leader().submit(Adder.addAndTell(10, session, 2_000)));
+        cluster.pass(10);
+        client.transport.poll((frame, offset, length) -> {}, 100);
+        client.isPaused = false;
+        List<Integer> lost = List.copyOf(nodes.nodes.keySet());
+        nodes.recover(survivor);
+        assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(2);
+        cluster.pass(1_000);
+        assertThat(reader.read(Freshness.since(1)).asLong()).isEqualTo(2);
+
+        nodes.kill(nodes.leader());
+        lost.forEach(nodes::start);
+        cluster.pass(3_000);
+
+        assertThat(reader.read(Freshness.since(1)).isApplied()).isFalse();
+        assertThat(client.heard.numbers).isEmpty();
+        nodes.start(survivor);
+        nodes.network.isolate(survivor);
+        assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(4);
+    }
+
+    @Test
+    void aSupersededCommandThatTheSurvivorHoldsIsNotAppliedTwice() throws IOException {
+        Node old = nodes.leader();
+        Node next = nodes.follower();
+        Node learner = nodes.join(4);
+        var change = MembershipChange.from(old.loop.raft().members().told().index());
+        cluster.await(old.cluster.change(change.putLearner(TurnedCluster.member(4)), Duration.ofSeconds(5)));
+        Remote client = cluster.client();
+        client.submit(Adder.add(1));
+        long session = client.session().id();
+        cluster.pass(100);
+        nodes.network.isolate(old.id);
+        nodes.network.link(old.id, learner.id).heal();
+        var superseded = client.calls.call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(10)), 0, Long.BYTES);
+        cluster.pass(10);
+        client.isPaused = true;
+        nodes.kill(learner);
+        cluster.await(next.submit(Adder.addAndTell(100, session, 1)));
+        nodes.network.heal();
+        cluster.until("the other entry", () -> old.adder.sum() == 101);
+        client.isPaused = false;
+        cluster.pass(1);
+
+        nodes.recover(learner.id);
+
+        Outcome outcome = cluster.await(superseded);
+        assertThat(client.losses).hasSize(1);
+        assertThat(client.submit(Adder.add(0)).asLong()).isEqualTo(11);
+        assertThat(outcome).isEqualTo(new Outcome.Unknown(Reason.FORGOTTEN));
     }
 
     @Test

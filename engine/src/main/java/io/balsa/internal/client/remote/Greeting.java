@@ -29,6 +29,7 @@ final class Greeting {
     private long firstNonce;
     private long nonce;
     private boolean isSubscribed;
+    private boolean withholdsSession;
 
     // A node of an earlier release does not say when messages are complete. But it sends them in the turn of their
     // results, and so before it
@@ -52,7 +53,12 @@ final class Greeting {
 
     /** A recovered cluster may have given the id to the session of another client. */
     private long session() {
-        return seen.isInDoubt() ? 0 : messages.session();
+        return seen.isInDoubt() || withholdsSession ? 0 : messages.session();
+    }
+
+    /** Whether a log that has survived up to that entry is certain to have every result and message number that this client knows. */
+    boolean isCoveredBy(long index, long term) {
+        return index > 0 && seen.endsAt(index, term) && !messages.endsInGap();
     }
 
     /** Whether the last hello asked the node to report changes. */
@@ -67,6 +73,7 @@ final class Greeting {
     }
 
     void onWelcome(long echoed, int version) {
+        withholdsSession = false;
         needsBarriers = version < Features.ORDERED_DELIVERY && toldSession != 0;
         if (barrierNonce != 0 && echoed >= barrierNonce) {
             barrierNonce = 0;
@@ -76,8 +83,13 @@ final class Greeting {
         }
     }
 
-    /** A connection begins: what is said on it is told from everything said before. */
-    void begin() {
+    /**
+     * A connection begins: what is said on it is told from everything said before.
+     *
+     * @param wasRecovered whether the cluster ever was. A node from before that must not be asked for messages, which can overtake its welcome
+     */
+    void begin(boolean wasRecovered) {
+        withholdsSession = wasRecovered;
         firstNonce = nonce + 1;
         needsBarriers = false;
         barrierNonce = 0;

@@ -315,10 +315,15 @@ final class NodeConnection implements Sender.Listener {
         isWelcomed = true;
         isHelloAnswered = true;
         if (search.isNewCluster(term)) {
-            requests.loseSentBefore(Long.MAX_VALUE);
+            requests.onRecovery();
             greeting.seen.doubt();
         }
         search.arrived(nodeId, leaderId, term, electionNs);
+        if (RestoredTerms.isBetween(term, search.term())) {
+            // A node from before a recovery, whose state and messages may be those of lost entries.
+            lose(nowNs);
+            return;
+        }
         if (greeting.seen.index() == 0 || version < Features.SURVIVING_ENTRY) {
             endDoubt(0, 0);
         }
@@ -349,7 +354,7 @@ final class NodeConnection implements Sender.Listener {
 
     private void endDoubt(long index, long term) {
         if (greeting.seen.isInDoubt()) {
-            session.onRecovered(index > 0 && greeting.seen.endsAt(index, term));
+            session.onRecovered(greeting.isCoveredBy(index, term));
             greeting.seen.continueFrom(index, term);
         }
     }
@@ -416,7 +421,7 @@ final class NodeConnection implements Sender.Listener {
 
     private int connect(String address, long nowNs) {
         transport.connect(address);
-        greeting.begin();
+        greeting.begin(RestoredTerms.isJump(0, search.term()));
         state = State.CONNECTING;
         sinceNs = nowNs;
         uselessTries = 0;
