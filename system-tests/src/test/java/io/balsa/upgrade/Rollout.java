@@ -80,6 +80,7 @@ final class Rollout {
             rollBackTooLate();
             catchUpFromSnapshot(3, current);
             replace(1, current, "restarting member 1 from pages");
+            checkFeedReaders();
             step = "comparing the replicas";
             return "ok, %d commands applied once on every replica".formatted(checkReplicas());
         } catch (AssertionError | RuntimeException e) {
@@ -247,6 +248,14 @@ final class Rollout {
         assertThat(member(id).output().lines())
                 .as("the alarms of member " + id)
                 .noneMatch(line -> ALARMS.stream().anyMatch(line::contains));
+    }
+
+    private void checkFeedReaders() {
+        clients.forEach((build, client) -> {
+            step = "reading a snapshot with pages through the feed of the " + build + " client";
+            groups.forEach(
+                    group -> assertThat(ask(client, "restore " + group)).asInt().isEqualTo(Tickets.FIRST_ROWS));
+        });
     }
 
     private int checkReplicas() {

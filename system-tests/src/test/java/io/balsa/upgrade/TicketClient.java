@@ -4,11 +4,15 @@ import static io.balsa.upgrade.TicketMember.TIMEOUT;
 
 import io.balsa.RaftClient;
 import io.balsa.RaftHostClient;
+import io.balsa.api.CommandFeed;
 import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronConfig;
 import io.balsa.typed.TypedClient;
 import io.balsa.typed.TypedOutcome;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,7 +73,11 @@ final class TicketClient {
         writers.values().forEach(writer -> writer.thread.start());
         Console.serve(words -> {
             TicketClient writer = Objects.requireNonNull(writers.get(words[1]));
-            return words[0].equals("stop") ? writer.stop() : writer.awaitProgress();
+            return switch (words[0]) {
+                case "stop" -> writer.stop();
+                case "restore" -> writer.restore();
+                default -> writer.awaitProgress();
+            };
         });
     }
 
@@ -102,6 +110,19 @@ final class TicketClient {
                 && applied.result().equals("1"))) {
             throw new IllegalStateException(ticket + " was not applied exactly once: " + first + ", then " + outcome);
         }
+    }
+
+    /** Returns the number of the initial rows in a member's newest snapshot. */
+    private long restore() {
+        List<Tickets.State> states = new ArrayList<>();
+        try (CommandFeed feed = client.tail(CommandFeed.END)) {
+            feed.restore(Tickets.PROTOCOL.snapshotReader(Tickets.State.class, states::add), TIMEOUT);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return states.getFirst().times().keySet().stream()
+                .filter(ticket -> ticket.writer().equals("first"))
+                .count();
     }
 
     private int awaitProgress() {

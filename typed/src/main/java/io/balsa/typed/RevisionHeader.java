@@ -18,12 +18,11 @@ record RevisionHeader(int revision, InputStream rest) {
     /** No value in the binary format, JSON or CBOR starts with these bytes. The second is no tag, so earlier releases refuse them. */
     private static final byte[] MARKER = {(byte) 0xFC, (byte) 0xFD};
 
+    static final int LENGTH = MARKER.length + Integer.BYTES;
+
     static void write(int revision, OutputStream out) throws IOException {
         if (revision > 1) {
-            out.write(ByteBuffer.allocate(MARKER.length + Integer.BYTES)
-                    .put(MARKER)
-                    .putInt(revision)
-                    .array());
+            out.write(ByteBuffer.allocate(LENGTH).put(MARKER).putInt(revision).array());
         }
     }
 

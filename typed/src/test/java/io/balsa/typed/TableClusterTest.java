@@ -86,6 +86,8 @@ class TableClusterTest {
         assertThat(verifiedBytes(canonical))
                 .isEqualTo(verifiedBytes(plain.snapshot()))
                 .isNotEqualTo(bytes);
+        assertThat(machine.stateInspector().withoutPages(new ByteArrayInputStream(bytes)))
+                .hasBinaryContent(verifiedBytes(plain.snapshot()));
         machine.restore(new ByteArrayInputStream(bytes)).run();
         assertThat(machine.state.counts()).isEqualTo(plain.state.counts());
     }
@@ -124,6 +126,24 @@ class TableClusterTest {
         machine.restore(new ByteArrayInputStream(verifiedBytes(machine.snapshot())))
                 .run();
         assertThat(machine.state).isNotSameAs(state).isEqualTo(state);
+    }
+
+    @Test
+    void convertingPagesKeepsTheStoredRevisionAndFormat() throws IOException {
+        Tabled state = new Tabled(new Table<>());
+        LongStream.range(0, 5000).forEach(key -> state.counts().put(key, 1L));
+        Counter<Plain> later = new Counter<>(Plain.class, new Plain(new TreeMap<>()));
+        RevisedInspector inspector = new RevisedInspector(later.stateInspector(), 3, later);
+        for (var protocol : List.of(PROTOCOL, Protocol.of(Long.class, String.class, Long.class))) {
+            for (int revision = 1; revision <= 2; revision++) {
+                DualCodec<Tabled> codec = protocol.stateCodec(Tabled.class, revision);
+                ByteArrayOutputStream stored = new ByteArrayOutputStream();
+                codec.write(state, stored, true);
+
+                assertThat(inspector.withoutPages(new ByteArrayInputStream(stored.toByteArray())))
+                        .hasBinaryContent(codec.encode(state));
+            }
+        }
     }
 
     private static byte[] verifiedBytes(StateSnapshot snapshot) throws IOException {

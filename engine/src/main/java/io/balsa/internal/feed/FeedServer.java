@@ -497,7 +497,7 @@ final class FeedServer {
         }
         boolean isFenced = feed.service.isHalted();
         if (reader.transfer == null && snapshots != null && !isFenced) {
-            reader.transfer = snapshots.begin(fetch);
+            reader.transfer = snapshots.begin(fetch, feed.service.stateMachine());
         }
         // A transfer from another member goes on after the repair.
         boolean mayBeElsewhere = isFenced || (reader.relay != null && fetch.from > 0);

@@ -1,5 +1,7 @@
 package io.balsa.internal.feed;
 
+import io.balsa.api.StateInspector;
+import io.balsa.api.StateMachine;
 import io.balsa.codec.FeedMode;
 import io.balsa.codec.FeedStatus;
 import io.balsa.internal.client.feed.FeedFetch;
@@ -31,6 +33,10 @@ public final class FeedSnapshots {
     static final class Transfer {
         final SnapshotHead head;
         private final FeedMode mode;
+        private final boolean isWithoutPages;
+        /** Null if the state is sent as it is stored. */
+        private final @Nullable StateInspector converter;
+
         private boolean isReading;
         private boolean isEnded;
 
@@ -39,13 +45,15 @@ public final class FeedSnapshots {
         private long partOffset;
         private byte[] part = {};
 
-        private Transfer(SnapshotHead head, FeedMode mode) {
+        private Transfer(SnapshotHead head, FeedFetch request, StateMachine machine) {
             this.head = head;
-            this.mode = mode;
+            this.mode = request.mode;
+            this.isWithoutPages = request.isWithoutPages;
+            this.converter = isWithoutPages ? machine.stateInspector() : null;
         }
 
         boolean serves(FeedFetch request) {
-            return mode == request.mode && isWanted(head, request);
+            return mode == request.mode && isWithoutPages == request.isWithoutPages && isWanted(head, request);
         }
 
         boolean isReading() {
@@ -77,10 +85,10 @@ public final class FeedSnapshots {
 
     /** @return null if this node does not have the snapshot that is asked for */
     @Nullable
-    Transfer begin(FeedFetch request) {
+    Transfer begin(FeedFetch request, StateMachine machine) {
         for (SnapshotHead head : store.list()) {
             if (request.wantedSnapshot == FeedFetch.NEWEST_SNAPSHOT || isWanted(head, request)) {
-                Transfer transfer = new Transfer(head, request.mode);
+                Transfer transfer = new Transfer(head, request, machine);
                 transfers.add(transfer);
                 return transfer;
             }
@@ -126,9 +134,7 @@ public final class FeedSnapshots {
             InputStream state = transfer.state;
             if (state == null || offset != transfer.partOffset + transfer.part.length) {
                 closeFile(transfer);
-                state = transfer.mode == FeedMode.LOG
-                        ? WholeSnapshot.encode(transfer.head, store.open(transfer.head))
-                        : store.read(transfer.head);
+                state = open(transfer);
                 transfer.state = state;
                 skip(transfer, state, offset);
             }
@@ -139,7 +145,21 @@ public final class FeedSnapshots {
             closeFile(transfer);
             onFailure.accept(transfer.head, failure);
             throw failure;
+        } catch (RuntimeException failure) {
+            // The stream is in the middle of a part.
+            closeFile(transfer);
+            throw failure;
         }
+    }
+
+    private InputStream open(Transfer transfer) throws IOException {
+        SnapshotHead head = transfer.head;
+        boolean isWhole = transfer.mode == FeedMode.LOG;
+        if (transfer.converter == null) {
+            return isWhole ? WholeSnapshot.encode(head, store.open(head)) : store.read(head);
+        }
+        SnapshotStore.Content content = ConvertedContent.of(store.open(head), transfer.converter);
+        return isWhole ? WholeSnapshot.encode(head, content) : content.state();
     }
 
     /** An offset beyond the state is the reader's mistake, and says nothing about the file. */

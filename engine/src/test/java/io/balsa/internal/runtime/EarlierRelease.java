@@ -1,6 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.codec.MessageHeaderEncoder;
+import io.balsa.spi.ClientTransport;
 import io.balsa.spi.Transport;
 import java.lang.reflect.Proxy;
 import java.util.Set;
@@ -19,6 +20,24 @@ public final class EarlierRelease {
     /** As {@link #speaking}, and also to clients. */
     static UnaryOperator<Transport> answering(int version) {
         return naming(version, Set.of("send", "reply"));
+    }
+
+    /** The same for a client's frames. */
+    static ClientTransport asking(int version, ClientTransport transport) {
+        if (version == MessageHeaderEncoder.SCHEMA_VERSION) {
+            return transport;
+        }
+        return (ClientTransport) Proxy.newProxyInstance(
+                ClientTransport.class.getClassLoader(),
+                new Class<?>[] {ClientTransport.class},
+                (_, method, arguments) -> {
+                    if (method.getName().equals("send")) {
+                        new MessageHeaderEncoder()
+                                .wrap((MutableDirectBuffer) arguments[0], (Integer) arguments[1])
+                                .version(version);
+                    }
+                    return method.invoke(transport, arguments);
+                });
     }
 
     private static UnaryOperator<Transport> naming(int version, Set<String> methods) {

@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.api.Freshness;
 import io.balsa.api.LostResults;
 import io.balsa.api.Outcome;
+import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
@@ -31,6 +32,9 @@ final class SessionCluster {
     static final long SESSION_MS = 1_000;
 
     final TurnedCluster nodes;
+    /** The wire version of the clients that start from now on. */
+    int clientVersion = MessageHeaderEncoder.SCHEMA_VERSION;
+
     private final List<Remote> running = new ArrayList<>();
     private int processes;
 
@@ -60,7 +64,12 @@ final class SessionCluster {
                     false,
                     (seen, last, term) -> losses.add(new LostResults(seen, last, term)));
             pending = new PendingCalls(settings.limits(), nodes.clock::nowNs, ++processes, CallEvents.logged());
-            loop = new ClientLoop(settings, transport, pending, nodes.clock::nowNs, Long.MAX_VALUE - processes);
+            loop = new ClientLoop(
+                    settings,
+                    EarlierRelease.asking(clientVersion, transport),
+                    pending,
+                    nodes.clock::nowNs,
+                    Long.MAX_VALUE - processes);
             loop.deliverTo(heard);
             loop.closeSessionAtEnd();
             calls = pending.forms();

@@ -30,6 +30,9 @@ public final class FeedFetch {
     /** In place of {@link #wantedSnapshot}. */
     public static final long NEWEST_SNAPSHOT = -1;
 
+    /** In a relayed request for a snapshot, which has no {@link #previousTerm}, that field carries {@link #isWithoutPages}. */
+    private static final long WITHOUT_PAGES = -1;
+
     private static final byte[] EMPTY = {};
 
     // The request.
@@ -55,6 +58,8 @@ public final class FeedFetch {
     public long wantedSnapshot;
 
     public long wantedSnapshotId;
+    /** Whether the snapshot is for a release that cannot decode the pages of tables. */
+    public boolean isWithoutPages;
 
     // The answer.
     /** {@code NULL_VAL} if the member's version is too early for the request. */
@@ -160,7 +165,7 @@ public final class FeedFetch {
                 .mode(mode)
                 .fromIndex(from)
                 .previousIndex(previousIndex)
-                .previousTerm(previousTerm)
+                .previousTerm(isWithoutPages ? WITHOUT_PAGES : previousTerm)
                 .previousTimeMs(previousTimeMs)
                 .owner(owner)
                 .ownerSince(ownerSince)
@@ -182,7 +187,13 @@ public final class FeedFetch {
         knownHistory = request.historyId();
         wantedSnapshot = request.snapshotIndex();
         wantedSnapshotId = request.snapshotId();
+        isWithoutPages = isWithoutPages(request);
         clear();
+    }
+
+    private static boolean isWithoutPages(FeedRequestDecoder request) {
+        return request.snapshotIndex() != COMMANDS
+                && (request.actingVersion() < Features.STORED_PAGES || request.previousTerm() == WITHOUT_PAGES);
     }
 
     /** A mode that is absent or unknown is answered as {@code COMMANDS}, and the answer says so. */
@@ -194,7 +205,8 @@ public final class FeedFetch {
         return from == request.fromIndex()
                 && mode == modeOf(request.modeRaw())
                 && wantedSnapshot == request.snapshotIndex()
-                && wantedSnapshotId == request.snapshotId();
+                && wantedSnapshotId == request.snapshotId()
+                && isWithoutPages == isWithoutPages(request);
     }
 
     /** Encodes the answer with a part of its page. */

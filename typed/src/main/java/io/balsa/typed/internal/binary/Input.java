@@ -265,6 +265,11 @@ final class Input {
         return readRaw(readLength(kind));
     }
 
+    /** Not for a stream. */
+    byte[] readRest() {
+        return readRaw(end - position);
+    }
+
     private byte[] readRaw(int length) {
         byte[] bytes = new byte[Math.min(length, end - position)];
         buffer.getBytes(position, bytes);

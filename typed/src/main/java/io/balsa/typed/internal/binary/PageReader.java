@@ -42,6 +42,11 @@ final class PageReader {
     /** Null unless leaves are copied. */
     private @Nullable TableBuilder table;
 
+    // Of what has been read.
+    private int pages;
+    private long rows;
+    private long hashOfRows;
+
     /**
      * Reads the header, which follows {@link Tags#PAGES}.
      *
@@ -89,22 +94,29 @@ final class PageReader {
 
     /** @param decoder reads the key and the value of each row that is not copied */
     void readRows(Consumer<Input> decoder) {
-        long rows = 0;
-        long hash = 0;
-        int pages = 0;
-        while (rows < size) {
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = readNextPage(decoder);
+        }
+    }
+
+    /** One step of {@link #readRows}. Returns false once it has read and checked the end of the table. */
+    boolean readNextPage(Consumer<Input> decoder) {
+        if (rows < size) {
             pages++;
             try {
-                hash += readPage(decoder);
+                hashOfRows += readPage(decoder);
             } catch (RuntimeException e) {
                 throw locate("page " + pages + " (from row " + (rows + 1) + ")", e);
             }
             rows += leaf.size();
+            return true;
         }
-        if (rows != size || hash != storedHash || !in.take(Tags.END)) {
+        if (rows != size || hashOfRows != storedHash || !in.take(Tags.END)) {
             throw new IllegalArgumentException("the " + pages + " pages of " + name
                     + " decode to a different state: their rows do not have the number and hash that the table had");
         }
+        return false;
     }
 
     /** Returns the sum of the hashes that the rows had when they were written. */

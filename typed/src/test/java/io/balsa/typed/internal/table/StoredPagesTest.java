@@ -9,6 +9,7 @@ import io.balsa.typed.Table;
 import io.balsa.typed.annotation.Default;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.binary.BinaryPartReader;
+import io.balsa.typed.internal.binary.CanonicalStream;
 import io.balsa.typed.internal.binary.Purpose;
 import io.balsa.typed.internal.model.Records;
 import io.balsa.typed.internal.schema.Limits;
@@ -190,6 +191,8 @@ class StoredPagesTest {
         SplittableRandom random = new SplittableRandom(2);
         for (int round = 0; round < 2; round++) {
             byte[] pages = pagesOf(restored);
+            assertThat(List.of(withoutPages(pages), withoutPages(canonical(state))))
+                    .containsOnly(canonical(state));
             restored = read(type, pages);
             Table<Object, Object> copy = Shapes.asLarge(tableOf(restored));
 
@@ -341,6 +344,20 @@ class StoredPagesTest {
         assertThat(new String(pagesOf(new ByText(table)), ISO_8859_1)).doesNotContain("###");
     }
 
+    record Several(String text, List<OfLongs> tables, Optional<ByLong> last) {}
+
+    @Test
+    void pagesAreConvertedWhereverTheyAreAndATruncatedStateIsRefused() throws IOException {
+        OfLongs numbers = (OfLongs) stateOf(OfLongs.class, fill(Keys.DENSE, _ -> 0L, 100));
+        ByLong rows = (ByLong) stateOf(ByLong.class, fill(Keys.SPARSE, random -> row(random, 1), 100));
+        Several state = new Several("x".repeat(20_000), List.of(numbers, numbers), Optional.of(rows));
+        byte[] pages = pagesOf(state);
+
+        assertThat(withoutPages(pages)).isEqualTo(canonical(state));
+        assertThatThrownBy(() -> withoutPages(Arrays.copyOf(pages, pages.length - 1)))
+                .hasMessageContaining("end inside");
+    }
+
     @Test
     void onlyAStateMayHavePages() throws IOException {
         UnsafeBuffer bytes = new UnsafeBuffer(pagesOf(stateOf(OfLongs.class, fill(Keys.DENSE, _ -> 1L, 3))));
@@ -418,6 +435,10 @@ class StoredPagesTest {
         CODECS.get(state.getClass()).write(state, bytes, true);
         assertThat(bytes.toByteArray()).isNotEqualTo(canonical(state));
         return bytes.toByteArray();
+    }
+
+    private static byte[] withoutPages(byte[] stored) throws IOException {
+        return new CanonicalStream(new ByteArrayInputStream(stored), 0).readAllBytes();
     }
 
     static byte[] canonical(Object state) {
