@@ -1,6 +1,5 @@
 package io.balsa.simulator;
 
-import io.balsa.api.LostResults;
 import io.balsa.api.Membership;
 import io.balsa.internal.runtime.StandbyLag;
 import io.balsa.simulator.machine.OfflineRecovery;
@@ -71,7 +70,7 @@ public final class Provisioning {
     }
 
     /** What a remote client was told after recoveries. */
-    public static List<LostResults> lostResultsOf(SimClient client) {
+    public static List<LossNotice> lostResultsOf(SimClient client) {
         return List.copyOf(((RemoteProcess) client.caller()).losses);
     }
 

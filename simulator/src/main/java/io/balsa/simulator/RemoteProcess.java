@@ -1,7 +1,6 @@
 package io.balsa.simulator;
 
 import io.balsa.api.CommandId;
-import io.balsa.api.LostResults;
 import io.balsa.api.Member;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.config.LoopConfig;
@@ -35,7 +34,7 @@ final class RemoteProcess implements Caller {
     private static final int HEARING = 1;
     private static final LoopConfig UNUSED = LoopConfig.builder().build();
 
-    final List<LostResults> losses = new ArrayList<>();
+    final List<LossNotice> losses = new ArrayList<>();
     private final Simulation simulation;
     private final EventQueue time;
     private final SimClientTransport transport;
@@ -97,7 +96,7 @@ final class RemoteProcess implements Caller {
                 kept,
                 readsFromFollowers,
                 false,
-                (seen, last, term) -> losses.add(new LostResults(seen, last, term)));
+                (seen, last, term) -> losses.add(new LossNotice(seen, last, term)));
     }
 
     private List<String> addresses() {

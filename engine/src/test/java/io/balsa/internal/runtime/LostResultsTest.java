@@ -2,8 +2,8 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.RaftClient;
 import io.balsa.api.Freshness;
-import io.balsa.api.LostResults;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
@@ -231,6 +231,6 @@ class LostResultsTest {
         nodes.restore(nodes.store(nodes.leader().id));
 
         assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(3);
-        assertThat(client.losses).containsExactly(new LostResults(lost.index(), 0, 0));
+        assertThat(client.losses).containsExactly(new RaftClient.LostResults(lost.index(), 0, 0));
     }
 }

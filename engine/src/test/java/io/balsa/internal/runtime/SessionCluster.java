@@ -1,7 +1,7 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.RaftClient;
 import io.balsa.api.Freshness;
-import io.balsa.api.LostResults;
 import io.balsa.api.Outcome;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.LoopConfig;
@@ -42,7 +42,7 @@ final class SessionCluster {
     final class Remote {
         final MemoryClientTransport transport = nodes.network.client();
         final Heard heard = new Heard();
-        final List<LostResults> losses = new ArrayList<>();
+        final List<RaftClient.LostResults> losses = new ArrayList<>();
         final CallForms calls;
         boolean isPaused;
         private final PendingCalls pending;
@@ -62,7 +62,7 @@ final class SessionCluster {
                     kept,
                     readsFromFollowers,
                     false,
-                    (seen, last, term) -> losses.add(new LostResults(seen, last, term)));
+                    (seen, last, term) -> losses.add(new RaftClient.LostResults(seen, last, term)));
             pending = new PendingCalls(settings.limits(), nodes.clock::nowNs, ++processes, CallEvents.logged());
             loop = new ClientLoop(
                     settings,

@@ -120,10 +120,10 @@ final class StandbyTruth implements NodeObserver {
         }
         simulation.judgements.reach("a promotion loses a result");
         require(write.endedNs() < promotedAtNs && applied.index() > keptIndex, "the state lacks " + write);
-        var result = new Outcome.Applied(
-                applied.index(), Objects.requireNonNull(commits.get(applied.index())).term, applied.result());
+        long term = Objects.requireNonNull(commits.get(applied.index())).term;
         require(
-                Provisioning.lostResultsOf(write.client()).stream().anyMatch(lost -> lost.includes(result)),
+                Provisioning.lostResultsOf(write.client()).stream()
+                        .anyMatch(lost -> applied.index() > lost.lastIndex() || term > lost.lastTerm()),
                 "its client is not told of the loss of " + write);
     }
 

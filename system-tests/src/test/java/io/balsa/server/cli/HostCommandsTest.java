@@ -7,7 +7,6 @@ import io.balsa.RaftHost;
 import io.balsa.RaftHostClient;
 import io.balsa.RaftNode;
 import io.balsa.api.Command;
-import io.balsa.api.LostResults;
 import io.balsa.api.Outcome;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
@@ -197,7 +196,7 @@ class HostCommandsTest {
     void aClientOfHostsLearnsWhatARecoveryHasLost() throws IOException {
         startWithGroups(1);
         host(1).createGroup("orders", "kv").join();
-        List<LostResults> losses = new CopyOnWriteArrayList<>();
+        List<RaftClient.LostResults> losses = new CopyOnWriteArrayList<>();
         byte[] put = KvRequests.put("key", new byte[1]);
         try (RaftHostClient hosts = RaftHostClient.start(RaftClient.builder(List.of(address(1), address(2)))
                 .cluster("hosts")

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.RaftClient;
 import io.balsa.api.CommandFeed;
-import io.balsa.api.LostResults;
 import io.balsa.api.Outcome;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.RequestEncoder;
@@ -60,7 +59,7 @@ class StandbyProcessesTest {
     private final List<Integer> ports = FreePorts.udp(6);
     private final Queue<String> page = new ArrayDeque<>();
     private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
-    private final Queue<LostResults> losses = new ConcurrentLinkedQueue<>();
+    private final Queue<RaftClient.LostResults> losses = new ConcurrentLinkedQueue<>();
     private volatile boolean isLoading = true;
 
     /** Adds 1 to a key of its own. */

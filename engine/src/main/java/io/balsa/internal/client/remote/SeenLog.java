@@ -15,7 +15,7 @@ public final class SeenLog {
     private long term;
     private boolean isInDoubt;
 
-    /** Receives the values of a {@code LostResults}. */
+    /** Receives the values of a {@code RaftClient.LostResults}. */
     @FunctionalInterface
     public interface Listener {
         void onLost(long seenIndex, long lastIndex, long lastTerm);
