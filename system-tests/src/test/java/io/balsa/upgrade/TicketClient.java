@@ -34,6 +34,8 @@ final class TicketClient {
     /** Short, so that some outcomes have to be asked for. */
     private static final Duration CALL_TIMEOUT = Duration.ofMillis(500);
 
+    private static final int MAX_RESTORES = 3;
+
     private final String name;
     private final RaftClient client;
     private final TypedClient<Tickets.Ticket, String, String> tickets;
@@ -115,10 +117,15 @@ final class TicketClient {
     /** Returns the number of the initial rows in a member's newest snapshot. */
     private long restore() {
         List<Tickets.State> states = new ArrayList<>();
-        try (CommandFeed feed = client.tail(CommandFeed.END)) {
-            feed.restore(Tickets.PROTOCOL.snapshotReader(Tickets.State.class, states::add), TIMEOUT);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        for (int attempt = 1; states.isEmpty(); attempt++) {
+            try (CommandFeed feed = client.tail(CommandFeed.END)) {
+                feed.restore(Tickets.PROTOCOL.snapshotReader(Tickets.State.class, states::add), TIMEOUT);
+            } catch (IOException e) {
+                // Hosts move leaders after a restart, which ends a transfer.
+                if (attempt == MAX_RESTORES || !e.toString().contains("another member serves this reader")) {
+                    throw new UncheckedIOException(e);
+                }
+            }
         }
         return states.getFirst().times().keySet().stream()
                 .filter(ticket -> ticket.writer().equals("first"))
