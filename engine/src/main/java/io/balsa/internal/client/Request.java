@@ -166,6 +166,7 @@ public final class Request extends CallBuffer {
     private Rejection rejection = Rejection.IGNORED;
     private boolean isInDoubt;
     private boolean wasSuperseded;
+    private boolean hasVoidEntries;
     private boolean isCancelled;
     private boolean isReserved;
     private long token;
@@ -227,6 +228,7 @@ public final class Request extends CallBuffer {
         rejection = whole.rejection;
         isInDoubt = whole.isInDoubt;
         wasSuperseded = whole.wasSuperseded;
+        hasVoidEntries = whole.hasVoidEntries;
         isCancelled = whole.isCancelled;
         knownIndex = whole.knownIndex;
         session = whole.session;
@@ -364,6 +366,7 @@ public final class Request extends CallBuffer {
 
     /** Its commands are never applied under their present numbers, so they lose them, and no sending so far is in doubt. */
     void onVoided() {
+        hasVoidEntries |= wasSuperseded || mayApply();
         if (!isUnsent()) {
             on(state == State.HERE ? Event.VOID_HERE : Event.VOID);
         }
@@ -414,6 +417,7 @@ public final class Request extends CallBuffer {
         rejection = Rejection.IGNORED;
         isInDoubt = false;
         wasSuperseded = false;
+        hasVoidEntries = false;
         isCancelled = false;
         isReserved = false;
         number = 0;
@@ -454,6 +458,11 @@ public final class Request extends CallBuffer {
     /** Whether an earlier sending may have had an effect. Then a refusal does not prove that it was not applied. */
     boolean isInDoubt() {
         return isInDoubt;
+    }
+
+    /** Whether a member may hold its commands under numbers that they have lost. A recovery from that member can still apply them. */
+    boolean hasVoidEntries() {
+        return hasVoidEntries;
     }
 
     /** Whether an earlier command of its stream has failed. It ends as soon as it cannot be applied any more. */

@@ -585,11 +585,24 @@ public final class Sender {
         session.onClusterLost();
     }
 
-    /** The cluster goes on from another log, which may hold entries that the lost one had replaced. */
+    /**
+     * The cluster goes on from another log, which may apply entries that the lost one had replaced or refused. The session cannot recognize or
+     * settle a command that has lost its number since, so both are given up.
+     */
     public void onRecovery() {
         loseSentBefore(Long.MAX_VALUE);
-        for (Request request = calls.first(); request != null; request = request.next) {
+        boolean isAnyGivenUp = false;
+        for (Request request = calls.first(); request != null; ) {
+            Request next = request.next;
             request.doubtIfSuperseded();
+            if (request.hasVoidEntries()) {
+                isAnyGivenUp = true;
+                calls.unknown(request, Reason.FORGOTTEN);
+            }
+            request = next;
+        }
+        if (isAnyGivenUp) {
+            session.onRecovered(false);
         }
     }
 

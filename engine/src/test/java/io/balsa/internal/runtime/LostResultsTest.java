@@ -15,11 +15,16 @@ import io.balsa.internal.runtime.TurnedCluster.Node;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 82: after a recovery, a client learns whether what it has seen is lost, and keeps its session as far as the log allows. */
 class LostResultsTest {
+    private static final int LEARNER = 4;
+
     private final SessionCluster cluster = new SessionCluster();
     private final TurnedCluster nodes = cluster.nodes;
 
@@ -176,30 +181,58 @@ class LostResultsTest {
         assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(4);
     }
 
-    @Test
-    void aSupersededCommandThatTheSurvivorHoldsIsNotAppliedTwice() throws IOException {
+    /** The client is paused, and has yet to read the refusal. Only the learner, which is stopped, has the entry. */
+    private CompletableFuture<Outcome> supersedeCommandOf(Remote client, Runnable earlierCall, int messages)
+            throws IOException {
         Node old = nodes.leader();
         Node next = nodes.follower();
-        Node learner = nodes.join(4);
+        Node learner = nodes.join(LEARNER);
         var change = MembershipChange.from(old.loop.raft().members().told().index());
-        cluster.await(old.cluster.change(change.putLearner(TurnedCluster.member(4)), Duration.ofSeconds(5)));
-        Remote client = cluster.client();
+        cluster.await(old.cluster.change(change.putLearner(TurnedCluster.member(LEARNER)), Duration.ofSeconds(5)));
         client.submit(Adder.add(1));
         long session = client.session().id();
         cluster.pass(100);
         nodes.network.isolate(old.id);
         nodes.network.link(old.id, learner.id).heal();
+        earlierCall.run();
         var superseded = client.calls.call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(10)), 0, Long.BYTES);
         cluster.pass(10);
         client.isPaused = true;
         nodes.kill(learner);
-        cluster.await(next.submit(Adder.addAndTell(100, session, 1)));
+        cluster.await(next.submit(Adder.addAndTell(100, session, messages)));
         nodes.network.heal();
         cluster.until("the other entry", () -> old.adder.sum() == 101);
+        return superseded;
+    }
+
+    /** The command before it times out, which ends their chain. The site is lost at any step of the retry. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+    void aSupersededCommandIsNotAppliedAgainUnderAnotherNumber(int ms) throws IOException {
+        Remote client = cluster.client();
+        Runnable timesOut = () -> {
+            var unused =
+                    client.calls.call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(0)), 0, Long.BYTES, 50_000_000L);
+        };
+        var superseded = supersedeCommandOf(client, timesOut, 0);
+        client.isPaused = false;
+        cluster.pass(ms);
+
+        nodes.recover(LEARNER);
+
+        assertThat(cluster.await(superseded)).isNotInstanceOf(Outcome.NotAppended.class);
+        cluster.pass(SessionCluster.SESSION_MS);
+        assertThat(client.submit(Adder.add(0)).asLong()).isEqualTo(11);
+    }
+
+    @Test
+    void aSupersededCommandThatTheSurvivorHoldsIsNotAppliedTwice() throws IOException {
+        Remote client = cluster.client();
+        var superseded = supersedeCommandOf(client, () -> {}, 1);
         client.isPaused = false;
         cluster.pass(1);
 
-        nodes.recover(learner.id);
+        nodes.recover(LEARNER);
 
         Outcome outcome = cluster.await(superseded);
         assertThat(client.losses).hasSize(1);

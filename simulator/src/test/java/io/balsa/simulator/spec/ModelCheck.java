@@ -124,6 +124,18 @@ class ModelCheck {
     }
 
     @ParameterizedTest
+    @MethodSource("promotions")
+    void promotionIsSafe(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaPromotion", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("promotionMutants")
+    void promotionThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaPromotion", configuration);
+    }
+
+    @ParameterizedTest
     @MethodSource("expiries")
     void expiryIsSafe(Path configuration) throws IOException, InterruptedException {
         requireSafe("BalsaExpiry", configuration);
@@ -221,6 +233,14 @@ class ModelCheck {
 
     static List<Path> repairs() throws IOException {
         return configurations("repairs");
+    }
+
+    static List<Path> promotions() throws IOException {
+        return configurations("promotions");
+    }
+
+    static List<Path> promotionMutants() throws IOException {
+        return configurations("promotion-mutants");
     }
 
     static List<Path> expiries() throws IOException {
