@@ -102,12 +102,14 @@ final class StatusCommand implements Callable<Integer> {
         }
         Table table = new Table("learner", "last index", "a promotion would lose");
         for (LearnerReport learner : learners) {
-            String loss = String.format(
-                    Locale.ROOT,
-                    "%d known entries, %s the last %.3f s",
-                    learner.lagEntries(),
-                    learner.isEstimate() ? "about" : "at most",
-                    learner.lagMs() / 1e3);
+            String loss = learner.lastIndex() == 0
+                    ? "everything"
+                    : String.format(
+                            Locale.ROOT,
+                            "%d known entries, %s the last %.3f s",
+                            learner.lagEntries(),
+                            learner.isEstimate() ? "about" : "at most",
+                            learner.lagMs() / 1e3);
             table.row(learner.id(), known(learner.lastIndex()), learner.lagMs() < 0 ? "-" : loss);
         }
         return "\n" + table;

@@ -110,6 +110,48 @@ class StandbyProcessesTest {
         }
     }
 
+    @Test
+    void aSingleLearnerIsPromotedWithTls() throws Exception {
+        try (LocalCluster secure = LocalCluster.create("standby-tls", 1, SETTINGS, TestNodes.FLAGS, true)) {
+            String address = secure.addNode();
+            secure.startAll();
+            NodeProcess voter = secure.node(1);
+            NodeProcess learner = secure.node(2);
+            secure.await("both nodes", PATIENCE, () -> secure.leader() != null && learner.info() != null);
+            assertThat(Operator.execute(
+                            new StringWriter(),
+                            "member",
+                            "add",
+                            "--learner",
+                            "--config",
+                            Operator.file(secure, 1),
+                            "2=" + address))
+                    .isZero();
+            assertThat(call(voter, "INCR", "k")).isEqualTo("1");
+            long index = Objects.requireNonNull(voter.info()).lastIndex();
+            secure.await(
+                    "the entry",
+                    PATIENCE,
+                    () -> Objects.requireNonNull(learner.info()).lastIndex() >= index);
+            learner.terminate(PATIENCE);
+            String promote = "recover --standby --yes --config " + Operator.file(secure, 2);
+
+            assertThat(run(2, promote)).contains("voters still answer: 1=");
+            voter.kill();
+            run(0, promote);
+
+            learner.start();
+            secure.await("the new leader", PATIENCE, () -> secure.leader() != null);
+            assertThat(call(learner, "INCR", "k")).isEqualTo("2");
+        }
+    }
+
+    private static String call(NodeProcess node, String... words) throws IOException {
+        try (RedisClient redis = node.connect(PATIENCE)) {
+            return String.valueOf(redis.call(words));
+        }
+    }
+
     private void addStandbySite() throws IOException {
         Files.readAllLines(Path.of(System.getProperty("repository.root"), "docs", "standby.md")).stream()
                 .map(String::strip)
