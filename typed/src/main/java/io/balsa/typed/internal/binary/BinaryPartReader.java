@@ -51,6 +51,18 @@ public final class BinaryPartReader implements PartReader {
 
     @Override
     public boolean readItems(Part part, IntConsumer items) {
+        // The depth must be that of a restore, which does not count optionals.
+        if (part.kind == Part.Kind.OPTIONAL) {
+            readEach(part, items);
+        } else {
+            in.enter();
+            readEach(part, items);
+            in.leave();
+        }
+        return true;
+    }
+
+    private void readEach(Part part, IntConsumer items) {
         switch (part.kind) {
             case RECORD -> {
                 in.expect(Tags.RECORD);
@@ -64,7 +76,6 @@ public final class BinaryPartReader implements PartReader {
             }
             default -> IntStream.range(0, in.readLength(Tags.LIST)).forEach(items);
         }
-        return true;
     }
 
     private int readMember(Part part) {

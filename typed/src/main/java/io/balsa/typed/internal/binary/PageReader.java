@@ -25,6 +25,7 @@ final class PageReader {
 
     private final Input in;
     private final String name;
+    private final long layout;
     private final long storedHash;
     private final boolean packs;
     private final List<Integer> classOfTags = new ArrayList<>();
@@ -57,7 +58,8 @@ final class PageReader {
         this.name = name;
         try {
             Input header = openBlock();
-            Input.require(header.readInteger() == PageWriter.LAYOUT, "it has the layout of a later release");
+            layout = header.readInteger();
+            Input.require(layout >= 1 && layout <= PageWriter.LAYOUT, "it has the layout of a later release");
             size = (int) header.readInteger(0, Integer.MAX_VALUE);
             storedHash = header.readLong();
             packs = ScalarCoder.readBoolean(header);
@@ -164,8 +166,9 @@ final class PageReader {
     private void readOneByOne(Consumer<Input> decoder) {
         for (int at = 0; at < leaf.size(); at++) {
             if (Forms.isObject(leaf.tag(at))) {
-                Input object = openBlock();
-                hashes[at] = object.readLong();
+                int length = readBlock();
+                Input object = in.aside(block, length);
+                hashes[at] = object.readLong() + (layout == 1 ? 0 : PageWriter.checkOfObject(block, length, checksum));
                 decoder.accept(object);
                 object.expectEnd();
             } else if (table == null || !table.tryAddRow(leaf, at, hashes[at])) {

@@ -2,13 +2,18 @@ package io.balsa.typed.internal.binary;
 
 import io.balsa.typed.internal.table.PageScan;
 import io.balsa.typed.internal.table.Tables;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
 /** Writes one large table as its description and its leaves. See {@code docs/table-format.md}. */
 final class PageWriter {
     /** Of the leaves, the values in them and their hashes. */
-    static final int LAYOUT = 1;
+    static final int LAYOUT = 2;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final Output.Buffered out;
     private final Output.Buffered block;
@@ -52,11 +57,19 @@ final class PageWriter {
         scan.storeTo(block.array());
         endBlock();
         while (scan.nextObject()) {
-            block.putLong(scan.rowHash());
+            block.putLong(0);
             keys.write(scan.key(), block);
             values.writeNullable(scan.value(), block);
+            LONGS.set(block.array(), 0, scan.rowHash() - checkOfObject(block.array(), block.position(), checksum));
             endBlock();
         }
+    }
+
+    /** A reader with other types cannot compute the hash of an object. It adds this to the stored one, so that the table's sum covers its bytes. */
+    static long checkOfObject(byte[] block, int length, CRC32C checksum) {
+        checksum.reset();
+        checksum.update(block, Long.BYTES, length - Long.BYTES);
+        return checksum.getValue();
     }
 
     private void endBlock() {

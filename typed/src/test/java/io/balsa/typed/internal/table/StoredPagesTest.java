@@ -215,14 +215,14 @@ class StoredPagesTest {
         fuzz(pagesOf(stateOf(type, fill(keys, rows, keys == Keys.DENSE ? 70 : 6))), type);
     }
 
-    /** Changes bytes of the leaves, and corrects their checksums. */
+    /** Changes bytes of the leaves and of the rows that are objects, and corrects their checksums. */
     static void fuzz(byte[] whole, Class<?> type) throws IOException {
         Table<Object, Object> expected = tableOf(read(type, whole));
-        List<Block> leaves = leavesOf(whole);
+        List<Block> blocks = blocksOf(whole);
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 300 * EFFORT; i++) {
             byte[] bytes = whole.clone();
-            leaves.get(random.nextInt(leaves.size())).damage(bytes, random);
+            blocks.get(random.nextInt(blocks.size())).damage(bytes, random);
             Object restored;
             try {
                 restored = read(type, bytes);
@@ -263,19 +263,54 @@ class StoredPagesTest {
         }
     }
 
-    private static List<Block> leavesOf(byte[] bytes) {
-        List<Block> leaves = new ArrayList<>();
-        for (int at = Block.at(bytes, FIRST_BLOCK).end(); bytes[at] != 0; ) {
-            Block leaf = Block.at(bytes, at);
-            leaves.add(leaf);
-            at = leaf.end();
-            for (int row = 0; bytes[leaf.from + 2] == 0 && row < bytes[leaf.from]; row++) {
-                if (Forms.isObject(bytes[leaf.from + 3 + (row + 1) * Leaf.SLOT] & 0xFF)) {
-                    at = Block.at(bytes, at).end();
-                }
-            }
+    /** All but the header. */
+    private static List<Block> blocksOf(byte[] bytes) {
+        List<Block> blocks = new ArrayList<>();
+        for (int at = Block.at(bytes, FIRST_BLOCK).end();
+                bytes[at] != 0;
+                at = blocks.getLast().end()) {
+            blocks.add(Block.at(bytes, at));
         }
-        return leaves;
+        return blocks;
+    }
+
+    @Test
+    void aDamagedObjectGivesTheSameStateOrAnError() throws IOException {
+        fuzz(pagesOf(stateOf(ByText.class, fill(Keys.NAME, _ -> new Named("n".repeat(300), 2), 2))), ByText.class);
+    }
+
+    sealed interface Chain {}
+
+    record Link(Chain next) implements Chain {}
+
+    record Last() implements Chain {}
+
+    record OfChains(Table<Long, Chain> rows) {}
+
+    record Outer(Optional<OfChains> inner) {}
+
+    @Test
+    void verificationRefusesTheDepthsThatARestoreRefuses() throws IOException {
+        byte[] deepest = pagesOfChain(247);
+        byte[] tooDeep = pagesOfChain(248);
+
+        assertThat(hashOf(Outer.class, deepest))
+                .isEqualTo(Tables.hashOf(read(Outer.class, deepest).inner.orElseThrow().rows));
+        assertThatThrownBy(() -> read(Outer.class, tooDeep)).hasMessageContaining("depth");
+        assertThatThrownBy(() -> hashOf(Outer.class, tooDeep)).hasMessageContaining("depth");
+    }
+
+    private static byte[] pagesOfChain(int links) throws IOException {
+        Table<Long, Chain> table = Shapes.flatTable();
+        table.put(
+                1L,
+                Stream.<Chain>iterate(new Last(), Link::new)
+                        .skip(links)
+                        .findFirst()
+                        .orElseThrow());
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        CODECS.get(Outer.class).write(new Outer(Optional.of(new OfChains(table))), bytes, true);
+        return bytes.toByteArray();
     }
 
     @Test
@@ -295,8 +330,8 @@ class StoredPagesTest {
     @Test
     void pagesInTheWrongOrderAreRefused() throws IOException {
         byte[] whole = pagesOf(stateOf(OfLongs.class, fill(Keys.DENSE, _ -> 1L, 3 * Leaf.MAX_SIZE)));
-        Block second = leavesOf(whole).get(1);
-        Block third = leavesOf(whole).get(2);
+        Block second = blocksOf(whole).get(1);
+        Block third = blocksOf(whole).get(2);
         byte[] bytes = whole.clone();
         System.arraycopy(whole, second.from, bytes, third.from, second.end() - second.from);
         System.arraycopy(whole, third.from, bytes, second.from, third.end() - third.from);
@@ -451,11 +486,17 @@ class StoredPagesTest {
 
     private static long hashOf(Class<?> type, byte[] bytes) {
         BinaryPartReader reader = new BinaryPartReader(type, new ByteArrayInputStream(bytes));
-        long[] hash = {0};
-        reader.readItems(
-                Part.of(type),
-                position -> hash[0] = reader.hashRows(Part.of(type).child(position)));
+        long hash = hashOf(reader, Part.of(type));
         reader.expectEnd();
+        return hash;
+    }
+
+    private static long hashOf(BinaryPartReader reader, Part part) {
+        if (part.type.raw() == Table.class) {
+            return reader.hashRows(part);
+        }
+        long[] hash = {0};
+        reader.readItems(part, position -> hash[0] = hashOf(reader, part.child(position)));
         return hash[0];
     }
 
