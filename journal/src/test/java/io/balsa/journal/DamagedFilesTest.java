@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class DamagedFilesTest {
         return false;
     }
 
+    @Tag("thorough")
     @Test
     void withoutTheMarkOnlyTheLastRecordCanBeTakenForTorn() throws IOException {
         List<Path> files = Directories.cycles(directory);
@@ -92,6 +94,7 @@ class DamagedFilesTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aFileThatWasCutIsRefusedWhereTheMarkKnowsBetter() throws IOException {
         for (Path file : Directories.cycles(directory)) {

@@ -41,6 +41,7 @@ class SimulateHostsTest {
         assertThat(run(0, "--hosts", "--replay", "3")).isEqualTo(first);
     }
 
+    @Tag("thorough")
     @Test
     void aFailureNamesItsCheckAndHowToReplayIt() throws ReflectiveOperationException {
         Mutant mutant = Mutant.all().stream()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HostSeedsTest {
@@ -33,6 +34,7 @@ class HostSeedsTest {
         assertThat(result.judgements().situations()).contains(situation);
     }
 
+    @Tag("thorough")
     @Test
     void theFirstSeedsPassAndReachEveryFaultAndFeature() {
         Set<String> reached = new TreeSet<>();

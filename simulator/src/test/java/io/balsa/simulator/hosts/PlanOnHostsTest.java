@@ -42,6 +42,7 @@ class PlanOnHostsTest {
         play(Plan.parse(QUIET + "safety-ms=2000 nodes=7 command-bytes=64"));
     }
 
+    @Tag("thorough")
     @Test
     void aReplicaThatIsFencedWhileItMeasuresASnapshotDoesNotOfferIt() {
         // Each leader keeps measuring new snapshots for node 5. Three are fenced, as one fence may miss a measurement.

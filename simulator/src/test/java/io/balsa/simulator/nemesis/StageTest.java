@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,6 +71,7 @@ class StageTest {
         assertThat(node(1).options().durability()).isEqualTo(Durability.PAGE_CACHE);
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"lose-sector node=1", "misdirect-sector node=1", "corrupt node=1"})
     void aNodeWhoseDiskBrokeItsWordDropsATornTailOrRepairsIt(String damage) {

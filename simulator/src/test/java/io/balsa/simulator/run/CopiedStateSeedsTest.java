@@ -11,12 +11,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rule 53: the leader diverges while a minority is down. That minority copies its state, and then nodes restart at random. */
 class CopiedStateSeedsTest {
     private static final int SEEDS = 4 * Integer.getInteger("test.effort", 1);
 
+    @Tag("thorough")
     @Test
     void noRightReplicaIsOutvotedAndEveryDisputeCanBeEnded() {
         List<String> failures = new ArrayList<>();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,6 +49,7 @@ class OwnHistoriesTest {
         assertThat(withoutSearch.check(new RegisterModel(), record(seed))).isInstanceOf(Verdict.Linearizable.class);
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void areBadWithAReadOfWhatWasOverwritten(long seed) {
@@ -60,6 +62,7 @@ class OwnHistoriesTest {
         requireBad(seed, OwnHistoriesTest::readsOfTheFuture);
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void areBadWithTwoReadsSwapped(long seed) {

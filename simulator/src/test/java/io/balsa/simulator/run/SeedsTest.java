@@ -24,6 +24,7 @@ class SeedsTest {
     private static final int SEEDS_RUN_TWICE = 15 * EFFORT;
     private static final int SEEDS_OF_THREE_NODES = 15 * EFFORT;
 
+    @Tag("thorough")
     @Test
     void everySeedHolds() {
         assertThat(complaints(LongStream.rangeClosed(SEEDS_RUN_TWICE + 1, SEEDS).mapToObj(Nemesis::draw), Run::of))
