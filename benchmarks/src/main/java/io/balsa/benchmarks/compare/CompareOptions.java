@@ -42,7 +42,7 @@ final class CompareOptions extends MeasureOptions {
     @Option(
             names = "--figures",
             description =
-                    "Measures the figures of docs/performance.md into target/figures, in about 25 minutes. It has its"
+                    "Measures the figures of docs/performance.md into target/figures, in about 30 minutes. It has its"
                         + " own rows: ledger and default with 3 repetitions; ledger-uuid, failover, rolling-restart,"
                         + " hosts and tls with a third as many; and on request cold, typed, idle-clients, page-cache"
                         + " and many-groups.")
