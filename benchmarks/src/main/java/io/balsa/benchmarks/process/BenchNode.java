@@ -39,7 +39,8 @@ public final class BenchNode extends ChildProcess {
     protected Process launch(ProcessBuilder builder, ProcessBuilder.Redirect toLog) throws IOException {
         Process started = builder.redirectError(toLog).start();
         BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-        Thread.ofVirtual().start(() -> read(started, lines));
+        // A virtual thread keeps its carrier while it reads a pipe, and a few of those can starve a client's futures.
+        Thread.ofPlatform().daemon().name("benchmark-node-" + node).start(() -> read(started, lines));
         answers = lines;
         return started;
     }
