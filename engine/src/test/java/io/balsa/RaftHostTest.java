@@ -193,10 +193,14 @@ class RaftHostTest {
         hosts.getFirst().createGroup("a", "count", List.of(1, 2, 3)).join();
         RaftNode node = hosts.getLast().node("a").join();
         assertThat(node.submit(ADD).join().asLong()).isEqualTo(1);
+        RaftNode leader = hosts.getFirst().node("a").join();
+        Awaitility.await().atMost(PATIENCE).until(() -> leader.status().leaderId() == 1);
+        long term = leader.status().term();
 
         hosts.getFirst().close();
 
-        assertThat(node.status().term()).isEqualTo(2);
+        // A host closes once it sees the term of its successor, which the others may not show yet.
+        assertThat(leader.status().term()).isEqualTo(term + 1);
         assertThat(node.submit(ADD).join().asLong()).isEqualTo(2);
         assertThat(node.counters().get(Counter.APPLIED)).isPositive();
     }
