@@ -208,24 +208,29 @@ final class ClusterConnection implements AutoCloseable {
     }
 
     /**
-     * Nodes ignore a client of hosts, and hosts a client of nodes. So after a short silence this asks the addresses what they are.
+     * Nodes ignore a client of hosts, and hosts a client of nodes. So after a short silence this asks the addresses what they are, until one says so.
      *
      * @return whether they are of the other kind, so that the call will not be answered
      */
     private boolean isOfOtherKind(CompletableFuture<?> call, boolean isForHosts) {
-        boolean isAnswered = call.handle((answer, failure) -> true)
-                .completeOnTimeout(false, DOUBT_SECONDS, TimeUnit.SECONDS)
-                .join();
-        if (isAnswered) {
+        try (RaftPorts ports = new RaftPorts(transport, cluster.name(), cluster.groupId())) {
+            while (!endsSoon(call)) {
+                List<NodeInfo> members = ports.identify(addresses).stream()
+                        .map(Inquiry::info)
+                        .filter(info -> info != null && info.isOf(cluster.name()))
+                        .toList();
+                if (!members.isEmpty()) {
+                    return members.stream().allMatch(info -> RaftPorts.isHost(info) != isForHosts);
+                }
+            }
             return false;
         }
-        try (RaftPorts ports = new RaftPorts(transport, cluster.name(), cluster.groupId())) {
-            List<NodeInfo> members = ports.identify(addresses).stream()
-                    .map(Inquiry::info)
-                    .filter(info -> info != null && info.isOf(cluster.name()))
-                    .toList();
-            return !members.isEmpty() && members.stream().allMatch(info -> RaftPorts.isHost(info) != isForHosts);
-        }
+    }
+
+    private static boolean endsSoon(CompletableFuture<?> call) {
+        return call.handle((answer, failure) -> true)
+                .completeOnTimeout(false, DOUBT_SECONDS, TimeUnit.SECONDS)
+                .join();
     }
 
     private <T extends @Nullable Object> T unlessNodesAnswer(CompletableFuture<T> ofHosts) {

@@ -38,6 +38,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -112,6 +113,18 @@ class HostCommandsTest {
         Objects.requireNonNull(hosts.remove(2)).close();
         assertAllValuesOn(4, 6);
         expect(0, "group create --type kv --hosts 4,1 late", "late  kv    4,1");
+    }
+
+    @Test
+    void aCommandWaitsForHostsThatAreSilentAtFirst() throws IOException {
+        founders = 1;
+        file(1);
+        CompletableFuture<Result> command = CompletableFuture.supplyAsync(() -> run("member list --timeout 60"));
+        assertThat(command).failsWithin(Duration.ofSeconds(10)).withThrowableOfType(TimeoutException.class);
+
+        start(1);
+
+        assertThat(command.join().exitCode()).as(command.join().text()).isZero();
     }
 
     @Test
