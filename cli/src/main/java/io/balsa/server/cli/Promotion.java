@@ -3,6 +3,7 @@ package io.balsa.server.cli;
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.membership.SurvivingLog;
+import io.balsa.internal.membership.Survivor;
 import io.balsa.server.survey.Inquiry;
 import io.balsa.server.survey.NodeInfo;
 import io.balsa.server.survey.RaftPorts;
@@ -17,6 +18,22 @@ record Promotion(BalsaConfig config, SurvivingLog log) {
         if (voters().stream().anyMatch(voter -> voter.id() == id)) {
             throw new UserError("node " + id
                     + " is a voter, and --standby promotes learners; see \"Lost majority\" in docs/recovery.md");
+        }
+    }
+
+    /** Whether the log ends before the entry that adds this node. It then need not name the other learners either. */
+    boolean isNew() {
+        return !log.taken().contains(config.cluster().nodeId());
+    }
+
+    /** @throws UserError if the cluster would continue with the log of a new learner */
+    void requireCaughtUp(Survivor best) {
+        if (best.last().index() == 0
+                || (isNew() && best.id() == config.cluster().nodeId())) {
+            throw new UserError("node " + best.id() + " has never caught up: its log ends at index "
+                    + best.last().index()
+                    + ", before the entry that adds it. Give --survivors the tokens of all learners, or, if none has"
+                    + " caught up, restore a backup; see docs/standby.md");
         }
     }
 

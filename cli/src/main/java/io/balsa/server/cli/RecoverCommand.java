@@ -206,7 +206,10 @@ final class RecoverCommand implements Callable<Integer> {
         Promotion promotion = new Promotion(node.config(), log);
         promotion.requireLearner();
         List<Integer> others = promotion.learnersExcept(survivors.ids());
-        boolean needsTokens = words.isEmpty() && !others.isEmpty();
+        boolean needsTokens = words.isEmpty() && (promotion.isNew() || !others.isEmpty());
+        if (isMeant || !needsTokens) {
+            promotion.requireCaughtUp(survivors.best());
+        }
         if (needsTokens && isMeant) {
             throw new UserError("the learners " + others
                     + " may have more log: run this without --yes on each, and give the tokens of all that are"
@@ -222,7 +225,10 @@ final class RecoverCommand implements Callable<Integer> {
                     + log.survivor().word(node.config().cluster().name()));
         }
         if (needsTokens) {
-            out.println("nothing was changed; give --survivors this token, and those of the learners " + others);
+            out.println("nothing was changed; give --survivors this token, and those of the "
+                    + (promotion.isNew()
+                            ? "other learners, because this one has never caught up"
+                            : "learners " + others));
             return;
         }
         if (!others.isEmpty()) {

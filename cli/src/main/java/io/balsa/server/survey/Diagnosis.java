@@ -185,8 +185,18 @@ final class Diagnosis {
                 .map(newest -> List.of(newest.text("learners").split(",")))
                 .orElse(List.of());
         return members.stream()
-                .filter(member -> !learners.contains(Integer.toString(member.id())))
+                .filter(member -> !learners.contains(Integer.toString(member.id())) && !isNewLearner(member.id()))
                 .toList();
+    }
+
+    /** One that is not in the log of any node that answers. */
+    private boolean isNewLearner(int id) {
+        NodeInfo own = answers.get(id);
+        return own != null
+                && LearnerReport.isIn(own)
+                && answers.values().stream()
+                        .flatMap(info -> Place.of(info, Map.of()).stream())
+                        .noneMatch(named -> named.id() == id);
     }
 
     private Stream<NodeInfo> answersOfVoters() {

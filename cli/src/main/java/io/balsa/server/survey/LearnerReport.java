@@ -11,8 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param isEstimate whether {@code lagMs} is only the age of its last entry by its clock, and no bound
  */
 public record LearnerReport(int id, long lastIndex, long lagEntries, long lagMs, boolean isEstimate) {
+    /** Whether the node reports a lag, as it does while it is no voter by its own log. */
+    static boolean isIn(NodeInfo own) {
+        return !own.text("standby_lag_ms").isEmpty();
+    }
+
     static LearnerReport of(int id, @Nullable NodeInfo own) {
-        if (own == null || own.text("standby_lag_ms").isEmpty()) {
+        if (own == null || !isIn(own)) {
             return new LearnerReport(id, own == null ? -1 : own.lastIndex(), -1, -1, false);
         }
         return new LearnerReport(

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -96,8 +97,22 @@ public final class Survey {
         return answers.stream()
                 .max(Comparator.comparing((NodeInfo info) -> info.leaderId() != 0)
                         .thenComparingInt(info -> Place.of(info, answered).size()))
-                .map(best -> report(Place.of(best, answered), answered))
+                .map(best -> report(withNewLearners(best, answers, answered), answered))
                 .orElse(null);
+    }
+
+    /** A learner does not name itself until it has the entry that adds it, and no leader may be left to name it. */
+    private static List<Place> withNewLearners(
+            NodeInfo best, List<NodeInfo> answers, Map<Integer, InetSocketAddress> answered) {
+        List<Place> members = new ArrayList<>(Place.of(best, answered));
+        for (NodeInfo info : answers) {
+            int id = (int) info.number("node_id");
+            if (LearnerReport.isIn(info) && members.stream().noneMatch(member -> member.id() == id)) {
+                InetSocketAddress address = Objects.requireNonNull(answered.get(id));
+                members.add(new Place(id, RaftPorts.textOf(address), address));
+            }
+        }
+        return members;
     }
 
     /** Why nobody answered the last {@link #take}, as far as it can be seen from here: a line for each address. */
