@@ -38,7 +38,7 @@ class CompletionTest {
         "balsa status --out, --output",
         "balsa config sh, show",
         "balsa visualize --sc, --scenario",
-        "balsa simulate --re, --replay",
+        "balsa simulate --re, --record --replay",
         "balsa mutants --h, --help",
         "balsa bench fl, floor",
         "balsa bench load --wi, --window",
