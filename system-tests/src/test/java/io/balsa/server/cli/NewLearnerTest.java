@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -113,7 +114,8 @@ class NewLearnerTest {
     private static void fetchSnapshot(StoppedNode node, long index, Membership members) throws IOException {
         SnapshotHead head = new SnapshotHead(index, 1, 1_000, index, MembershipCodec.encode(members), index);
         try (Journal journal = node.open();
-                SnapshotStore.Writing writing = journal.snapshots().write(head)) {
+                SnapshotStore.Writing writing =
+                        Objects.requireNonNull(journal.snapshots()).write(head)) {
             writing.state().write(1);
             writing.finish();
         }
