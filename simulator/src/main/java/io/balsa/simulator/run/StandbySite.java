@@ -1,6 +1,7 @@
 package io.balsa.simulator.run;
 
 import io.balsa.api.ClusterOutcome;
+import io.balsa.api.Freshness;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.internal.membership.Survivors;
@@ -41,6 +42,8 @@ final class StandbySite {
     private static final long DISTANCE_NS = 50 * MS;
     private static final int VOTERS = 3;
     private static final int FIRST_RETURNING = 7;
+    /** No write of this register reaches a learner. */
+    private static final int LOST_KEY = Integer.MAX_VALUE;
 
     private final Simulation simulation;
     private final Chance chance;
@@ -50,6 +53,9 @@ final class StandbySite {
     private final List<SimClient> clients = new ArrayList<>();
     /** Each sets the register of its position in the list. */
     private final List<Operation> writes = new ArrayList<>();
+
+    /** Of {@link #LOST_KEY}. */
+    private final List<Operation> reads = new ArrayList<>();
 
     /** So many of the clients write. */
     private int writers;
@@ -125,9 +131,10 @@ final class StandbySite {
     private void loseFirstSite() {
         writers--;
         pass(chance.between(0, ELECTION_NS));
-        if (chance.happens(0.5)) {
-            first.forEach(
-                    voter -> standby.forEach(learner -> simulation.network().cut(voter.id(), learner.id())));
+        if (chance.happens(0.3)) {
+            supersedeEntriesOfLearners();
+        } else if (chance.happens(0.5)) {
+            cutOffLearners();
             pass(chance.between(0, 2 * ELECTION_NS));
             if (chance.happens(0.5)) {
                 // The first site gives up on the learners, at an index that they never reach.
@@ -139,6 +146,61 @@ final class StandbySite {
         first.forEach(chance.happens(0.5) ? Node::powerCut : node -> node.pause(Duration.ofDays(1)));
         writers++;
         pass(chance.between(3 * ELECTION_NS, 5 * ELECTION_NS));
+    }
+
+    private void cutOffLearners() {
+        first.forEach(voter -> standby.forEach(learner -> simulation.network().cut(voter.id(), learner.id())));
+    }
+
+    /** Only learners store a leader's last entries. The next leader replaces them, and the site is lost while the clients retry. */
+    private void supersedeEntriesOfLearners() {
+        simulation.network().heal();
+        awaitService();
+        Node old = leaderOf(first);
+        List<Node> others = first.stream().filter(node -> node.id() != old.id()).toList();
+        simulation.tell(() -> "--- " + old + " reaches only the learners");
+        cutBetween(old, others, true);
+        for (SimClient client : clients) {
+            if (chance.happens(0.5)) {
+                // Its result comes from an entry of the next leader, which the promotion loses.
+                reads.add(client.query(Registers.read(LOST_KEY), Freshness.since(old.lastIndex() + 1)));
+            } else {
+                // A timeout ends the chain, so that the next command loses its number.
+                write(client, DISTANCE_NS / 2);
+            }
+            write(client);
+        }
+        simulation.advance(Duration.ofNanos(2 * DISTANCE_NS));
+        cutOffLearners();
+        Node next = replaceEntriesOf(old, others);
+        simulation.advance(Duration.ofNanos(chance.between(0, 2 * MS)));
+        if (chance.happens(0.7)) {
+            long lastIndex = next.lastIndex() + chance.below(4 * clients.size());
+            simulation.until(
+                    "the retries",
+                    () -> next.lastIndex() > lastIndex || writes.stream().noneMatch(Operation::isOpen));
+        }
+    }
+
+    /** @return the next leader */
+    private Node replaceEntriesOf(Node old, List<Node> others) {
+        // The election must end before the old leader steps down, which would send its clients elsewhere.
+        others.forEach(node -> node.leapClock(Duration.ofNanos(2 * ELECTION_NS)));
+        Node next = leaderOf(others);
+        SimClient local = simulation.client(next.id());
+        while (next.commitIndex() < old.lastIndex()) {
+            simulation.await(local.propose(Registers.write(LOST_KEY, next.commitIndex())));
+        }
+        cutBetween(old, others, false);
+        simulation.until("the replacement", () -> old.appliedIndex() >= next.commitIndex());
+        return next;
+    }
+
+    private void cutBetween(Node node, List<Node> others, boolean isCut) {
+        for (Node other : others) {
+            simulation.network().link(node.id(), other.id()).cut(isCut);
+            simulation.network().link(other.id(), node.id()).cut(isCut);
+        }
     }
 
     private void promote() {
@@ -211,6 +273,9 @@ final class StandbySite {
                                     .result())
                             != 0);
         }
+        reads.stream()
+                .filter(read -> read.isApplied() && Registers.value(read.result()) != 0)
+                .forEach(read -> truth.checkLossIsTold(read, Registers.index(read.result())));
         clients.forEach(truth::checkNotices);
     }
 
@@ -261,7 +326,11 @@ final class StandbySite {
     }
 
     private Operation write(SimClient client) {
-        writes.add(client.propose(Registers.write(writes.size(), 1), Duration.ofNanos(20 * ELECTION_NS)));
+        return write(client, 20 * ELECTION_NS);
+    }
+
+    private Operation write(SimClient client, long timeoutNs) {
+        writes.add(client.propose(Registers.write(writes.size(), 1), Duration.ofNanos(timeoutNs)));
         return writes.getLast();
     }
 

@@ -120,11 +120,16 @@ final class StandbyTruth implements NodeObserver {
         }
         simulation.judgements.reach("a promotion loses a result");
         require(write.endedNs() < promotedAtNs && applied.index() > keptIndex, "the state lacks " + write);
-        long term = Objects.requireNonNull(commits.get(applied.index())).term;
+        checkLossIsTold(write, applied.index());
+    }
+
+    /** @param index of the lost command that the result of this operation shows */
+    void checkLossIsTold(Operation operation, long index) {
+        long term = Objects.requireNonNull(commits.get(index)).term;
         require(
-                Provisioning.lostResultsOf(write.client()).stream()
-                        .anyMatch(lost -> applied.index() > lost.lastIndex() || term > lost.lastTerm()),
-                "its client is not told of the loss of " + write);
+                Provisioning.lostResultsOf(operation.client()).stream()
+                        .anyMatch(lost -> index > lost.lastIndex() || term > lost.lastTerm()),
+                "its client is not told of the loss of " + operation);
     }
 
     /** A leader that has compacted the entry cannot tell, and says so. */
