@@ -189,7 +189,8 @@ final class StandbySite {
         Node next = leaderOf(others);
         SimClient local = simulation.client(next.id());
         while (next.commitIndex() < old.lastIndex()) {
-            simulation.await(local.propose(Registers.write(LOST_KEY, next.commitIndex())));
+            Operation write = simulation.await(local.propose(Registers.write(LOST_KEY, next.commitIndex())));
+            truth.require(write.isApplied(), "the next leader has failed " + write);
         }
         cutBetween(old, others, false);
         simulation.until("the replacement", () -> old.appliedIndex() >= next.commitIndex());
