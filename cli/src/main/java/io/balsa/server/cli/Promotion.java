@@ -14,11 +14,15 @@ import java.util.List;
 record Promotion(BalsaConfig config, SurvivingLog log) {
     /** @throws UserError if the node is a voter */
     void requireLearner() {
-        int id = config.cluster().nodeId();
-        if (voters().stream().anyMatch(voter -> voter.id() == id)) {
-            throw new UserError("node " + id
+        if (isVoter()) {
+            throw new UserError("node " + config.cluster().nodeId()
                     + " is a voter, and --standby promotes learners; see \"Lost majority\" in docs/recovery.md");
         }
+    }
+
+    boolean isVoter() {
+        return voters().stream()
+                .anyMatch(voter -> voter.id() == config.cluster().nodeId());
     }
 
     /** Whether the log ends before the entry that adds this node. It then need not name the other learners either. */

@@ -12,6 +12,7 @@ import io.balsa.journal.errors.FileErrors;
 import io.balsa.server.console.StillBusy;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.RestoredTerms;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -130,13 +131,8 @@ final class RecoverCommand implements Callable<Integer> {
                 promote(node, out);
             } else if (!words.isEmpty()) {
                 recoverTogether(node, named(node), logOf(node), out);
-            } else if (isMeant) {
-                recover(node, out);
             } else {
-                out.println("as one of several survivors it is "
-                        + logOf(node).survivor().word(node.config().cluster().name()));
-                out.println("nothing was changed; --yes makes this node a cluster of its own, and with --survivors one"
-                        + " of several");
+                recoverAlone(node, out);
             }
             return ExitCode.OK;
         } catch (JournalException | UncheckedIOException | IllegalArgumentException e) {
@@ -179,6 +175,25 @@ final class RecoverCommand implements Callable<Integer> {
 
     private StillBusy busy(String what) {
         return new StillBusy(spec.commandLine().getErr(), what);
+    }
+
+    private void recoverAlone(StoppedNode node, PrintWriter out) throws IOException {
+        SurvivingLog log = logOf(node);
+        if (isMeant) {
+            recover(node, out);
+        } else {
+            out.println("as one of several survivors it is "
+                    + log.survivor().word(node.config().cluster().name()));
+            out.println("nothing was changed; --yes makes this node a cluster of its own, and with --survivors one"
+                    + " of several");
+        }
+        // Not an error, because earlier releases recover a learner in this way.
+        if (!new Promotion(node.config(), log).isVoter()) {
+            out.println(
+                    "warning: node " + log.survivor().id() + " is not a voter, and other nodes may have more log. To"
+                            + " promote a standby site, run this with --standby before"
+                            + " you start the node; see docs/standby.md");
+        }
     }
 
     private void recover(StoppedNode node, PrintWriter out) throws IOException {
@@ -279,6 +294,13 @@ final class RecoverCommand implements Callable<Integer> {
         out.println("entries that only the lost nodes had are lost, also if they were acknowledged");
         if (own.last().term() < best.last().term()) {
             out.println("entries of node " + own.id() + " that differ from that log are lost too");
+        }
+        if (own.last().term() > 0
+                && RestoredTerms.isJump(own.last().term(), best.last().term())) {
+            out.println(
+                    "warning: node " + best.id() + " has run since an earlier recovery, so its log is chosen even if"
+                            + " it is shorter. If that recovery was a mistake, put its"
+                            + " before-recovery copy back, or leave it out");
         }
     }
 }

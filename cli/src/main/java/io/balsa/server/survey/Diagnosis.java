@@ -2,6 +2,7 @@ package io.balsa.server.survey;
 
 import io.balsa.internal.runtime.StatusValues;
 import io.balsa.journal.errors.DiskShortage;
+import io.balsa.spi.RestoredTerms;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -270,7 +271,7 @@ final class Diagnosis {
     private List<Integer> strangersTo(NodeInfo own) {
         return members.stream()
                 .map(Place::id)
-                .filter(id -> own.text("member" + id + "_refused").equals("other_cluster"))
+                .filter(id -> refusalBy(own, id).equals("other_cluster"))
                 .toList();
     }
 
@@ -300,7 +301,23 @@ final class Diagnosis {
         return own.text("redis_full").equals("yes") ? "has as many clients as balsa.server.max-connections allows" : "";
     }
 
+    private static String refusalBy(NodeInfo node, int id) {
+        return node.text("member" + id + "_refused");
+    }
+
+    /** A recovery renames the data directories of its survivors, so one that was skipped looks replaced. */
+    private boolean hasMissedRecovery(int id, NodeInfo own) {
+        return own.term() > 0
+                && answers.values().stream()
+                        .anyMatch(other -> refusalBy(other, id).equals("other_data")
+                                && RestoredTerms.isJump(own.term(), other.term()));
+    }
+
     private String note(Place member, NodeInfo own) {
+        if (hasMissedRecovery(member.id(), own)) {
+            return "is rejected by the cluster: its data is from before a recovery. If balsa recover was skipped on it,"
+                    + " stop it and run the same command there; see docs/recovery.md";
+        }
         if (isRefused(own)) {
             return refusal(own.text("refused_by_members"));
         }
@@ -318,7 +335,10 @@ final class Diagnosis {
                     + " see its log for what to do";
         }
         if (!isHeard(member.id())) {
-            return "is running, but the leader cannot reach it: check that UDP gets through in both directions";
+            String why = refusalBy(leader, member.id());
+            return why.isEmpty()
+                    ? "is running, but the leader cannot reach it: check that UDP gets through in both directions"
+                    : refusal(why);
         }
         return lateness(member.id(), own, leader);
     }

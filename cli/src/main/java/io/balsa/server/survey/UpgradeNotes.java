@@ -46,6 +46,10 @@ public final class UpgradeNotes {
             notes.add("cluster version " + member.number(CodeGauges.CLUSTER_VERSION) + "; it rises to "
                     + member.number(CodeGauges.WIRE_VERSION) + " once every member has run that for"
                     + " balsa.raft.upgrade-wait and there is no hold, which ends the rollback of Balsa");
+            if (member.leaderId() <= 0 && member.appliedIndex() < member.lastIndex()) {
+                notes.add("member " + member.number("node_id") + " cannot apply its log without a leader, so the"
+                        + " cluster's version may have risen already; do not roll back on this report");
+            }
         } else if (!member.text(CodeGauges.CLUSTER_VERSION).isEmpty()) {
             notes.add("cluster version " + member.number(CodeGauges.CLUSTER_VERSION));
         }

@@ -266,6 +266,26 @@ class DiagnosisTest {
                 .startsWith("there is no leader");
     }
 
+    private static String noteOfRejected(String role, long term, String why) {
+        Map<String, String> fields = new HashMap<>(leader(100, "no").fields());
+        fields.putAll(Map.of("role", role, "term", "" + term, "member2_refused", why));
+        Map<Integer, NodeInfo> answers = Map.of(1, new NodeInfo(fields), 2, follower(0));
+        return diagnosis(answers, answers).report().members().getLast().note();
+    }
+
+    @Test
+    void aMemberThatMissedARecoveryIsNamedWithOrWithoutALeader() {
+        assertThat(noteOfRejected("leader", 1_000_002, "other_data")).contains("balsa recover was skipped");
+        assertThat(noteOfRejected("follower", 1_000_001, "other_data")).contains("balsa recover was skipped");
+    }
+
+    @Test
+    void aRejectionThatOnlyTheLeaderKnowsIsNotBlamedOnTheNetwork() {
+        assertThat(noteOfRejected("leader", 2, "other_data")).contains("its data directory was replaced");
+        assertThat(noteOfRejected("leader", 2, "older_data")).contains("an older copy");
+        assertThat(noteOfRejected("leader", 1_000_002, "")).contains("check that UDP gets through");
+    }
+
     @Test
     void learnersAreInNoMajority() {
         NodeInfo waiting = new NodeInfo(Map.of("role", "follower", "term", "7", "learners", "4,5"));

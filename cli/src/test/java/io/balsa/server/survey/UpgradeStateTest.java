@@ -42,6 +42,12 @@ class UpgradeStateTest {
     }
 
     @Test
+    void aMemberThatRestartedWithoutALeaderDoesNotKnowTheClustersVersion() {
+        assertThat(UpgradeNotes.of(member("cluster_version=4", "wire_version=16", "applied_index=0", "last_index=9")))
+                .anyMatch(note -> note.contains("may have risen already"));
+    }
+
+    @Test
     void theReplicasThatHoldTheClustersVersionAreNamed() {
         assertThat(UpgradeNotes.of(member("node_id=2", "holding_version=3", "holding_version_0=orders")))
                 .singleElement()

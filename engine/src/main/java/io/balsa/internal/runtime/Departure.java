@@ -36,7 +36,8 @@ final class Departure {
             context.transport().flush();
             throw new RemovedException("node " + context.raft().envelope().nodeId() + " was removed from cluster "
                     + context.raft().envelope().clusterName() + " by the configuration at index " + events.removedAt()
-                    + ". Delete its data directory. To bring this machine back, give it an id that no member ever had,"
+                    + ". Move its data directory away; after a recovery it may hold lost commands."
+                    + " To bring this machine back, give it an id that no member ever had,"
                     + " and add that to the cluster");
         }
     }

@@ -8,6 +8,10 @@ final class RefusalAdvice {
             "Put its newest data directory back. If that is lost, readmit the node with balsa member readmit: see"
                     + " docs/recovery.md";
 
+    private static final String AFTER_RECOVERY =
+            ". After balsa recover, the cause may instead be that only one of the two nodes took part in it; see balsa"
+                    + " status";
+
     /** In the logs of both nodes. */
     static final String OTHER_HISTORY =
             "their logs have different histories. They were restored from different backups or to different points, or"
@@ -33,7 +37,8 @@ final class RefusalAdvice {
                 "it runs from an older copy of its data, so it has lost votes and entries that it acknowledged. "
                         + LOST;
             case OTHER_DATA ->
-                "its data directory was replaced, so it has lost votes and entries that it acknowledged. " + LOST;
+                "its data directory was replaced, so it has lost votes and entries that it acknowledged. " + LOST
+                        + AFTER_RECOVERY;
             case TWICE ->
                 "its data directory is a copy, and another process runs, or ran, from the other one. Let only that one"
                         + " run. "

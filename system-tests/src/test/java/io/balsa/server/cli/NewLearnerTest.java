@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.OfflineLog;
+import io.balsa.internal.membership.Survivor;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
 import io.balsa.spi.Journal;
+import io.balsa.spi.RestoredTerms;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
@@ -25,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The only voter is lost before the learner 2 has stored the entry that adds it. */
+/** The only voter is lost before the learner 2 has caught up. */
 class NewLearnerTest {
     private final List<Integer> ports = FreePorts.udp(3);
 
@@ -69,6 +72,42 @@ class NewLearnerTest {
         assertThat(promote(3, options)).contains("with the log of node 3", "node 3 is ready");
     }
 
+    @Test
+    void aRecoveryWithoutStandbyWarnsAndCanBeCorrectedBeforeTheStart() throws IOException {
+        StoppedNode behind = learner(2, false);
+        StoppedNode current = learner(3, false);
+        Membership members =
+                new Membership(voters(behind).voters(), List.of(), List.of(member(behind), member(current)));
+        fetchSnapshot(behind, 10, members);
+        fetchSnapshot(current, 20, members);
+
+        assertThat(run("recover", "--config", file(2).toString())).contains("node 2 is not a voter", "--standby");
+        assertThat(run("recover", "--config", file(2).toString(), "--yes"))
+                .contains("node 2 is not a voter", "--standby", "is a cluster of its own");
+
+        String[] options = {"--yes", "--survivors", token(behind), token(current)};
+        assertThat(promote(2, options))
+                .contains("with the log of node 3", "node 2 is ready")
+                .doesNotContain("warning");
+        assertThat(promote(3, options)).contains("node 3 is ready").doesNotContain("warning");
+    }
+
+    @Test
+    void aLogThatWinsByAnEarlierRecoveryIsPointedOut() throws IOException {
+        StoppedNode behind = learner(2, false);
+        StoppedNode current = learner(3, false);
+        fetchSnapshot(
+                current,
+                20,
+                new Membership(voters(behind).voters(), List.of(), List.of(member(behind), member(current))));
+        var last = new Survivor.Entry(RestoredTerms.termAfter(1, 0) + 1, 12);
+        String ranAlone =
+                new Survivor(2, member(behind).address(), last, last, last.term(), 0, HistoryId.UNKNOWN).word("test");
+
+        assertThat(promote(3, "--survivors", ranAlone, token(current)))
+                .contains("node 2 has run since an earlier recovery", "before-recovery");
+    }
+
     @Tag("thorough")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -105,6 +144,11 @@ class NewLearnerTest {
             fetchSnapshot(node, 10, voters(node));
         }
         return node;
+    }
+
+    private static Member member(StoppedNode node) {
+        var cluster = node.config().cluster();
+        return Objects.requireNonNull(cluster.initialMembers().find(cluster.nodeId()));
     }
 
     private static Membership voters(StoppedNode node) {
