@@ -89,7 +89,7 @@ public record HostedLoop(NodeLoop loop) {
         return events == 1 && raft.durableIndex() > durableIndex;
     }
 
-    /** Ends the transfers of snapshots to these members. One that asks for more starts another. Between any two turns. */
+    /** Ends the finished or abandoned transfers of snapshots to these members. One that asks for more starts another. Between any two turns. */
     public void endSnapshotTransfers(IntPredicate hasCaughtUp) {
         if (loop.parts.snapshots != null) {
             loop.parts.snapshots.endTransfers(hasCaughtUp);

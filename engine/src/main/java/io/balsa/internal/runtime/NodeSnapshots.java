@@ -51,6 +51,9 @@ final class NodeSnapshots
         implements SnapshotFetch.Target, SnapshotTaker.Owner, SnapshotOffers.Permission, Snapshots, LoopPart {
     /** Election timeouts after which a member that sends a snapshot and falls silent is given up for another. */
     private static final int PATIENCE = 20;
+
+    /** The same for a member that fetches one, and has the whole log. While it works on a piece, it reports once in each election timeout. */
+    private static final int FETCHER_PATIENCE = 4;
     /** A leader waits for so much more log than is due. */
     private static final int LEADER_PERCENT = 130;
     /** Others that take turns. */
@@ -258,7 +261,10 @@ final class NodeSnapshots
 
     void endTransfers(IntPredicate hasCaughtUp) {
         if (!source.isIdle()) {
-            source.endTransfers(hasCaughtUp);
+            source.endTransfers(
+                    hasCaughtUp,
+                    nowNs(),
+                    FETCHER_PATIENCE * context.raftConfig().electionTimeoutNs());
         }
     }
 

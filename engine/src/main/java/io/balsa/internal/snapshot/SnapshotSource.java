@@ -74,6 +74,7 @@ public final class SnapshotSource {
         /** When the member last got on. One that only asks again must not keep the log for ever. */
         private long gotOnAtNs;
 
+        private long sentAtNs;
         private long askedId;
         private long furthest = -1;
         /** The member had all of the snapshot, and has no use for it. */
@@ -347,6 +348,7 @@ public final class SnapshotSource {
             if (isOver(piece, nowNs)) {
                 pieces.remove(i);
             } else if (allowance < allowed) {
+                piece.sentAtNs = nowNs;
                 pieces.add(pieces.remove(i));
             } else {
                 i++;
@@ -405,9 +407,21 @@ public final class SnapshotSource {
         return link.send(frame, 0, chunk.limit());
     }
 
-    /** Closes the files of members that need no snapshot any more, without waiting until they have been silent for long. */
-    public void endTransfers(IntPredicate hasCaughtUp) {
-        pieces.removeIf(piece -> closeIf(piece, piece.sent == piece.length && hasCaughtUp.test(piece.member)));
+    /**
+     * Closes the files of members that need no snapshot any more, without waiting until they have been silent for long. A member that has the whole
+     * log may still need one, for example if it is fenced. Only the open file keeps its snapshot once newer ones are taken.
+     *
+     * @param hasCaughtUp with the log
+     * @param silenceNs after which such a member counts as having given up an unfinished transfer
+     */
+    public void endTransfers(IntPredicate hasCaughtUp, long nowNs, long silenceNs) {
+        pieces.removeIf(
+                piece -> closeIf(piece, wantsNoMore(piece, nowNs, silenceNs) && hasCaughtUp.test(piece.member)));
+    }
+
+    private static boolean wantsNoMore(Piece piece, long nowNs, long silenceNs) {
+        boolean isSilent = Math.min(nowNs - piece.sentAtNs, nowNs - piece.gotOnAtNs) >= silenceNs;
+        return piece.sent == piece.length && (piece.isLast || piece.length == 0 || isSilent);
     }
 
     private boolean isOver(Piece piece, long nowNs) {

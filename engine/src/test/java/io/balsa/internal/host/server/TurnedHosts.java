@@ -94,6 +94,8 @@ final class TurnedHosts {
         final Shard shard;
         final Map<String, Count> counts = new HashMap<>();
         boolean isPoisoned;
+        /** Bytes that its snapshots have after the state. */
+        int snapshotPadding;
         /** Its background tasks wait. */
         boolean holdsTasks;
 
@@ -206,12 +208,16 @@ final class TurnedHosts {
         @Override
         public StateSnapshot snapshot() {
             long valueThen = value;
-            return out -> new DataOutputStream(out).writeLong(valueThen);
+            return out -> {
+                new DataOutputStream(out).writeLong(valueThen);
+                out.write(new byte[host.snapshotPadding]);
+            };
         }
 
         @Override
         public Runnable restore(InputStream state) throws IOException {
             long valueThen = new DataInputStream(state).readLong();
+            state.skipNBytes(host.snapshotPadding);
             return () -> value = valueThen;
         }
 
