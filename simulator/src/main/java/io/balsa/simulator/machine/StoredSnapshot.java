@@ -77,6 +77,10 @@ final class StoredSnapshot {
     void damage(Chance chance) {
         int at = chance.below(bytes.length);
         bytes[at] ^= (byte) (1 << chance.below(Byte.SIZE));
+        if (isIntact()) {
+            // That undid an earlier fault, at which readers still fail.
+            bytes[at] ^= 1;
+        }
         damagedAt = damagedAt == WHOLE ? at : Math.min(at, damagedAt);
     }
 
