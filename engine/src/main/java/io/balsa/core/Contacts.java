@@ -292,10 +292,16 @@ final class Contacts {
     /** Whether an entry of another log is later than that one here. What is committed here has its index for ever. */
     private boolean isAhead(long ownIndex, long index, long term) {
         if (ownIndex <= state.commitIndex()) {
-            return index > ownIndex;
+            return index > ownIndex && term >= committedTermUpTo(index);
         }
         long ownTerm = state.log.termAt(ownIndex);
         return term > ownTerm || term == ownTerm && index > ownIndex;
+    }
+
+    /** Terms never fall along a log, so an entry at that index with an older term than this can never be committed. */
+    private long committedTermUpTo(long index) {
+        long committed = Math.min(index, state.commitIndex());
+        return state.log.termAt(Math.clamp(committed, state.log.firstIndex() - 1, state.log.lastIndex()));
     }
 
     /** Before the frames of a turn are read: after a pause, those of a removed member may have waited for any time. */

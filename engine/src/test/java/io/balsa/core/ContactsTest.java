@@ -59,6 +59,26 @@ class ContactsTest {
         assertThat(addressOfTwo()).isEqualTo("host2:9000");
     }
 
+    /** A deposed leader may have a configuration far ahead in its log, which can never be committed. */
+    @Test
+    void aConfigurationOfAnOlderTermIsNotAheadOfACommittedEntry() {
+        node.hears(2, Message.Append.of(4).commit(1).with(List.of(configuration(1, Scripted.members(3)))));
+        node.hears(3, new Message.Introduction(500, 3, false, Scripted.members(4)));
+        assertThat(node.links.connected.find(4)).isNull();
+        node.hears(3, new Message.Introduction(500, 4, false, Scripted.members(4)));
+        assertThat(node.links.connected.find(4)).isNotNull();
+    }
+
+    @Test
+    void aConfigurationThatWasAheadIsForgottenOnceAnEntryOfALaterTermIsCommitted() {
+        node.hears(2, Message.Append.of(4).commit(1).with(List.of(configuration(1, Scripted.members(3)))));
+        node.hears(2, new Message.Introduction(500, 4, false, Scripted.members(4)));
+        assertThat(node.links.connected.find(4)).isNotNull();
+        Message.Entry first = new Message.Entry(2, 5, EntryType.NO_OP, "");
+        node.hears(3, Message.Append.of(5).after(1, 4).commit(2).with(List.of(first)));
+        assertThat(node.links.connected.find(4)).isNull();
+    }
+
     private static Message.Entry configuration(long index, Membership membership) {
         String payload = new String(MembershipCodec.encode(membership), StandardCharsets.ISO_8859_1);
         return new Message.Entry(index, 4, EntryType.CONFIGURATION, payload);

@@ -58,6 +58,9 @@ final class RemovedStayOut extends Checker {
         Node node = view.node();
         Raft raft = node == null ? null : node.raft();
         long index = raft == null ? 0 : raft.members().configurationIndex();
+        if (raft != null && index > Math.max(newestIndex, raft.commitIndex()) && removed.contains(view.id())) {
+            cluster.judgements.reach("a removed member has an uncommitted configuration beyond its removal");
+        }
         if (node == null || raft == null || index == 0 || index > raft.commitIndex()) {
             return;
         }
