@@ -35,6 +35,9 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
     /** From so many short sessions in a row on, the pause before the next is the longest. */
     private static final int MOST_SHORT_SESSIONS = 9;
 
+    /** Odd and large, so that the tokens of processes with adjacent ids differ too. */
+    private static final long TOKEN_STEP = 0x9E37_79B9_7F4A_7C15L;
+
     private final PendingCalls calls;
     private @Nullable RequestWindow settlements;
 
@@ -87,8 +90,13 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
 
     private long settleAtNs;
 
-    public OwnSession(PendingCalls calls) {
+    /** Names the next session in all requests to open it, so that the cluster opens only one (Rule 44). */
+    private long token;
+
+    /** @param process drawn by chance */
+    public OwnSession(PendingCalls calls, long process) {
         this.calls = calls;
+        this.token = process;
     }
 
     /** The session has that timeout, and is kept alive. Before the first turn. */
@@ -344,6 +352,23 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         onClusterLost();
     }
 
+    private DirectBuffer opening(SessionChange change, long idleMs) {
+        token = token == 0 ? TOKEN_STEP : token;
+        return SessionCalls.withToken(encode(change, 0, calls.numbers().lowest(), calls.check(), idleMs), token);
+    }
+
+    /**
+     * Uses up the token.
+     *
+     * @return the id of its session, which an earlier request may have opened; 0 if that has ended already
+     */
+    private long takeOpened(long index, DirectBuffer reply, int offset, int length) {
+        token += TOKEN_STEP;
+        return length < Long.BYTES
+                ? index
+                : reply.getLong(offset + SessionReplyDecoder.holderEncodingOffset(), SessionReplyDecoder.BYTE_ORDER);
+    }
+
     private void onOpened(long index, SessionCalls.Name name, OrderLevel level) {
         isWithout = false;
         isWanted = false;
@@ -450,7 +475,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
 
     private void open() {
         isOpening = true;
-        if (!askWithBackOff(encode(SessionChange.OPEN, 0, calls.numbers().lowest(), calls.check(), 0), new Opening())) {
+        if (!askWithBackOff(opening(SessionChange.OPEN, 0), new Opening())) {
             isOpening = false;
         }
     }
@@ -564,16 +589,19 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         }
     }
 
-    /** Hears of the new session. One that was opened without a reply ends by itself. */
+    /** Hears of the new session. */
     private final class Opening implements Repeatable {
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             isOpening = false;
-            // An entry OPEN stores no check, and has no reply.
-            onOpened(
-                    index,
-                    new SessionCalls.Name(index, length == 0 ? 0 : calls.check()),
-                    OrderLevel.of(result, offset, length));
+            long opened = takeOpened(index, result, offset, length);
+            if (opened != 0) {
+                // An entry OPEN stores no check, and has no reply.
+                onOpened(
+                        opened,
+                        new SessionCalls.Name(opened, length == 0 ? 0 : calls.check()),
+                        OrderLevel.of(result, offset, length));
+            }
         }
 
         @Override
@@ -719,7 +747,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             } else if (replaced != 0 && resumed != null) {
                 send(SessionChange.RESUME, resumed.id(), replaced, resumed.check());
             } else if (nowNs - openAtNs >= 0) {
-                send(SessionChange.BEGIN, 0, calls.numbers().lowest(), calls.check());
+                send(SessionChange.BEGIN, opening(SessionChange.BEGIN, wanted.timeoutMs()));
             }
         }
 
@@ -733,9 +761,12 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         }
 
         private void send(SessionChange change, long session, long command, int sessionCheck) {
+            send(change, encode(change, session, command, sessionCheck, wanted.timeoutMs()));
+        }
+
+        private void send(SessionChange change, DirectBuffer request) {
             asked = change;
             askedAtNs = nowNs;
-            DirectBuffer request = encode(change, session, command, sessionCheck, wanted.timeoutMs());
             boolean isAsked = change == SessionChange.KEEP_ALIVE
                     ? ask(request, intervalNs, 0, this)
                     : askWithBackOff(request, this);
@@ -760,14 +791,20 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             if (change == SessionChange.KEEP_ALIVE) {
                 onKeepAlive(reply.holder());
             } else if (change == SessionChange.BEGIN) {
-                heardBefore = Math.min(heardBefore, 0);
-                onKept(index, new SessionCalls.Name(index, calls.check()), level);
+                onBegun(takeOpened(index, result, offset, length), level);
             } else if (reply.holder() == index && resumed != null) {
                 heardBefore = Math.min(wanted.lastMessage(), reply.messages());
                 onKept(index, resumed, level);
             } else {
                 replaced = reply.holder();
                 heardBefore = replaced == 0 ? -1 : 0;
+            }
+        }
+
+        private void onBegun(long opened, OrderLevel level) {
+            if (opened != 0) {
+                heardBefore = Math.min(heardBefore, 0);
+                onKept(opened, new SessionCalls.Name(opened, calls.check()), level);
             }
         }
 

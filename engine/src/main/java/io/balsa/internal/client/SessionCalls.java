@@ -4,6 +4,7 @@ import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
+import io.balsa.codec.SessionOpeningEncoder;
 import io.balsa.codec.SessionTermsEncoder;
 import io.balsa.internal.wire.SettledCommand;
 import java.util.HexFormat;
@@ -84,6 +85,14 @@ public final class SessionCalls {
                 .wrap(request, SessionEntryEncoder.BLOCK_LENGTH)
                 .check(check)
                 .idleMs(idleMs);
+        return request;
+    }
+
+    /** A request for a new session. A leader of an earlier release ignores the token. */
+    static DirectBuffer withToken(DirectBuffer opening, long token) {
+        UnsafeBuffer request = new UnsafeBuffer(new byte[opening.capacity() + SessionOpeningEncoder.BLOCK_LENGTH]);
+        request.putBytes(0, opening, 0, opening.capacity());
+        new SessionOpeningEncoder().wrap(request, opening.capacity()).token(token);
         return request;
     }
 

@@ -38,7 +38,6 @@ public final class Clients implements LoopPart {
     private @Nullable Long2ObjectHashMap<DuplicateFilter> seen;
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final WelcomeEncoder welcome = new WelcomeEncoder();
-    private final GoodbyeEncoder goodbye = new GoodbyeEncoder();
     private final LoopContext context;
     private final Service service;
     private long nextStrangerAtNs;
@@ -336,6 +335,7 @@ public final class Clients implements LoopPart {
 
     private void sayGoodbye(long link, long nonce) {
         context.raft().envelope().write(frame, Requester.NONE, GoodbyeEncoder.TEMPLATE_ID, GoodbyeEncoder.BLOCK_LENGTH);
+        GoodbyeEncoder goodbye = new GoodbyeEncoder();
         goodbye.wrap(frame, Envelope.LENGTH).nonce(nonce).voters(0).reason(0);
         context.transport().reply(link, frame, 0, goodbye.limit());
     }

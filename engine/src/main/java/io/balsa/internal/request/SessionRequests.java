@@ -5,6 +5,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryDecoder;
 import io.balsa.codec.SessionEntryEncoder;
+import io.balsa.codec.SessionOpeningDecoder;
 import io.balsa.codec.SessionTermsDecoder;
 import io.balsa.codec.SessionTermsEncoder;
 import io.balsa.core.Raft;
@@ -24,6 +25,7 @@ final class SessionRequests {
 
     private static final int TERMS_AT = SessionEntryDecoder.BLOCK_LENGTH;
     private static final int WITH_TERMS = TERMS_AT + SessionTermsDecoder.BLOCK_LENGTH;
+    private static final int WITH_TOKEN = WITH_TERMS + SessionOpeningDecoder.BLOCK_LENGTH;
 
     /** No command has a higher number. */
     private static final long MAX_NUMBER = 1L << 51;
@@ -86,7 +88,7 @@ final class SessionRequests {
         if (length < TERMS_AT) {
             return Reason.FAILED;
         }
-        entry = new UnsafeBuffer(new byte[WITH_TERMS]);
+        entry = new UnsafeBuffer(new byte[WITH_TOKEN]);
         entry.putBytes(0, payload, offset, length < WITH_TERMS ? TERMS_AT : WITH_TERMS);
         SessionEntryDecoder request =
                 new SessionEntryDecoder().wrap(entry, 0, TERMS_AT, SessionEntryDecoder.SCHEMA_VERSION);
@@ -100,7 +102,15 @@ final class SessionRequests {
             return refusalOfOrder();
         }
         boolean opens = raw == SessionChange.OPEN.value() || raw == SessionChange.BEGIN.value();
+        if (opens && length >= WITH_TOKEN) {
+            entry.putBytes(WITH_TERMS, payload, offset + WITH_TERMS, WITH_TOKEN - WITH_TERMS);
+        }
         return opens ? prepareOpening(request, isMember) : prepare(request);
+    }
+
+    /** Of a request to open a session; 0 for none. A member of an earlier release would ignore it, and open another session. */
+    private long token() {
+        return version.has(Features.OPENING_TOKENS) ? entry.getLong(WITH_TERMS, SessionOpeningDecoder.BYTE_ORDER) : 0;
     }
 
     /** The first session switches on what all members support. */
@@ -109,6 +119,7 @@ final class SessionRequests {
             return Reason.FAILED;
         }
         if (!isMember
+                && !service.limits().hasOpened(token())
                 && !(service.limits().mayOpen()
                         && context.clientMemory().results.mayOpen(service.sessionConfig()))) {
             return expireSessions() ? Reason.BUSY : Reason.NO_FREE_SESSION;
@@ -191,7 +202,7 @@ final class SessionRequests {
         long timeoutMs = service.limits().sessionTimeoutMs();
         new SessionEntryEncoder().wrap(entry, 0).timeoutMs(timeoutMs).change(change);
 
-        entryLength = hasEvents ? WITH_TERMS : TERMS_AT;
+        entryLength = !hasEvents ? TERMS_AT : token() == 0 ? WITH_TERMS : WITH_TOKEN;
         if (!hasEvents) {
             return;
         }

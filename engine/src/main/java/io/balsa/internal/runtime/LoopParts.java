@@ -95,7 +95,7 @@ final class LoopParts {
         admission = new Admission(raft.envelope(), counters, events);
         version = new ClusterVersion(context, service, admission.versions());
         pendingCalls = newPendingCalls(setup);
-        session = new OwnSession(pendingCalls);
+        session = new OwnSession(pendingCalls, process);
         Sender sender = new Sender(pendingCalls, session, raft.envelope(), process, setup.limits);
         resignation = new Resignation(context);
         departure = new Departure(context, events, pendingCalls);

@@ -578,6 +578,11 @@ public final class Service {
     }
 
     @Nullable
+    Session findOpenedBy(long token) {
+        return sessions.findOpenedBy(token);
+    }
+
+    @Nullable
     Session findSession(long id) {
         return sessions.find(id);
     }

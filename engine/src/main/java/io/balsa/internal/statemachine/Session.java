@@ -42,6 +42,9 @@ final class Session {
     /** Tells it from a session with the same id in another cluster; 0 for one that an entry {@code OPEN} began. */
     int check;
 
+    /** Of the request that opened it, by which a repetition finds it; 0 for none. */
+    long token;
+
     /** The timeout of a session that its client keeps alive; 0 for any other. At most {@link #timeoutMs}. */
     long idleMs;
 

@@ -4,6 +4,7 @@ import io.balsa.api.Identity;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryDecoder;
+import io.balsa.codec.SessionOpeningDecoder;
 import io.balsa.codec.SessionTermsDecoder;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ResultBlock;
@@ -57,8 +58,8 @@ final class SessionChanges {
         }
         sessions.countedMs += entry.sequence();
         switch (kind) {
-            case OPEN -> open();
-            case BEGIN, BEGIN_ORDERED, BEGIN_STRICT, BEGIN_MANAGED, BEGIN_LEADER_EXPIRY -> reply(open(), result);
+            case OPEN -> open(0);
+            case BEGIN, BEGIN_ORDERED, BEGIN_STRICT, BEGIN_MANAGED, BEGIN_LEADER_EXPIRY -> reply(begin(), result);
             case SETTLE, RESOLVE -> settle(claim(sessions.find(change.session())), result);
             case KEEP_ALIVE -> reply(keepAlive(claim(sessions.find(change.session()))), result);
             case CLOSE -> reply(close(claim(sessions.find(change.session()))), result);
@@ -100,8 +101,21 @@ final class SessionChanges {
         return !hasTerms || session.check == check;
     }
 
-    private Session open() {
+    /** A repeated request gets the session of the first. If that has ended, the client asks again with another token. */
+    private @Nullable Session begin() {
+        long token = entry.length() < WITH_TERMS + SessionOpeningDecoder.BLOCK_LENGTH
+                ? 0
+                : entry.buffer().getLong(entry.offset() + WITH_TERMS, SessionOpeningDecoder.BYTE_ORDER);
+        Session earlier = sessions.findOpenedBy(token);
+        if (earlier == null) {
+            return open(token);
+        }
+        return earlier.isOpen() ? keepAlive(claim(earlier)) : null;
+    }
+
+    private Session open(long token) {
         Session session = create();
+        session.token = token;
         session.owner = caller;
         session.check = check;
         if (change.change() != SessionChange.OPEN) {

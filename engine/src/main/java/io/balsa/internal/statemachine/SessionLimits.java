@@ -22,6 +22,11 @@ public final class SessionLimits {
         return service.sessions() < config.maxOpen();
     }
 
+    /** Whether a request with that token is a repetition, which needs no room. */
+    public boolean hasOpened(long token) {
+        return service.findOpenedBy(token) != null;
+    }
+
     /** After which time without a command a new session ends. */
     public long sessionTimeoutMs() {
         return config.timeoutNs() / NS_PER_MS;

@@ -36,6 +36,9 @@ final class Sessions {
      */
     private static final long CALLERS = -2;
 
+    /** Behind the callers, in the place of an id: a count, and then the ids and tokens of sessions. Earlier releases refuse it too. */
+    private static final long TOKENS = -3;
+
     /** The versions that have changed the rules of sessions, in the order of {@link BackupSessions#RULES}. */
     private static final List<Integer> VERSIONS = List.of(
             Features.SESSION_EVENTS,
@@ -67,6 +70,9 @@ final class Sessions {
 
     /** The open sessions that were resumed, by their public ids; null until there is one. */
     private @Nullable Long2ObjectHashMap<Session> resumed;
+
+    /** Those that have a token, by that; null until one is looked up, and in an idle replica with few sessions. */
+    private @Nullable Long2ObjectHashMap<Session> byToken;
 
     /** Those that are not open, by id; null until there is one. */
     private @Nullable TreeMap<Long, Session> ended;
@@ -245,6 +251,22 @@ final class Sessions {
         return recent;
     }
 
+    /** Also one that has ended. */
+    @Nullable
+    Session findOpenedBy(long token) {
+        if (byToken == null) {
+            byToken = new Long2ObjectHashMap<>();
+            forEach(this::listToken);
+        }
+        return byToken.get(token);
+    }
+
+    private void listToken(Session session) {
+        if (byToken != null && session.token != 0) {
+            byToken.put(session.token, session);
+        }
+    }
+
     Session open(long id, long timeoutMs, long nowMs) {
         return open(create(id, timeoutMs, nowMs), nowMs);
     }
@@ -266,6 +288,7 @@ final class Sessions {
 
     private void add(Session session) {
         byId.put(session.id, session);
+        listToken(session);
         if (!session.isOpen()) {
             listEnded(session);
         } else if (session.publicId != session.id) {
@@ -330,6 +353,9 @@ final class Sessions {
         }
         discardResults(session);
         byId.remove(session.id);
+        if (byToken != null) {
+            byToken.remove(session.token);
+        }
         recent = null;
         if (ended != null) {
             ended.remove(session.id);
@@ -358,6 +384,7 @@ final class Sessions {
         byId.clear();
         byEnd = NO_QUEUE;
         resumed = null;
+        byToken = null;
         ended = null;
         listed = null;
         evicted = null;
@@ -419,6 +446,7 @@ final class Sessions {
     void releaseBuffers() {
         pool.clear();
         if (byId.size() <= MAX_TRIMMED_ON_RELEASE) {
+            byToken = null;
             forEach(session -> session.results.trim());
         }
     }
@@ -458,7 +486,9 @@ final class Sessions {
                 + open.stream().mapToLong(Session::maxLength).sum();
         long messagesLength = Long.BYTES + (long) sent.size() * MESSAGES_LENGTH;
         byte[] identities = callers.isEmpty() ? new byte[0] : callersToBytes(open);
-        ByteBuffer bytes = buffer(new byte[Math.toIntExact(length + messagesLength + identities.length + Long.BYTES)]);
+        byte[] tokens = tokensToBytes(open);
+        ByteBuffer bytes = buffer(
+                new byte[Math.toIntExact(length + messagesLength + identities.length + tokens.length + Long.BYTES)]);
         if (has(Features.SESSION_EVENTS)) {
             BackupSessions.mark(bytes, BackupSessions.RULES.get(VERSIONS.indexOf(version)));
             bytes.putLong(term);
@@ -467,11 +497,11 @@ final class Sessions {
             bytes.putLong(countedMs);
         }
         open.forEach(session -> write(session, bytes));
-        if (!sent.isEmpty() || identities.length > 0) {
+        if (!sent.isEmpty() || identities.length > 0 || tokens.length > 0) {
             bytes.putLong(MESSAGES);
             sent.forEach(session -> bytes.putLong(session.id).putLong(session.messages()));
         }
-        bytes.put(identities);
+        bytes.put(identities).put(tokens);
         if (hasBatches) {
             bytes.putLong(BATCHES);
         }
@@ -517,6 +547,17 @@ final class Sessions {
         return Arrays.copyOf(bytes.array(), bytes.position());
     }
 
+    private static byte[] tokensToBytes(List<Session> all) {
+        List<Session> named = all.stream().filter(session -> session.token != 0).toList();
+        if (named.isEmpty()) {
+            return new byte[0];
+        }
+        ByteBuffer bytes = buffer(new byte[Long.BYTES + Integer.BYTES + named.size() * 2 * Long.BYTES]);
+        bytes.putLong(TOKENS).putInt(named.size());
+        named.forEach(session -> bytes.putLong(session.id).putLong(session.token));
+        return bytes.array();
+    }
+
     /** @return null when these bytes are no sessions */
     static @Nullable Sessions of(byte[] content) {
         Sessions sessions = new Sessions();
@@ -537,10 +578,8 @@ final class Sessions {
                 long id = bytes.getLong();
                 if (id == BATCHES && !bytes.hasRemaining()) {
                     sessions.hasBatches = true;
-                } else if (areMessages && id == CALLERS) {
-                    sessions.readCallers(bytes);
                 } else if (areMessages) {
-                    sessions.require(id).messages(bytes.getLong());
+                    sessions.readBehindSessions(id, bytes);
                 } else if (id == MESSAGES) {
                     areMessages = true;
                 } else {
@@ -569,6 +608,19 @@ final class Sessions {
             session.readActivity(from);
         }
         add(session);
+    }
+
+    private void readBehindSessions(long id, ByteBuffer from) {
+        if (id == CALLERS) {
+            readCallers(from);
+        } else if (id == TOKENS) {
+            for (int left = from.getInt(); left > 0; left--) {
+                Session session = require(from.getLong());
+                session.token = from.getLong();
+            }
+        } else {
+            require(id).messages(from.getLong());
+        }
     }
 
     private void readCallers(ByteBuffer from) {

@@ -112,5 +112,8 @@ public final class Features {
     /** A leader answers with a {@code SurvivingEntry}. */
     public static final int SURVIVING_ENTRY = 16;
 
+    /** A repeated request for a session is recognized by its {@code SessionOpening}. */
+    public static final int OPENING_TOKENS = 17;
+
     private Features() {}
 }

@@ -53,7 +53,7 @@ final class SenderFixture implements FrameSink {
 
     SenderFixture(LimitsConfig.Builder limits) {
         queue = new CallsFixture(limits);
-        session = new OwnSession(queue.calls);
+        session = new OwnSession(queue.calls, PROCESS);
         Envelope envelope = new Envelope(new NodeIdentity("test", 0, 1), 1);
         sender = new Sender(queue.calls, session, envelope, PROCESS, limits.build());
     }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,23 @@ class LostResultsTest {
             assertThat(notice.includes(lost)).isTrue();
             assertThat(notice.includes(kept)).isFalse();
         });
+    }
+
+    @Test
+    void aNoticeIncludesNoResultFromAfterIt() throws IOException {
+        Remote client = cluster.client();
+        client.submit(Adder.add(1));
+        int survivor = stopSurvivor();
+        List<Outcome> lost =
+                Stream.generate(() -> client.submit(Adder.add(10))).limit(10).toList();
+
+        nodes.recover(survivor);
+
+        List<Outcome> later =
+                Stream.generate(() -> client.submit(Adder.add(2))).limit(20).toList();
+        RaftClient.LostResults notice = client.losses.getFirst();
+        assertThat(lost).allMatch(result -> notice.includes((Outcome.Applied) result));
+        assertThat(later).noneMatch(result -> notice.includes((Outcome.Applied) result));
     }
 
     @Test
@@ -263,7 +281,10 @@ class LostResultsTest {
 
         nodes.restore(nodes.store(nodes.leader().id));
 
-        assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(3);
+        var later = (Outcome.Applied) client.submit(Adder.add(2));
+        assertThat(later.asLong()).isEqualTo(3);
         assertThat(client.losses).containsExactly(new RaftClient.LostResults(lost.index(), 0, 0));
+        assertThat(client.losses.getFirst().includes(lost)).isTrue();
+        assertThat(client.losses.getFirst().includes(later)).isFalse();
     }
 }

@@ -165,6 +165,14 @@ final class SessionCluster {
         }
     }
 
+    /** The nodes get no processor. */
+    void passWithoutNodes(long ms) {
+        for (int i = 0; i < ms; i++) {
+            turnClients();
+            nodes.clock.advanceNs(1_000_000);
+        }
+    }
+
     private void turnClients() {
         for (Remote client : running) {
             if (!client.isPaused) {

@@ -2,6 +2,9 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
 import io.balsa.api.StateMachine.SessionEnd;
+import io.balsa.simulator.frame.SentFrame;
+import io.balsa.spi.EntryFrame;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.collections.Long2LongHashMap;
@@ -9,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * 38: every replica sees a session open and end at the same indexes. No command of a session is applied after its end, nor one of its
- * earlier process after one of a later process.
+ * earlier process after one of a later process. A repeated request opens no second session while the first is open.
  */
 final class SessionEvents extends Checker {
     private final Long2LongHashMap opened = new Long2LongHashMap(0);
@@ -18,7 +21,14 @@ final class SessionEvents extends Checker {
     /** By session: the internal id in its last command. */
     private final Long2LongHashMap holders = new Long2LongHashMap(0);
 
+    /** Of the entries that ask for a session. */
+    private final Map<Position, Long> tokens = new HashMap<>();
+
+    private final Long2LongHashMap sessionsByToken = new Long2LongHashMap(0);
+
     private long lastCommand;
+
+    private record Position(long index, long term) {}
 
     private record End(SessionEnd reason, long index) {}
 
@@ -27,11 +37,34 @@ final class SessionEvents extends Checker {
     }
 
     @Override
+    void onAppend(NodeView node, EntryFrame entry) {
+        long token = SentFrame.openingTokenOf(entry);
+        if (token != 0) {
+            tokens.put(new Position(entry.index(), entry.term()), token);
+        }
+    }
+
+    private void requireOneSession(NodeView node, long session) {
+        Committed committed = cluster.committed();
+        long term = session <= committed.last() ? committed.termAt(session) : node.termAt(session);
+        Long token = tokens.get(new Position(session, term));
+        long first = token == null ? 0 : sessionsByToken.put(token.longValue(), session);
+        require(
+                first == 0 || ended.containsKey(first),
+                node,
+                "opens session %d for a repetition of the request that opened session %d",
+                session,
+                first);
+    }
+
+    @Override
     void onSessionEvent(NodeView node, long session, @Nullable SessionEnd reason, long index) {
         if (reason == null) {
             long before = opened.put(session, index);
             if (before != 0) {
                 count.judge();
+            } else {
+                requireOneSession(node, session);
             }
             require(before == 0 || before == index, node, "sees a session open at %d, and not at %d", index, before);
             return;

@@ -13,6 +13,7 @@ import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryDecoder;
+import io.balsa.codec.SessionTermsDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
@@ -185,6 +186,14 @@ public final class SentFrame {
     /** Whether it begins or ends the session of a client. */
     public static boolean changesSessions(EntryFrame entry) {
         return entry.type() == EntryType.SESSION;
+    }
+
+    /** The token of the request that an entry opens a session for; 0 for none. */
+    public static long openingTokenOf(EntryFrame entry) {
+        int at = SessionEntryDecoder.BLOCK_LENGTH + SessionTermsDecoder.BLOCK_LENGTH;
+        return changesSessions(entry) && entry.length() >= at + Long.BYTES
+                ? entry.buffer().getLong(entry.offset() + at, ByteOrder.LITTLE_ENDIAN)
+                : 0;
     }
 
     /** A command of a session. */

@@ -81,7 +81,7 @@ public final class ClientLoop implements Loop {
         this.framesPerTurn = settings.limits().framesPerTurn();
         Envelope envelope = new Envelope(new NodeIdentity(settings.clusterName(), settings.groupId(), 0), 0);
         addresses = new NodeAddresses(settings.addresses());
-        own = new OwnSession(pendingCalls);
+        own = new OwnSession(pendingCalls, session);
         sender = new Sender(pendingCalls, own, envelope, session, settings.limits());
         search = new LeaderSearch(addresses, transport instanceof SharedLinks shared ? shared : SharedLinks.NONE);
         greeting = new Greeting(envelope, session, messages, new SeenLog(settings.losses()));
