@@ -2,6 +2,7 @@ package io.balsa;
 
 import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
+import io.balsa.api.OutcomeTable;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.config.LimitsConfig;
@@ -20,6 +21,7 @@ import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.Libraries;
 import io.balsa.spi.ClientTransport;
+import io.balsa.spi.RestoredTerms;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -151,9 +153,30 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
      * @param lastTerm of that entry, or 0
      */
     public record LostResults(long seenIndex, long lastIndex, long lastTerm) {
-        /** Whether a result from before this notice comes after the entry that has survived. */
+        /** The term at {@link #seenIndex}. */
+        private static final OutcomeTable<Long> SEEN_TERMS = new OutcomeTable<>();
+
+        /** @hidden Internal, not part of the API. */
+        public static LostResults of(long seenIndex, long seenTerm, long lastIndex, long lastTerm) {
+            LostResults lost = new LostResults(seenIndex, lastIndex, lastTerm);
+            SEEN_TERMS.put(lost, seenTerm);
+            return lost;
+        }
+
+        /** As {@link #includes(Outcome.Position)}. */
         public boolean includes(Outcome.Applied result) {
-            return result.index() > lastIndex || result.term() > lastTerm;
+            return includes((Outcome.Position) result);
+        }
+
+        /**
+         * Whether this recovery has lost a result, such as an {@code Outcome.Applied} or a {@code TypedOutcome.Applied}. It is false for the
+         * results of the recovered cluster, although they reuse the lost indexes. Only the instance that the client has passed to the listener
+         * can tell those, and no copy of it.
+         */
+        public boolean includes(Outcome.Position result) {
+            Long seenTerm = SEEN_TERMS.get(this);
+            boolean isLater = seenTerm != null && RestoredTerms.isBetween(seenTerm, result.term());
+            return !isLater && (result.index() > lastIndex || result.term() > lastTerm);
         }
     }
 
@@ -274,7 +297,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
          */
         public Builder onLostResults(Consumer<LostResults> listener) {
             Objects.requireNonNull(listener);
-            losses = (seen, last, term) -> listener.accept(new LostResults(seen, last, term));
+            losses = (seen, seenTerm, last, lastTerm) -> listener.accept(LostResults.of(seen, seenTerm, last, lastTerm));
             return this;
         }
 

@@ -6,9 +6,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The outcome of a command or query: it was applied, it certainly was not and never will be, or that is unknown. The first two are never
- * guesses. Immutable and safe to keep.
+ * guesses, and only a recovery from a lost majority can revoke them. Immutable and safe to keep.
  */
 public sealed interface Outcome {
+    /** The place in the log of a result, of bytes or typed. A recovery reuses indexes, so only both numbers identify it. */
+    interface Position {
+        /** Of the command; for a query the last index that its answer reflects. */
+        long index();
+
+        /** Of the command; for a query the term in which it was answered. */
+        long term();
+    }
+
     /**
      * Committed by a majority and applied by the state machine that answered.
      *
@@ -16,7 +25,7 @@ public sealed interface Outcome {
      * @param term   of the command; for a query the term it was answered in
      * @param result what the state machine wrote
      */
-    record Applied(long index, long term, byte[] result) implements Outcome {
+    record Applied(long index, long term, byte[] result) implements Outcome, Position {
         /**
          * What the state machine wrote.
          *
@@ -56,7 +65,10 @@ public sealed interface Outcome {
         }
     }
 
-    /** Certainly not applied, now or later. Submitting again cannot apply it twice. */
+    /**
+     * Not applied, now or later, so submitting again cannot apply it twice. The exception is a recovery or the promotion of a standby site: it
+     * commits the whole log of a survivor, which may still hold an entry of the command that another leader had replaced.
+     */
     record NotAppended(Reason reason) implements Outcome {}
 
     /** May have been applied, or may still be. Submitting again may apply it twice; see {@link ReplicatedStateMachine#whatBecameOf}. */

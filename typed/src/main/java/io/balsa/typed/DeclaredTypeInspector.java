@@ -25,7 +25,7 @@ record DeclaredTypeInspector(
     @Override
     public @Nullable String printResult(byte[] result) {
         return print(() -> {
-            TypedOutcome<?> outcome = protocol.decodeResult(0, result);
+            TypedOutcome<?> outcome = protocol.decodeResult(0, 0, result);
             return outcome instanceof TypedOutcome.Rejected<?> rejected
                     ? "a rejection (" + rejected.message() + ")"
                     : outcome.result();

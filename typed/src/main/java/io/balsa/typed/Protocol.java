@@ -300,8 +300,8 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         return switch (outcome) {
             case Outcome.Applied applied
             when applied.isResultTooLong() ->
-                TypedOutcome.Applied.withoutResult(applied.index(), applied.resultLength());
-            case Outcome.Applied applied -> decodeResult(applied.index(), applied.result());
+                TypedOutcome.Applied.withoutResult(applied.index(), applied.term(), applied.resultLength());
+            case Outcome.Applied applied -> decodeResult(applied.index(), applied.term(), applied.result());
             case Outcome.NotAppended refused -> new TypedOutcome.NotAppended<>(refused.reason());
             case Outcome.Unknown unknown -> new TypedOutcome.Unknown<>(unknown);
         };
@@ -318,13 +318,13 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     }
 
     /** Reads a binary reply in place. */
-    TypedOutcome<R> decodeResult(long index, DirectBuffer result, int offset, int length, @Nullable Flyweights reused) {
+    TypedOutcome<R> decodeResult(long index, long term, DirectBuffer result, int offset, int length, @Nullable Flyweights reused) {
         if (!replies.isBinary(result, offset + 1, length - 1) || result.getByte(offset) != ACCEPTED) {
-            return decodeResult(index, DualCodec.copy(result, offset, length));
+            return decodeResult(index, term, DualCodec.copy(result, offset, length));
         }
         try {
-            return new TypedOutcome.Applied<>(
-                    index,
+            return TypedOutcome.Applied.of(
+                    index, term,
                     reused == null
                             ? replies.binary().decode(result, offset + 1, length - 1, Limits.STORED)
                             : replies.binary().decode(result, offset + 1, length - 1, Limits.STORED, reused));
@@ -333,7 +333,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         }
     }
 
-    TypedOutcome<R> decodeResult(long index, byte[] result) {
+    TypedOutcome<R> decodeResult(long index, long term, byte[] result) {
         if (result.length > 0 && result[0] == REJECTED) {
             String message = result.length > 1
                     ? new String(result, 1, result.length - 1, StandardCharsets.UTF_8)
@@ -351,7 +351,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
             throw undecodable(index, "the cluster does not run a TypedStateMachine", null);
         }
         try {
-            return new TypedOutcome.Applied<>(index, replies.decode(result, 1, result.length - 1));
+            return TypedOutcome.Applied.of(index, term, replies.decode(result, 1, result.length - 1));
         } catch (RuntimeException e) {
             throw undecodable(index, e.getMessage(), e);
         }

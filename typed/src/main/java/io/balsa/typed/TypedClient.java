@@ -8,6 +8,7 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.internal.client.EncodedCalls;
+import io.balsa.internal.client.TermHandler;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.binary.Flyweights;
 import java.time.Duration;
@@ -288,7 +289,7 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         }
     }
 
-    private final class Decoding implements OutcomeHandler {
+    private final class Decoding implements TermHandler {
         private final TypedHandler<R> handler;
         private final boolean isCommand;
 
@@ -298,10 +299,10 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         }
 
         @Override
-        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+        public void onApplied(long correlationId, long index, long term, DirectBuffer result, int offset, int length) {
             TypedOutcome<R> outcome;
             try {
-                outcome = protocol.decodeResult(index, result, offset, length, onLoop);
+                outcome = protocol.decodeResult(index, term, result, offset, length, onLoop);
             } catch (IllegalArgumentException e) {
                 handler.onUndecodable(correlationId, index, e);
                 return;
@@ -313,8 +314,8 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         }
 
         @Override
-        public void onResultTooLong(long correlationId, long index, long length) {
-            handler.onOutcome(correlationId, TypedOutcome.Applied.withoutResult(index, length));
+        public void onResultTooLong(long correlationId, long index, long term, long length) {
+            handler.onOutcome(correlationId, TypedOutcome.Applied.withoutResult(index, term, length));
         }
 
         @Override

@@ -4,6 +4,8 @@ import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeException;
 import io.balsa.api.Reason;
 import io.balsa.api.ResultNotice;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link Outcome} with a decoded result.
@@ -16,26 +18,79 @@ public sealed interface TypedOutcome<R> {
      *
      * @param index as {@link Outcome.Applied#index()}
      */
-    record Applied<R>(long index, R result) implements TypedOutcome<R> {
+    record Applied<R>(long index, R result) implements TypedOutcome<R>, Outcome.Position {
+        // A component for the term would break the patterns of released programs. So the field of the index also holds
+        // the term, behind the bits 10. If they do not fit, as after a recovery, the term costs a second object.
+        private static final int INDEX_BITS = 46;
+        private static final int TERM_BITS = 16;
+
         /** Stands in for the result, and never leaves this record. */
         private record TooLong(long bytes) {}
 
+        /** As {@link TooLong}. */
+        private record InTerm(long term, Object result) {}
+
         @SuppressWarnings("unchecked")
-        static <R> Applied<R> withoutResult(long index, long resultLength) {
-            return new Applied<>(index, (R) new TooLong(resultLength));
+        static <R> Applied<R> of(long index, long term, R result) {
+            return index >>> INDEX_BITS == 0 && term >>> TERM_BITS == 0
+                    ? new Applied<>(Long.MIN_VALUE | term << INDEX_BITS | index, result)
+                    : new Applied<>(index, (R) new InTerm(term, result));
+        }
+
+        @SuppressWarnings("unchecked")
+        static <R> Applied<R> withoutResult(long index, long term, long resultLength) {
+            return of(index, term, (R) new TooLong(resultLength));
+        }
+
+        private boolean isPacked() {
+            return index < Long.MIN_VALUE / 2;
+        }
+
+        private Object value() {
+            return result instanceof InTerm wrapped ? wrapped.result() : result;
         }
 
         @Override
-        public R result() {
-            if (result instanceof TooLong missing) {
-                throw ResultNotice.error(index, missing.bytes());
+        public long index() {
+            return isPacked() ? index & ((1L << INDEX_BITS) - 1) : index;
+        }
+
+        /** As {@link Outcome.Applied#term()}; 0 for an instance from the constructor. It takes no part in {@code equals}. */
+        @Override
+        public long term() {
+            if (result instanceof InTerm wrapped) {
+                return wrapped.term();
             }
-            return result;
+            return isPacked() ? (index - Long.MIN_VALUE) >>> INDEX_BITS : 0;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public R result() {
+            if (value() instanceof TooLong missing) {
+                throw ResultNotice.error(index(), missing.bytes());
+            }
+            return (R) value();
         }
 
         /** As {@link Outcome.Applied#isResultTooLong}. */
         public boolean isResultTooLong() {
-            return result instanceof TooLong;
+            return value() instanceof TooLong;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Applied<?> that && index() == that.index() && Objects.equals(value(), that.value());
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * Long.hashCode(index()) + Objects.hashCode(value());
+        }
+
+        @Override
+        public String toString() {
+            return "Applied[index=" + index() + ", result=" + value() + "]";
         }
     }
 

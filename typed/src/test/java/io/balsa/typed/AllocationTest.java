@@ -111,7 +111,7 @@ class AllocationTest {
         Flyweights reused = new Flyweights();
         long outcome = bytesPer(() -> kept = new TypedOutcome.Applied<>(1, false));
 
-        assertThat(bytesPer(() -> kept = PROTOCOL.decodeResult(1, result, 0, result.capacity(), reused)))
+        assertThat(bytesPer(() -> kept = PROTOCOL.decodeResult(1, 1, result, 0, result.capacity(), reused)))
                 .isLessThanOrEqualTo(outcome);
         assertThat(kept).isEqualTo(new TypedOutcome.Applied<>(1, true));
     }

@@ -80,7 +80,13 @@ final class OutcomeDelivery {
         result.wrap(results, offset, length);
         try {
             long missingLength = ResultNotice.lengthIn(index, result, 0, length);
-            if (missingLength == ResultNotice.NONE) {
+            if (caller instanceof TermHandler handler) {
+                if (missingLength == ResultNotice.NONE) {
+                    handler.onApplied(correlationId, index, term, result, 0, length);
+                } else {
+                    handler.onResultTooLong(correlationId, index, term, missingLength);
+                }
+            } else if (missingLength == ResultNotice.NONE) {
                 ((OutcomeHandler) caller).onApplied(correlationId, index, result, 0, length);
             } else {
                 ((OutcomeHandler) caller).onResultTooLong(correlationId, index, missingLength);

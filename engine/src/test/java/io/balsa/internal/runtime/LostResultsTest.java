@@ -10,13 +10,16 @@ import io.balsa.api.Reason;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Heard;
 import io.balsa.internal.client.SessionCalls.Name;
+import io.balsa.internal.client.TermHandler;
 import io.balsa.internal.runtime.SessionCluster.Remote;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +99,34 @@ class LostResultsTest {
         RaftClient.LostResults notice = client.losses.getFirst();
         assertThat(lost).allMatch(result -> notice.includes((Outcome.Applied) result));
         assertThat(later).noneMatch(result -> notice.includes((Outcome.Applied) result));
+    }
+
+    /** As the callbacks of a typed client do. */
+    @Test
+    void aHandlerCanGetTheTermOfItsResult() {
+        Remote client = cluster.client();
+        List<Long> terms = new ArrayList<>();
+        TermHandler handler = new TermHandler() {
+            @Override
+            public void onApplied(long id, long index, long term, DirectBuffer result, int offset, int length) {
+                terms.add(term);
+            }
+
+            @Override
+            public void onResultTooLong(long id, long index, long term, long length) {}
+
+            @Override
+            public void onNotAppended(long id, Reason reason) {}
+
+            @Override
+            public void onUnknown(long id, Reason reason) {}
+        };
+
+        client.calls.call(
+                CallForms.SUBMIT, new UnsafeBuffer(Adder.add(1)), 0, Long.BYTES, SessionCluster.TIMEOUT_NS, 0, handler);
+
+        var next = (Outcome.Applied) client.submit(Adder.add(1));
+        assertThat(terms).containsExactly(next.term());
     }
 
     @Test

@@ -62,7 +62,7 @@ final class SessionCluster {
                     kept,
                     readsFromFollowers,
                     false,
-                    (seen, last, term) -> losses.add(new RaftClient.LostResults(seen, last, term)));
+                    (seen, seenTerm, last, lastTerm) -> losses.add(RaftClient.LostResults.of(seen, seenTerm, last, lastTerm)));
             pending = new PendingCalls(settings.limits(), nodes.clock::nowNs, ++processes, CallEvents.logged());
             loop = new ClientLoop(
                     settings,

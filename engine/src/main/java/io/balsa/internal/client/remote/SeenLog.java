@@ -18,7 +18,7 @@ public final class SeenLog {
     /** Receives the values of a {@code RaftClient.LostResults}. */
     @FunctionalInterface
     public interface Listener {
-        void onLost(long seenIndex, long lastIndex, long lastTerm);
+        void onLost(long seenIndex, long seenTerm, long lastIndex, long lastTerm);
     }
 
     SeenLog(@Nullable Listener listener) {
@@ -73,7 +73,7 @@ public final class SeenLog {
                         + lost);
         try {
             if (listener != null) {
-                listener.onLost(index, lastIndex, lastTerm);
+                listener.onLost(index, term, lastIndex, lastTerm);
             }
         } catch (RuntimeException | AssertionError e) {
             LOG.log(System.Logger.Level.WARNING, "the listener for lost results has failed", e);
