@@ -53,6 +53,14 @@ groups:
           summary: "a promotion of the learner {{ $labels.instance }} could lose the commands of the last {{ $value }} seconds"
           action: "balsa status --config FILE shows the entries that it lacks, and whether it has a leader. See docs/standby.md."
 
+      - alert: BalsaStandbyAppliesSlowly
+        expr: balsa_standby_apply_lag_seconds > 30
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "the state machine of the learner {{ $labels.instance }} is {{ $value }} seconds behind its log, so it would not serve soon after a promotion"
+          action: "Give it the processors and memory of a voter: balsa doctor --config FILE on its machine. See docs/standby.md."
+
       - alert: BalsaLeadersChange
         # A node that starts again forgets how often it led, and remembers the term.
         expr: changes(max by (job) (balsa_term)[10m:]) > 3

@@ -40,6 +40,21 @@ tests:
           summary: "a promotion of the learner e could lose the commands of the last 120 seconds",
           action: "balsa status --config FILE shows the entries that it lacks, and whether it has a leader. See docs/standby.md." } } ]
 
+  - name: two learners store at once, and one of them applies slowly
+    interval: 5s
+    input_series:
+      - { series: 'balsa_standby_lag_seconds{job="balsa", instance="e"}', values: "0.4x40" }
+      - { series: 'balsa_standby_apply_lag_seconds{job="balsa", instance="d"}', values: "0.2x40" }
+      - { series: 'balsa_standby_apply_lag_seconds{job="balsa", instance="e"}', values: "180x40" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: BalsaStandbyLags }
+      - { eval_time: 30s, alertname: BalsaStandbyAppliesSlowly }
+      - eval_time: 2m
+        alertname: BalsaStandbyAppliesSlowly
+        exp_alerts: [ { exp_labels: { job: balsa, instance: e, severity: warning }, exp_annotations: {
+          summary: "the state machine of the learner e is 180 seconds behind its log, so it would not serve soon after a promotion",
+          action: "Give it the processors and memory of a voter: balsa doctor --config FILE on its machine. See docs/standby.md." } } ]
+
   - name: nodes answer, and none leads
     interval: 5s
     input_series:

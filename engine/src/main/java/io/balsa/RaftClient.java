@@ -297,7 +297,8 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
          */
         public Builder onLostResults(Consumer<LostResults> listener) {
             Objects.requireNonNull(listener);
-            losses = (seen, seenTerm, last, lastTerm) -> listener.accept(LostResults.of(seen, seenTerm, last, lastTerm));
+            losses =
+                    (seen, seenTerm, last, lastTerm) -> listener.accept(LostResults.of(seen, seenTerm, last, lastTerm));
             return this;
         }
 

@@ -318,13 +318,15 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     }
 
     /** Reads a binary reply in place. */
-    TypedOutcome<R> decodeResult(long index, long term, DirectBuffer result, int offset, int length, @Nullable Flyweights reused) {
+    TypedOutcome<R> decodeResult(
+            long index, long term, DirectBuffer result, int offset, int length, @Nullable Flyweights reused) {
         if (!replies.isBinary(result, offset + 1, length - 1) || result.getByte(offset) != ACCEPTED) {
             return decodeResult(index, term, DualCodec.copy(result, offset, length));
         }
         try {
             return TypedOutcome.Applied.of(
-                    index, term,
+                    index,
+                    term,
                     reused == null
                             ? replies.binary().decode(result, offset + 1, length - 1, Limits.STORED)
                             : replies.binary().decode(result, offset + 1, length - 1, Limits.STORED, reused));

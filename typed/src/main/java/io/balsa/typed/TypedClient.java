@@ -4,7 +4,6 @@ import io.balsa.api.CommandId;
 import io.balsa.api.CommandStream;
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
-import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.internal.client.EncodedCalls;

@@ -45,7 +45,9 @@ public abstract class TypedReplayListener<C, R> implements Replay.Listener {
 
     @Override
     public final void onResult(Command entry, DirectBuffer result) {
-        onOutcome(protocol.decodeResult(entry.index(), entry.term(), DualCodec.copy(result, 0, result.capacity())), entry);
+        onOutcome(
+                protocol.decodeResult(entry.index(), entry.term(), DualCodec.copy(result, 0, result.capacity())),
+                entry);
     }
 
     @Override

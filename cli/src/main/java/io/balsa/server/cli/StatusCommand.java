@@ -13,7 +13,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -100,17 +99,9 @@ final class StatusCommand implements Callable<Integer> {
         if (learners.isEmpty()) {
             return "";
         }
-        Table table = new Table("learner", "last index", "a promotion would lose");
+        Table table = new Table("learner", "last index", "a promotion would lose", "to apply before it serves");
         for (LearnerReport learner : learners) {
-            String loss = learner.lastIndex() == 0
-                    ? "everything"
-                    : String.format(
-                            Locale.ROOT,
-                            "%d known entries, %s the last %.3f s",
-                            learner.lagEntries(),
-                            learner.isEstimate() ? "about" : "at most",
-                            learner.lagMs() / 1e3);
-            table.row(learner.id(), known(learner.lastIndex()), learner.lagMs() < 0 ? "-" : loss);
+            table.row(learner.id(), known(learner.lastIndex()), learner.describeLoss(), learner.describeBacklog());
         }
         return "\n" + table;
     }

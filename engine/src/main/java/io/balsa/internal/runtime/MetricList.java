@@ -178,6 +178,12 @@ final class MetricList {
                     "This learner has every command that was committed longer ago.",
                     NO_TAGS,
                     lag.ms() / MS_PER_SECOND);
+            gauge(
+                    "balsa.standby.apply.lag",
+                    "seconds",
+                    "How long the oldest entry that this learner has stored has waited for its state machine.",
+                    NO_TAGS,
+                    lag.applyMs() / MS_PER_SECOND);
         }
     }
 

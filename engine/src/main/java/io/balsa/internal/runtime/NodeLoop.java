@@ -249,7 +249,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     /** From now on this node measures its lag while it is a learner. Before the first turn. */
     public StandbyLag measureStandbyLag() {
-        StandbyLag lag = new StandbyLag(parts.context);
+        StandbyLag lag = new StandbyLag(parts.context, parts.applier);
         parts.router.status.standby = lag;
         return lag;
     }

@@ -22,6 +22,8 @@ public final class StandbyLag {
     private final ReadIndexRequestEncoder request = new ReadIndexRequestEncoder();
     private final LoopContext context;
     private final Raft raft;
+    private final Applier applier;
+    private final ApplyLag applyLag = new ApplyLag();
 
     // Times are positive, and count from the origin. A request carries its time as a negative id, which no read has.
     private boolean hasAsked;
@@ -32,21 +34,29 @@ public final class StandbyLag {
     private long highestIndex;
 
     /**
-     * Both numbers are 0 on a voter.
+     * All numbers are 0 on a voter.
      *
      * @param entries that this node knows to be committed, and has not stored as such
      * @param ms it has stored every command that was committed longer ago
      * @param isEstimate whether {@code ms} is only the age of its last entry by the wall clock, and no bound
+     * @param unappliedEntries committed entries that it has stored, and must apply before it could serve
+     * @param applyMs how long the oldest of them has waited
      */
-    public record Reading(boolean isLearner, long entries, long ms, boolean isEstimate) {}
+    public record Reading(
+            boolean isLearner, long entries, long ms, boolean isEstimate, long unappliedEntries, long applyMs) {}
 
-    StandbyLag(LoopContext context) {
+    StandbyLag(LoopContext context, Applier applier) {
+        this.applier = applier;
         this.context = context;
         this.raft = context.raft();
     }
 
     /** A few times a second. A request or a reply that is lost is made up for by the next. */
     void poll() {
+        if (isLearner()) {
+            applyLag.sample(
+                    storedIndex(), applier.appliedIndex(), context.clock().nowNs());
+        }
         if (!isLearner() || raft.leaderId() == 0 || context.isLeader()) {
             return;
         }
@@ -90,7 +100,7 @@ public final class StandbyLag {
     /** Until a leader has answered this process, only the time of the last entry is known. */
     public Reading read() {
         if (!isLearner()) {
-            return new Reading(false, 0, 0, false);
+            return new Reading(false, 0, 0, false, 0, 0);
         }
         confirm();
         long ns = completeAtNs == NONE
@@ -98,7 +108,12 @@ public final class StandbyLag {
                 : nowNs() - completeAtNs;
         long ms = Math.ceilDiv(ns + context.clock().elapsedNs(), NS_PER_MS);
         return new Reading(
-                true, Math.max(highestIndex, raft.knownCommitIndex()) - storedIndex(), ms, completeAtNs == NONE);
+                true,
+                Math.max(highestIndex, raft.knownCommitIndex()) - storedIndex(),
+                ms,
+                completeAtNs == NONE,
+                Math.max(0, storedIndex() - applier.appliedIndex()),
+                applyLag.ns(applier.appliedIndex(), context.clock().nowNs()) / NS_PER_MS);
     }
 
     private boolean isLearner() {

@@ -86,6 +86,8 @@ public final class StatusValues {
             values.put("standby_lag_entries", lag.entries());
             values.put("standby_lag_ms", lag.ms());
             values.put("standby_lag_estimated", lag.isEstimate() ? "yes" : "no");
+            values.put("standby_unapplied_entries", lag.unappliedEntries());
+            values.put("standby_apply_lag_ms", lag.applyMs());
         }
     }
 

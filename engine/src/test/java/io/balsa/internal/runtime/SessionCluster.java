@@ -62,7 +62,8 @@ final class SessionCluster {
                     kept,
                     readsFromFollowers,
                     false,
-                    (seen, seenTerm, last, lastTerm) -> losses.add(RaftClient.LostResults.of(seen, seenTerm, last, lastTerm)));
+                    (seen, seenTerm, last, lastTerm) ->
+                            losses.add(RaftClient.LostResults.of(seen, seenTerm, last, lastTerm)));
             pending = new PendingCalls(settings.limits(), nodes.clock::nowNs, ++processes, CallEvents.logged());
             loop = new ClientLoop(
                     settings,

@@ -121,7 +121,7 @@ class NewLearnerTest {
         try (RunningNode node = RunningNode.start(stopped.config())) {
             Awaitility.await()
                     .untilAsserted(() -> assertThat(run("status", "--config", file(2).toString()))
-                            .contains("0 of 1 voters answer", hasEntry ? "known entries, about the last" : "everything")
+                            .contains("0 of 1 voters answer", hasEntry ? "about the last" : "everything")
                             .containsPattern("2 +learner"));
         }
     }

@@ -199,7 +199,7 @@ class StandbyProcessesTest {
         sites.isCut = false;
         assertThat(run(1, page.remove()))
                 .contains("0 of 3 voters answer")
-                .containsPattern("known entries, at most the last \\d");
+                .containsPattern("\\d  +at most the last \\d");
         long askedNs = System.nanoTime();
         return new Shown(entries, countedNs, askedNs - (long) (metric(4, "balsa_standby_lag_seconds", "") * 1e9));
     }
