@@ -363,6 +363,7 @@
         <field name="electionTimeoutNs" id="11" type="int64" description="As configured: how long followers bear with a silent leader"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
         <field name="maxBatchLength" id="12" type="int32" sinceVersion="6" description="As in AppendEntries; 0 from a node that does not lead"/>
+        <field name="firstTerm" id="13" type="int64" sinceVersion="17" description="Of the sender's history, if a recovery began that; else 0"/>
         <group name="member" id="6" dimensionType="groupSizeEncoding">
             <field name="id" id="7" type="int32"/>
             <field name="priority" id="8" type="int32"/>
@@ -444,7 +445,13 @@
         <field name="term" id="2" type="int64" description="Of that entry"/>
         <field name="committed" id="3" type="BooleanType"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
+        <field name="recovery" id="5" type="int64" sinceVersion="17" description="Name of the recovery that began the sender's history; 0: it knows of none"/>
+        <field name="firstTerm" id="6" type="int64" sinceVersion="17" description="Of that history"/>
         <data name="configuration" id="4" type="varDataEncoding" description="Template `configuration`"/>
+    </sbe:message>
+
+    <sbe:message name="HistoryNotice" id="105" sinceVersion="17" description="The history of a recovered node, or of one that it has stopped: heard from strangers too (Rule 84)">
+        <data name="content" id="1" type="varDataEncoding" description="io.balsa.internal.membership.Announcement: lines name=value in UTF-8, and their checksum"/>
     </sbe:message>
 
     <sbe:message name="CampaignNow" id="17" description="TimeoutNow (dissertation 3.10): the leader hands over to the receiver">

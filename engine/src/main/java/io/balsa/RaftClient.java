@@ -17,11 +17,11 @@ import io.balsa.internal.client.remote.Client;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.client.remote.SeenLog;
+import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.Libraries;
 import io.balsa.spi.ClientTransport;
-import io.balsa.spi.RestoredTerms;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -175,7 +175,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
          */
         public boolean includes(Outcome.Position result) {
             Long seenTerm = SEEN_TERMS.get(this);
-            boolean isLater = seenTerm != null && RestoredTerms.isBetween(seenTerm, result.term());
+            boolean isLater = seenTerm != null && Timeline.compareLive(result.term(), seenTerm) == Timeline.Order.NEWER;
             return !isLater && (result.index() > lastIndex || result.term() > lastTerm);
         }
     }

@@ -138,7 +138,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                         in.durationNs("learner-start-limit", 10 * MS, DAY),
                         in.durationNs("slow-disk-transfer-delay", 0, 10 * MINUTE),
                         in.durationNs("bootstrap-wait", 0, YEAR),
-                        in.durationNs("upgrade-wait", 0, DAY)),
+                        in.durationNs("upgrade-wait", 0, DAY),
+                        in.durationNs("lost-member-contact", 0, YEAR)),
                 in.durationNs("lease-clock-drift", 0, 500 * MS),
                 in.durationNs("max-clock-skew", 0, DAY),
                 in.durationNs("max-apply-lag", 10 * MS, DAY));

@@ -83,7 +83,8 @@ public record RaftConfig(
                 .require(changes.learnerStartNs() > 0, "must be positive", "learner-start-limit")
                 .require(changes.slowDiskNs() >= 0, "must not be negative", "slow-disk-transfer-delay")
                 .require(changes.bootstrapWaitNs() >= 0, "must not be negative", "bootstrap-wait")
-                .require(changes.upgradeWaitNs() >= 0, "must not be negative", "upgrade-wait");
+                .require(changes.upgradeWaitNs() >= 0, "must not be negative", "upgrade-wait")
+                .require(changes.lostMemberContactNs() >= 0, "must not be negative", "lost-member-contact");
     }
 
     /** With the default limit of the apply lag. */
@@ -212,6 +213,7 @@ public record RaftConfig(
      * @param slowDiskNs a leader transfers leadership if its disk takes this long for a write that the others have committed; 0 for never
      * @param bootstrapWaitNs how long an empty node waits for all initial members before it bootstraps a cluster with a majority of them
      * @param upgradeWaitNs how long a new version or schema waits for a member that is down and has not announced it
+     * @param lostMemberContactNs how long after a recovery the members that it gave up are contacted, in order to stop them
      */
     public record Changes(
             long learnerTimeoutNs,
@@ -220,13 +222,35 @@ public record RaftConfig(
             long learnerStartNs,
             long slowDiskNs,
             long bootstrapWaitNs,
-            long upgradeWaitNs) {
+            long upgradeWaitNs,
+            long lostMemberContactNs) {
+        private static final long LOST_MEMBER_CONTACT_NS = 30 * 86_400_000L * MS;
         private static final long BOOTSTRAP_WAIT_NS = 5_000 * MS;
         private static final long UPGRADE_WAIT_NS = 60_000 * MS;
 
         /** The defaults of {@code reference.conf}. */
         public static final Changes USUAL =
                 new Changes(1_800_000 * MS, 10_000 * MS, 10_000 * MS, 30_000 * MS, 500 * MS);
+
+        /** With the default time for which lost members are contacted. */
+        public Changes(
+                long learnerTimeoutNs,
+                long learnerSilenceNs,
+                long priorityDelayNs,
+                long learnerStartNs,
+                long slowDiskNs,
+                long bootstrapWaitNs,
+                long upgradeWaitNs) {
+            this(
+                    learnerTimeoutNs,
+                    learnerSilenceNs,
+                    priorityDelayNs,
+                    learnerStartNs,
+                    slowDiskNs,
+                    bootstrapWaitNs,
+                    upgradeWaitNs,
+                    LOST_MEMBER_CONTACT_NS);
+        }
 
         /** With the default upgrade wait. */
         public Changes(
@@ -265,7 +289,8 @@ public record RaftConfig(
                     learnerStartNs,
                     slowDiskNs,
                     value,
-                    upgradeWaitNs);
+                    upgradeWaitNs,
+                    lostMemberContactNs);
         }
 
         /** A copy with another upgrade wait. */
@@ -277,7 +302,8 @@ public record RaftConfig(
                     learnerStartNs,
                     slowDiskNs,
                     bootstrapWaitNs,
-                    value);
+                    value,
+                    lostMemberContactNs);
         }
 
         /** With {@code learnerStartNs} equal to {@code learnerSilenceNs}, and no leadership transfer because of a slow disk. */

@@ -5,14 +5,16 @@ import io.balsa.api.Membership;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.IntroductionDecoder;
 import io.balsa.config.Address;
+import io.balsa.internal.membership.Ancestry;
 import io.balsa.internal.membership.Configurations;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.Quorum;
+import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.wire.MessageCheck;
-import io.balsa.spi.RestoredTerms;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +85,11 @@ final class Contacts {
     void onConfiguration() {
         if (state.configurations.index() != configuredAt) {
             configuredAt = state.configurations.index();
-            leavers = state.configurations.leavers();
+            // Those that a recovery gave up have nothing to hand over, and an answer would give them this history's
+            // term.
+            leavers = state.configurations.leavers().stream()
+                    .filter(leaver -> !state.history.ancestry().hasLost(leaver))
+                    .toList();
             leavingSinceNs = state.nowNs();
         }
     }
@@ -93,7 +99,23 @@ final class Contacts {
         List<Member> others = heardBeyondMembers();
         former.forEach(one -> others.add(one.member()));
         Membership members = with(others);
-        return settled == null ? members : members.withDetailsOf(settled.membership());
+        return withoutAvoided(settled == null ? members : members.withDetailsOf(settled.membership()));
+    }
+
+    /** Rule 85. The original's configurations are in force again while a node replays the log up to the recovery. */
+    private Membership withoutAvoided(Membership members) {
+        Ancestry ancestry = state.history.ancestry();
+        if (members.all().stream().noneMatch(ancestry::avoids)) {
+            return members;
+        }
+        boolean isReplaying =
+                state.configurations.index() <= ancestry.forks().getLast().lastIndex();
+        UnaryOperator<List<Member>> kept = part -> part.stream()
+                .filter(one -> !ancestry.avoids(one)
+                        || (!isReplaying && state.membership().find(one.id()) != null))
+                .toList();
+        return new Membership(
+                kept.apply(members.voters()), kept.apply(members.outgoing()), kept.apply(members.learners()));
     }
 
     private Membership with(List<Member> others) {
@@ -140,6 +162,10 @@ final class Contacts {
     /** Whether this node speaks to a node in order to tell it that it is no member. */
     boolean isDismissing() {
         return !former.isEmpty();
+    }
+
+    boolean isDismissing(int id) {
+        return former.stream().anyMatch(one -> one.member().id() == id);
     }
 
     /** Whether nobody leads for so long that the others may not know this node any more. */
@@ -197,7 +223,7 @@ final class Contacts {
         }
         boolean isCommitted = message.committedRaw() == BooleanType.TRUE.value();
         // A removed member is still answered, so that it learns of its removal, but not believed.
-        if (!state.isShutOut(from) && !isOfLostCluster(from, message.index(), message.term())) {
+        if (!state.isShutOut(from) && !isOfOtherHistory(from, message)) {
             state.bootstrap.onIntroduction(from, membership);
             onTold(message.index(), message.term(), isCommitted, membership);
         }
@@ -205,11 +231,34 @@ final class Contacts {
         return true;
     }
 
-    /** Rule 83: terms never fall along a log, so a later index with a term from before a recovery is of the members that were given up. */
-    private boolean isOfLostCluster(int from, long index, long term) {
+    /** Rule 83: the indexes of another history say nothing about this one. Only a notice can stop this node for it (Rule 84). */
+    private boolean isOfOtherHistory(int from, IntroductionDecoder message) {
+        long own = state.history.ancestry().name();
+        long theirs = Math.max(0, message.recovery());
+        if (own != 0 && theirs != 0) {
+            return own != theirs;
+        }
+        return isOfOlderHistory(from, message.index(), message.term()) || isOfNewerHistory(theirs != 0, message);
+    }
+
+    /**
+     * An earlier release names no recovery, which may be a rehearsal. It is believed only by a node that serves nothing, so that a lost member
+     * still ends. A group on a host leaves all this to the catalogue.
+     */
+    private boolean isOfNewerHistory(boolean isNamed, IntroductionDecoder message) {
+        if (state.log.lastIndex() == 0 || state.mayLeave != null) {
+            return false;
+        }
+        boolean isNewer = Timeline.compareLive(message.term(), state.term()) == Timeline.Order.NEWER;
+        return (isNamed && state.term() < message.firstTerm()) || (isNewer && !isLongWithoutLeader());
+    }
+
+    /** Terms never fall along a log, so a later index with a term from before a recovery is of the members that were given up. */
+    private boolean isOfOlderHistory(int from, long index, long term) {
         long present = state.configurations.index();
         long ownTerm = state.log.termAt(Math.clamp(present, state.log.firstIndex() - 1, state.log.lastIndex()));
-        return state.membership().find(from) == null && index > present && RestoredTerms.isBetween(term, ownTerm);
+        boolean isOlder = Timeline.compareLive(term, ownTerm) == Timeline.Order.OLDER;
+        return state.membership().find(from) == null && index > present && isOlder;
     }
 
     /** Answers a node that takes itself for a member by an older configuration than the committed one, or by its file alone. */

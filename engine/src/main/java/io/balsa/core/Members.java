@@ -2,6 +2,7 @@ package io.balsa.core;
 
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.RoleName;
@@ -14,6 +15,7 @@ import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.MessageCheck;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Plausible;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
@@ -331,6 +333,19 @@ public final class Members implements RaftView.Configuration {
     /** A frame of another node passed the check of histories, and told that one. */
     public void onHistory(int id, long history) {
         state.bootstrap.onHistory(id, history);
+    }
+
+    /** Keeps links to these nodes of another history, in place of those that were named before. They are not listened to. */
+    public void reachAlso(List<Member> outsiders) {
+        if (!outsiders.equals(state.outsiders)) {
+            state.outsiders = outsiders;
+            state.connect();
+        }
+    }
+
+    /** Whether that node has been heard lately although it is no member, and is told so. */
+    public boolean isDismissing(int id) {
+        return state.contacts.isDismissing(id);
     }
 
     /** A frame came from a node that is no member. */

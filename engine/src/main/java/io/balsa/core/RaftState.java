@@ -108,6 +108,9 @@ final class RaftState {
     /** See {@link Members#skipOutagesWhile}. */
     BooleanSupplier sessionsFollowTime = () -> false;
 
+    /** See {@link Members#reachAlso}. */
+    List<Member> outsiders = List.of();
+
     private int priority;
     /** Whether a voter that could succeed the leader has a lower priority. */
     private boolean hasPrecedence;
@@ -384,7 +387,7 @@ final class RaftState {
 
     /** Links lead to members, and to those beyond them who are spoken to for a while. */
     void connect() {
-        setup.transport().connect(contacts.reached());
+        setup.transport().connect(contacts.reached(), outsiders);
         observer.onContacts(contacts.heard(), contacts.reached());
     }
 

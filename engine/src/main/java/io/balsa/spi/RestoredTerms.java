@@ -37,11 +37,6 @@ public final class RestoredTerms {
         return later - earlier >= LEAST_AHEAD;
     }
 
-    /** Whether elections explain the difference between two terms, in either order. */
-    public static boolean areOfOneCluster(long one, long other) {
-        return Math.abs(one - other) <= MOST_MISSED;
-    }
-
     /** Whether a node in that term belongs to another cluster than the one which was in the term {@code known}; 0: none is known. */
     public static boolean isBetween(long known, long term) {
         return known > 0 && term - known > MOST_MISSED;

@@ -1,8 +1,11 @@
 package io.balsa.spi;
 
 import io.balsa.api.Identity;
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.NodeStatus;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,22 @@ import org.jspecify.annotations.Nullable;
 public interface Transport extends Arrivals, AutoCloseable {
     /** Sets the links that should exist: one to every other member. Called at start and when a membership takes effect. */
     void connect(Membership membership);
+
+    /**
+     * As {@link #connect(Membership)}, with further links to nodes that are no members. They only get notices, and are probably down.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void connect(Membership membership, List<Member> outsiders) {
+        List<Member> learners = new ArrayList<>(membership.learners());
+        for (Member outsider : outsiders) {
+            if (membership.find(outsider.id()) == null
+                    && learners.stream().noneMatch(one -> one.id() == outsider.id())) {
+                learners.add(outsider);
+            }
+        }
+        connect(new Membership(membership.voters(), membership.outgoing(), learners));
+    }
 
     /**
      * Delivers received frames.

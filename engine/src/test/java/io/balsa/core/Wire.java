@@ -165,6 +165,8 @@ final class Wire {
                 .wrap(frame, BODY)
                 .index(introduction.index())
                 .term(introduction.term())
+                .recovery(0)
+                .firstTerm(0)
                 .committed(introduction.committed() ? BooleanType.TRUE : BooleanType.FALSE)
                 .putConfiguration(configuration, 0, configuration.length)
                 .encodedLength();

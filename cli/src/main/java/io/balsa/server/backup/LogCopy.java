@@ -9,9 +9,9 @@ import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.Timeline;
 import io.balsa.journal.backup.GroupWriter;
 import io.balsa.spi.EntryFrame;
-import io.balsa.spi.RestoredTerms;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
@@ -281,7 +281,8 @@ final class LogCopy implements AutoCloseable {
     static boolean mayFollow(Checkpoint next, SnapshotHead head) {
         return head.term() >= next.term()
                 && head.clusterTimeMs() >= next.timeMs()
-                && !RestoredTerms.isJump(next.term(), head.term());
+                && Timeline.of(next.history(), next.term()).compare(Timeline.of(next.history(), head.term()))
+                        == Timeline.Order.SAME;
     }
 
     private void crossGap(GroupWriter.Copy copy, long history) throws IOException {

@@ -181,6 +181,15 @@ final class HostBackups {
         return notes != null && DivergenceMonitor.isFenceNote(notes.note(groupId, note));
     }
 
+    /** A note of a group on a stopped host. */
+    static byte @Nullable [] noteOf(Path directory, int groupId, String note) {
+        GroupNotes notes = notesIn(directory);
+        if (notes == null) {
+            throw new UserError(directory + " has no readable copy of its groups' notes; run balsa journal verify");
+        }
+        return notes.note(groupId, note);
+    }
+
     /** Until the directory is whole the host does not start. */
     static int write(HostRestore restore, StoppedNode host) throws IOException {
         ChronicleJournal.check(host.config());

@@ -75,7 +75,7 @@ final class LogRestore implements AutoCloseable {
         return sources.stream().allMatch(LogSource::isOfHosts);
     }
 
-    void restoreNode(StoppedNode node, Target target) throws IOException {
+    void restoreNode(StoppedNode node, Target target, DrillOptions drill) throws IOException {
         Path directory = paths.getFirst();
         if (hasNote(directory, DivergenceMonitor.NOTE)) {
             throw diverged(directory);
@@ -91,11 +91,13 @@ final class LogRestore implements AutoCloseable {
         }
         RestorePoint point = RestorePoint.of(source, target, this::warn);
         requireCommitted(point);
+        drill.check(node, point.head());
         BalsaConfig config = node.config();
         try (NewDirectory made = NewDirectory.begin(node.directory())) {
             try (Journal journal = node.openIn(made.path())) {
                 new KeptLog(point, journal, config.cluster().initialMembers())
                         .write(0, config.limits().maxCommandLength(), SystemEpochClock.INSTANCE);
+                drill.applyTo(journal);
             }
             made.finish();
         }

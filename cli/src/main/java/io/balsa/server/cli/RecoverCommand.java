@@ -1,18 +1,17 @@
 package io.balsa.server.cli;
 
-import io.balsa.api.Member;
-import io.balsa.api.Membership;
 import io.balsa.config.ClusterConfig;
+import io.balsa.internal.membership.Intent;
 import io.balsa.internal.membership.OfflineLog;
 import io.balsa.internal.membership.SurvivingLog;
 import io.balsa.internal.membership.Survivor;
 import io.balsa.internal.membership.Survivors;
+import io.balsa.internal.membership.Timeline;
 import io.balsa.journal.JournalDump;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.server.console.StillBusy;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
-import io.balsa.spi.RestoredTerms;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -38,8 +37,8 @@ import picocli.CommandLine.Spec;
             "Makes a stopped node or host a cluster of its own, after a majority was lost for good.",
             "Without --yes it changes nothing, and shows how far the node's log reaches.",
             "Several survivors can recover together: each prints a token, and each is given all tokens",
-            "with --survivors. What only the lost nodes had is lost. They must never run again from",
-            "their old data."
+            "with --survivors. What only the lost nodes had is lost. It refuses while the cluster still",
+            "serves. Lost nodes that run again stop once the recovered cluster reaches them."
         },
         mixinStandardHelpOptions = true)
 final class RecoverCommand implements Callable<Integer> {
@@ -86,7 +85,21 @@ final class RecoverCommand implements Callable<Integer> {
                             + " for hosts.")
     private boolean isStandby;
 
-    @Option(names = "--force", description = "With --standby: does not check whether a voter answers.")
+    @Option(
+            names = "--drill",
+            description = "Rehearses on a copy: makes a cluster that never contacts the original, and that the"
+                    + " original's clients refuse.")
+    private boolean isDrill;
+
+    @Option(
+            names = "--resume",
+            description = "Recovers nothing, but lets a node or host start again that another's recovery has stopped.")
+    private boolean resumes;
+
+    @Option(
+            names = "--force",
+            description = "Does not ask the other members, and stops them even if they serve. With --drill: allows an"
+                    + " address of the original. With --resume: ignores that recovery from now on.")
     private boolean isForced;
 
     @Mixin
@@ -101,8 +114,8 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private void checkOptions(boolean isHost) {
-        if (!isStandby && (isForced || tls.isGiven())) {
-            throw new UserError("--force and the TLS options need --standby");
+        if (resumes && (isStandby || isDrill || salvages || reportFile != null || copyTo != null || !words.isEmpty())) {
+            throw new UserError("--resume is a step of its own, and takes only --yes and --force");
         }
         if (isStandby && isHost) {
             throw new UserError(
@@ -121,6 +134,10 @@ final class RecoverCommand implements Callable<Integer> {
     private int run(StoppedNode node, boolean isHost) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         try {
+            if (resumes) {
+                new Resumption(node, isHost).run(isMeant, isForced, out);
+                return ExitCode.OK;
+            }
             if (isHost) {
                 return recoverHost(node);
             }
@@ -156,9 +173,27 @@ final class RecoverCommand implements Callable<Integer> {
         if (reportFile != null) {
             host.writeReport(reportFile);
         } else {
-            host.recover(words.stream().map(Path::of).toList(), isMeant, copyTo);
+            host.recover(
+                    words.stream().map(Path::of).toList(), isMeant, copyTo, (log, hosts) -> intentOf(node, log, hosts));
         }
         return ExitCode.OK;
+    }
+
+    /** Before anything is changed. */
+    private Intent intentOf(StoppedNode node, SurvivingLog log, Survivors survivors) {
+        PrintWriter out = spec.commandLine().getOut();
+        FormerCluster former =
+                new FormerCluster(node.config(), log, survivors, text -> out.println("warning: " + text));
+        if (isDrill) {
+            return former.ofDrill(isForced);
+        }
+        if (isForced) {
+            return Intent.REPLACE;
+        }
+        try (StillBusy busy = busy("asking the other members")) {
+            // A promotion has asked the voters already.
+            return isStandby ? former.ofSilentCluster() : former.ask(tls);
+        }
     }
 
     private boolean isWhole(StoppedNode node, PrintWriter out) {
@@ -180,7 +215,7 @@ final class RecoverCommand implements Callable<Integer> {
     private void recoverAlone(StoppedNode node, PrintWriter out) throws IOException {
         SurvivingLog log = logOf(node);
         if (isMeant) {
-            recover(node, out);
+            recover(node, intentOf(node, log, new Survivors(List.of(log.survivor()))), out);
         } else {
             out.println("as one of several survivors it is "
                     + log.survivor().word(node.config().cluster().name()));
@@ -188,7 +223,7 @@ final class RecoverCommand implements Callable<Integer> {
                     + " of several");
         }
         // Not an error, because earlier releases recover a learner in this way.
-        if (!new Promotion(node.config(), log).isVoter()) {
+        if (!isDrill && !new Promotion(node.config(), log).isVoter()) {
             out.println(
                     "warning: node " + log.survivor().id() + " is not a voter, and other nodes may have more log. To"
                             + " promote a standby site, run this with --standby before"
@@ -196,21 +231,19 @@ final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private void recover(StoppedNode node, PrintWriter out) throws IOException {
+    private void recover(StoppedNode node, Intent intent, PrintWriter out) throws IOException {
         int id = node.config().cluster().nodeId();
-        Member self = node.config().cluster().initialMembers().find(id);
-        if (self == null) {
-            throw new UserError("balsa.cluster.members does not name node " + id);
-        }
         RecoveryCopy copy = new RecoveryCopy(node.directory(), copyTo, "");
         try (StillBusy busy = busy("copying " + node.directory())) {
             copy.make();
         }
         try (StillBusy busy = busy("opening the journal");
                 Journal journal = node.open()) {
-            long index = new OfflineLog(journal).appendMembers(Membership.of(List.of(self)));
+            OfflineLog offline = new OfflineLog(journal).intending(intent);
+            long index = offline.goOnAlone(id, node.config().cluster().initialMembers());
             out.println("node " + id + " is a cluster of its own from index " + index
                     + " on; everything in its log counts as committed");
+            out.println("its history is " + offline.timeline().text());
             out.println("a copy of its previous data is in " + copy.path());
         }
     }
@@ -230,7 +263,7 @@ final class RecoverCommand implements Callable<Integer> {
                     + " may have more log: run this without --yes on each, and give the tokens of all that are"
                     + " left to --survivors");
         }
-        if (!isForced) {
+        if (!isForced && !isDrill) {
             try (StillBusy busy = busy("asking the voters")) {
                 promotion.requireSilentVoters(tls, survivors.ids());
             }
@@ -271,6 +304,7 @@ final class RecoverCommand implements Callable<Integer> {
             out.println("nothing was changed; add --yes to recover");
             return;
         }
+        Intent intent = intentOf(node, log, survivors);
         // A copy of this name is of an attempt with the same words, and so of the same log.
         RecoveryCopy copy = new RecoveryCopy(node.directory(), copyTo, "-" + survivors.name());
         if (!Files.exists(copy.path())) {
@@ -278,12 +312,16 @@ final class RecoverCommand implements Callable<Integer> {
                 copy.make();
             }
         }
+        Timeline history;
         try (StillBusy busy = busy("opening the journal");
                 Journal journal = node.open()) {
-            new OfflineLog(journal).goOnWith(survivors, cluster.nodeId(), cluster.initialMembers());
+            OfflineLog offline = new OfflineLog(journal).intending(intent);
+            offline.goOnWith(survivors, cluster.nodeId(), cluster.initialMembers());
+            history = offline.timeline();
         }
         out.println("node " + cluster.nodeId() + " is ready for recovery " + survivors.name()
                 + "; start the survivors once each of them has reported the same recovery");
+        out.println("its history is " + history.text());
         out.println("a copy of its previous data is in " + copy.path());
     }
 
@@ -295,8 +333,9 @@ final class RecoverCommand implements Callable<Integer> {
         if (own.last().term() < best.last().term()) {
             out.println("entries of node " + own.id() + " that differ from that log are lost too");
         }
+        Timeline chosen = Timeline.of(best.history(), best.last().term());
         if (own.last().term() > 0
-                && RestoredTerms.isJump(own.last().term(), best.last().term())) {
+                && Timeline.of(own.history(), own.last().term()).compare(chosen) == Timeline.Order.OLDER) {
             out.println(
                     "warning: node " + best.id() + " has run since an earlier recovery, so its log is chosen even if"
                             + " it is shorter. If that recovery was a mistake, put its"

@@ -83,6 +83,9 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--skip-missing", description = "Restore a host without the groups that no backup has.")
     private boolean skipsMissing;
 
+    @Mixin
+    private DrillOptions drill = new DrillOptions();
+
     @Option(names = "--config", required = true, paramLabel = "FILE", description = "The node's configuration (HOCON).")
     private Path configuration = Path.of("");
 
@@ -132,7 +135,7 @@ final class RestoreCommand implements Callable<Integer> {
             }
             if (!logs.areOfHosts()) {
                 requireNoOptionOfHosts();
-                logs.restoreNode(node, target);
+                logs.restoreNode(node, target, drill);
                 return;
             }
             HostBackups.requireMember(node);
@@ -171,6 +174,10 @@ final class RestoreCommand implements Callable<Integer> {
 
     private void restoreHost(HostRestore restore, StoppedNode host) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
+        drill.check(host, restore.catalogueHead());
+        if (drill.isDrill()) {
+            restore.markAsDrill();
+        }
         List<BackupFile> opened = new ArrayList<>();
         try {
             for (Map.Entry<String, Path> replacement : replacements.entrySet()) {
@@ -200,7 +207,8 @@ final class RestoreCommand implements Callable<Integer> {
                 throw new UserError(file + " has only index " + head.index() + " (" + Instant.ofEpochMilli(timeMs)
                         + ") and no log; leave out --to-index and --to-time, or restore from a continuous backup");
             }
-            restore(node, head, content);
+            drill.check(node, head);
+            restore(node, head, content, drill);
             if (RestorePoint.hasTimers(content)) {
                 spec.commandLine().getErr().println("balsa: warning: " + LogRestore.OVERDUE_TIMERS);
             }
@@ -218,11 +226,13 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     /** Makes the data directory of a node that never ran. Until it is whole the node does not start. */
-    static void restore(StoppedNode node, SnapshotHead backup, SnapshotStore.Content content) throws IOException {
+    static void restore(StoppedNode node, SnapshotHead backup, SnapshotStore.Content content, DrillOptions drill)
+            throws IOException {
         Membership members = node.config().cluster().initialMembers();
         try (NewDirectory made = NewDirectory.begin(node.directory())) {
             try (Journal journal = node.openIn(made.path())) {
                 new OfflineLog(journal).beginWith(backup, content, members);
+                drill.applyTo(journal);
             }
             made.finish();
         }

@@ -51,7 +51,10 @@ final class StatusCommand implements Callable<Integer> {
         hosts.print(
                 options.isJson()
                         ? new JsonMapper().writeValueAsString(status)
-                        : (HostTables.status(status) + releases(status.releases()) + tls(status.tls()))
+                        : (HostTables.status(status)
+                                        + histories(status.histories())
+                                        + releases(status.releases())
+                                        + tls(status.tls()))
                                 .stripTrailing());
         return status.isWell() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
@@ -91,8 +94,12 @@ final class StatusCommand implements Callable<Integer> {
             cells.add(member.isWell() ? "ok" : member.note());
             table.row(cells.toArray());
         }
-        return report.summary() + "\n\n" + table + learners(report.learners()) + releases(report.releases())
-                + storage(report.storage()) + tls(report.tls());
+        return report.summary() + "\n\n" + table + histories(report.histories()) + learners(report.learners())
+                + releases(report.releases()) + storage(report.storage()) + tls(report.tls());
+    }
+
+    private static String histories(List<String> lines) {
+        return lines.isEmpty() ? "" : "\n" + String.join("\n", lines) + "\n";
     }
 
     private static String learners(List<LearnerReport> learners) {

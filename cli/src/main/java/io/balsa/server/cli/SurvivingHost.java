@@ -5,6 +5,10 @@ import io.balsa.internal.host.restore.HostSalvage;
 import io.balsa.internal.host.restore.StoppedHost;
 import io.balsa.internal.host.restore.SurvivorReport;
 import io.balsa.internal.host.server.Shard;
+import io.balsa.internal.membership.Intent;
+import io.balsa.internal.membership.SurvivingLog;
+import io.balsa.internal.membership.Survivors;
+import io.balsa.internal.membership.Timeline;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.JournalDump;
@@ -24,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.agrona.concurrent.SystemEpochClock;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -103,8 +108,16 @@ final class SurvivingHost {
                         + " to all survivors, and give each of them all reports with --survivors");
     }
 
-    /** @param reports of all survivors; empty if this host is the only one */
-    void recover(List<Path> reports, boolean isMeant, @Nullable Path copyTo) throws IOException {
+    /**
+     * @param reports of all survivors; empty if this host is the only one
+     * @param intents gets the catalogue's log and survivors before anything is changed
+     */
+    void recover(
+            List<Path> reports,
+            boolean isMeant,
+            @Nullable Path copyTo,
+            BiFunction<SurvivingLog, Survivors, Intent> intents)
+            throws IOException {
         boolean isAlone = reports.isEmpty();
         HostRecovery recovery = new HostRecovery(isAlone ? List.of(report) : readReports(reports));
         recovery.check(host);
@@ -115,6 +128,8 @@ final class SurvivingHost {
                     + (isAlone ? ". If other hosts survived too, begin with --report on each instead" : ""));
             return;
         }
+        Intent intent = intents.apply(host.catalogueLog(), recovery.hosts());
+        Timeline history;
         // A copy with the recovery's name is of an attempt with the same reports, and so of the same logs.
         RecoveryCopy copy = new RecoveryCopy(files.directory(), copyTo, isAlone ? "" : "-" + recovery.name());
         try (StillBusy busy = new StillBusy(command.getErr(), "copying and recovering " + files.directory())) {
@@ -124,13 +139,14 @@ final class SurvivingHost {
             }
             Journal journal = ChronicleJournal.open(
                     Shard.identity(files.config()), files.config().section(JournalConfig.class));
-            recovery.writeTo(journal, host, SystemEpochClock.INSTANCE);
+            history = recovery.writeTo(journal, host, SystemEpochClock.INSTANCE, intent);
         }
         out.println("host " + files.config().cluster().nodeId()
                 + (isAlone
                         ? " is a cluster of its own"
                         : " is ready for recovery " + recovery.name()
                                 + "; start the survivors once each of them has reported the same recovery"));
+        out.println("its history is " + history.text());
         out.println("a copy of its previous data is in " + copy.path());
     }
 

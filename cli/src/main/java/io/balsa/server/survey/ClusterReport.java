@@ -15,6 +15,7 @@ import java.util.List;
  * @param storage     of the same members
  * @param releases    of the same members
  * @param learners    all members that do not vote, by id
+ * @param histories   sentences that describe the cluster's history, or each of several
  */
 public record ClusterReport(
         boolean isWell,
@@ -26,13 +27,30 @@ public record ClusterReport(
         List<TlsReport> tls,
         List<StorageReport> storage,
         List<ReleaseReport> releases,
-        List<LearnerReport> learners) {
+        List<LearnerReport> learners,
+        List<String> histories) {
     public ClusterReport {
         members = List.copyOf(members);
         tls = List.copyOf(tls);
         storage = List.copyOf(storage);
         releases = List.copyOf(releases);
         learners = List.copyOf(learners);
+        histories = List.copyOf(histories);
+    }
+
+    ClusterReport with(Histories found) {
+        return new ClusterReport(
+                isWell && !found.areSeveral(),
+                leader,
+                term,
+                commitIndex,
+                found.qualify(summary),
+                members,
+                tls,
+                storage,
+                releases,
+                learners,
+                found.lines());
     }
 
     /** For tables. In JSON the role of a learner is {@code follower}, as released. */

@@ -1,8 +1,8 @@
 package io.balsa.server.survey;
 
+import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.runtime.StatusValues;
 import io.balsa.journal.errors.DiskShortage;
-import io.balsa.spi.RestoredTerms;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -97,8 +97,6 @@ final class Diagnosis {
         List<MemberReport> reports = members.stream().map(this::report).toList();
         long unwell = reports.stream().filter(member -> !member.isWell()).count();
         long term = answers.values().stream().mapToLong(NodeInfo::term).max().orElse(0);
-        long commit =
-                answers.values().stream().mapToLong(NodeInfo::commitIndex).max().orElse(0);
         if (leader == null) {
             int followed = followed();
             String summary = followed == 0
@@ -106,16 +104,22 @@ final class Diagnosis {
                     : "node " + followed + " leads in term " + term
                             + ", as the others say, and does not answer clients; " + unwell + " of " + members.size()
                             + " members need attention";
-            return new ClusterReport(
-                    false, followed, term, commit, summary, reports, tls(), storage(), releases(), learners());
+            return reportOf(false, followed, term, summary, reports);
         }
         int id = (int) leader.number("node_id");
         String others =
                 unwell == 0 ? "all members are healthy" : unwell + " of " + members.size() + " members need attention";
         String writes = leader.text("read_only").equals("yes") ? "commands are refused because disks are full, " : "";
         String summary = "node " + id + " leads in term " + leader.term() + ", " + writes + others;
+        return reportOf(unwell == 0, id, leader.term(), summary, reports);
+    }
+
+    private ClusterReport reportOf(
+            boolean isWell, int leaderId, long term, String summary, List<MemberReport> reports) {
+        long commit =
+                answers.values().stream().mapToLong(NodeInfo::commitIndex).max().orElse(0);
         return new ClusterReport(
-                unwell == 0, id, leader.term(), commit, summary, reports, tls(), storage(), releases(), learners());
+                isWell, leaderId, term, commit, summary, reports, tls(), storage(), releases(), learners(), List.of());
     }
 
     /** Id of a leader that works and does not answer this question; 0 for none. A majority has to name it, itself included. */
@@ -310,7 +314,8 @@ final class Diagnosis {
         return own.term() > 0
                 && answers.values().stream()
                         .anyMatch(other -> refusalBy(other, id).equals("other_data")
-                                && RestoredTerms.isJump(own.term(), other.term()));
+                                && Histories.timelineOf(own).compare(Histories.timelineOf(other))
+                                        == Timeline.Order.OLDER);
     }
 
     private String note(Place member, NodeInfo own) {

@@ -68,7 +68,11 @@ public final class HostSurvey {
     }
 
     private static @Nullable HostReport bestInformed(Map<String, HostReport> answers) {
+        List<NodeInfo> all = answers.values().stream()
+                .map(report -> new NodeInfo(report.values()))
+                .toList();
         return answers.values().stream()
+                .filter(report -> !Histories.isReplaced(new NodeInfo(report.values()), all))
                 .max(Comparator.comparingLong(
                                 (HostReport report) -> report.catalogue().hostsIndex())
                         .thenComparing(report -> report.catalogue().leader() == report.id())

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param hosts by id
  * @param tls of the hosts that answer, by id
  * @param releases of the same hosts
+ * @param histories sentences that describe the catalogue's history, or each of several
  */
 public record HostsStatus(
         boolean isWell,
@@ -29,7 +30,8 @@ public record HostsStatus(
         String summary,
         List<Host> hosts,
         List<TlsReport> tls,
-        List<ReleaseReport> releases) {
+        List<ReleaseReport> releases,
+        List<String> histories) {
     private static final Groups NONE = new Groups(0, List.of());
 
     /**
@@ -71,14 +73,19 @@ public record HostsStatus(
         String summary = count(catalogue.groups(), "group") + " on " + count(hosts.size(), "host") + ": "
                 + (unwell == 0 ? "all are healthy" : count(unwell, "host") + " with problems")
                 + (catalogue.leader() == 0 ? "; the catalogue has no leader" : "");
+        List<NodeInfo> values = answers.values().stream()
+                .map(report -> new NodeInfo(report.values()))
+                .toList();
+        Histories histories = new Histories(values);
         return new HostsStatus(
-                unwell == 0 && catalogue.leader() != 0,
+                unwell == 0 && catalogue.leader() != 0 && !histories.areSeveral(),
                 catalogue.leader(),
                 catalogue.groups(),
-                summary,
+                histories.qualify(summary),
                 hosts,
                 tls,
-                ReleaseReport.of(answers.values().stream().map(report -> new NodeInfo(report.values()))));
+                ReleaseReport.of(values.stream()),
+                histories.lines());
     }
 
     private static Host host(Member member, CatalogueView catalogue, Map<String, HostReport> answers) {

@@ -82,6 +82,7 @@ public final class Survey {
 
     /** Takes a second or two at most, more only when given members do not answer. @return null when none does */
     public @Nullable ClusterReport take() {
+        inquiries.clear();
         // A closed UDP port costs a whole timeout, so those must not add up.
         inParallel(entries.keySet(), entry -> Optional.ofNullable(ask(entry)));
         Map<Integer, InetSocketAddress> answered = new HashMap<>();
@@ -94,11 +95,23 @@ public final class Survey {
             }
         }
         // One without a leader may know nobody else: it is new, or lost its data.
-        return answers.stream()
+        List<NodeInfo> current = answers.stream()
+                .filter(info -> !Histories.isReplaced(info, answers))
+                .toList();
+        return current.stream()
                 .max(Comparator.comparing((NodeInfo info) -> info.leaderId() != 0)
                         .thenComparingInt(info -> Place.of(info, answered).size()))
-                .map(best -> report(withNewLearners(best, answers, answered), answered))
+                .map(best -> report(withNewLearners(best, current, answered), answered))
+                .map(report -> report.with(new Histories(latestAnswers())))
                 .orElse(null);
+    }
+
+    /** Also those of nodes that the files name, and the cluster does not. */
+    private List<NodeInfo> latestAnswers() {
+        return inquiries.keySet().stream()
+                .map(this::answerAt)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** A learner does not name itself until it has the entry that adds it, and no leader may be left to name it. */

@@ -64,6 +64,11 @@ public final class Configurations {
         return history.getLast().membership();
     }
 
+    /** The configuration in force as its entry has it, whatever addresses the file gives. */
+    Membership logged() {
+        return history.getLast().logged();
+    }
+
     /** A voter or learner as this node's file names it; null if it does not. */
     public @Nullable Member fileMember(int id) {
         return file.find(id);

@@ -34,6 +34,7 @@ public final class History {
     /** A member that has a cluster, whose log this node has not received yet; 0 for none. */
     private int awaitedMember;
 
+    private Ancestry ancestry = Ancestry.NONE;
     private boolean isUnlisted;
     private boolean isNoteDue;
     private long noteAfterPosition;
@@ -53,6 +54,7 @@ public final class History {
         }
         Recovered log = journal.recovered();
         id = idIn(note);
+        ancestry = Ancestry.of(journal.note(Ancestry.NOTE)).upTo(log.term());
         Map<String, String> lines = linesOf(note);
         firstTerm = Long.parseLong(lines.getOrDefault(FIRST_TERM, "0"));
         awaitedMember = Integer.parseInt(lines.getOrDefault(AWAITED_MEMBER, "0"));
@@ -100,6 +102,11 @@ public final class History {
         }
     }
 
+    /** Turns a restore that has just been written into a drill. */
+    public static void markAsDrill(Journal journal) {
+        assign(journal, HistoryId.ofDrill(idIn(journal.note(NOTE))));
+    }
+
     private byte[] note() {
         Map<String, String> lines = new TreeMap<>();
         if (HistoryId.isNamed(id)) {
@@ -118,6 +125,19 @@ public final class History {
 
     public long id() {
         return id;
+    }
+
+    /** The recoveries since the log got its id, as far as this node knows them. */
+    public Ancestry ancestry() {
+        return ancestry;
+    }
+
+    /** Another member knows more of the recoveries of this log. If a crash loses that, it is learned again. */
+    public void adopt(Ancestry known) {
+        ancestry = known;
+        if (journal != null) {
+            journal.keepNote(Ancestry.NOTE, known.note());
+        }
     }
 
     /**

@@ -16,6 +16,11 @@ public final class HistoryId {
     private static final long CHECK_MASK = (1L << 14) - 1;
     private static final long FIRST_ID = 3;
 
+    /** The upper 28 bits of a drill's id. Being part of the id, the mark reaches every member and client, through any release. */
+    private static final long DRILL = 0xd111000L << 20;
+
+    private static final long DRILL_MASK = ID_MASK >>> 20 << 20;
+
     /** The sender does not track its history: it runs an earlier release, or its journal keeps no notes. */
     public static final long UNKNOWN = 0;
 
@@ -35,6 +40,15 @@ public final class HistoryId {
     /** The committed form of an id, or the committed id that follows from any 64 bits. */
     public static long committed(long source) {
         return withCheck(Math.max(FIRST_ID, source & ID_MASK) | COMMITTED);
+    }
+
+    /** The committed id of a drill that follows from any 64 bits. */
+    public static long ofDrill(long source) {
+        return committed(DRILL | (new NameSource(source).getAsLong() & ID_MASK & ~DRILL_MASK));
+    }
+
+    public static boolean isDrill(long history) {
+        return isCommitted(history) && (history & DRILL_MASK) == DRILL;
     }
 
     /** Whether it is an id, tentative or committed, and none of the constants. */

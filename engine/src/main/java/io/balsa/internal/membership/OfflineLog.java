@@ -18,6 +18,7 @@ import java.io.OutputStream;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
@@ -42,6 +43,7 @@ public final class OfflineLog {
     private final EpochClock wall;
     private final boolean isShared;
     private final byte @Nullable [] command;
+    private Intent intent = Intent.REPLACE;
 
     public OfflineLog(Journal journal) {
         this(journal, SystemEpochClock.INSTANCE);
@@ -66,6 +68,73 @@ public final class OfflineLog {
         this.command = command;
         this.journal = journal;
         this.wall = wall;
+    }
+
+    /** Sets what the next recovery means for the members that it gives up. The default is {@link Intent#REPLACE}. */
+    public OfflineLog intending(Intent meant) {
+        intent = meant;
+        return this;
+    }
+
+    /** The history that the journal has now. */
+    public Timeline timeline() {
+        Ancestry ancestry = Ancestry.of(journal.note(Ancestry.NOTE));
+        return new Timeline(History.idIn(journal.note(History.NOTE)), ancestry.forks(), ancestry.firstTerm());
+    }
+
+    /**
+     * Makes this node the only member of a new history, as by {@link #appendMembers}.
+     *
+     * @param file the members as the node's file names them
+     * @return index of the configuration
+     * @throws IllegalArgumentException when the file does not name the node
+     */
+    public long goOnAlone(int id, Membership file) throws IOException {
+        SurvivingLog log = read(id, file);
+        Survivors alone = new Survivors(List.of(log.survivor()));
+        long term = RestoredTerms.termAfter(log.survivor().term(), wall.time());
+        // With the term, because no token is needed to recover the same data twice.
+        fork(alone, log, Survivor.checksumOf(alone.name() + " " + term), term);
+        long index = append(Membership.of(List.of(Objects.requireNonNull(file.find(id)))), term, term);
+        resume();
+        return index;
+    }
+
+    /** Comes before the entry, so that the node never starts recovered without knowing whom it must not contact. */
+    private void fork(Survivors survivors, SurvivingLog log, long name, long firstTerm) {
+        if (intent == Intent.DRILL) {
+            History.assign(journal, survivors.drillId());
+        }
+        if (journal.note(Ancestry.NOTE) == null || (isShared && command == null)) {
+            // The journal keeps no notes, or is of a group on a host, whose catalogue stands for it.
+            return;
+        }
+        Survivor.Entry last = survivors.best().last();
+        boolean replaces = intent == Intent.REPLACE;
+        var fork = new Timeline.Fork(Math.max(1, name), last.index(), last.term(), firstTerm, replaces);
+        List<Member> lost = log.knownAddresses().stream()
+                .filter(member -> !survivors.includes(member))
+                .toList();
+        Ancestry before = Ancestry.of(journal.note(Ancestry.NOTE))
+                .upTo(log.survivor().last().term());
+        journal.keepNote(Ancestry.NOTE, before.with(fork, lost, wall.time()).note());
+        journal.awaitNotes();
+    }
+
+    /** A node that another recovery had stopped has a history of its own now. */
+    private void resume() {
+        StopNote.NONE.keepIn(journal);
+        journal.awaitNotes();
+    }
+
+    private SurvivingLog read(int id, Membership file) throws IOException {
+        return new SurvivingLog(
+                id,
+                file,
+                journal.recovered(),
+                newestWhole(),
+                journal.note(OwnIncarnation.NOTE),
+                journal.note(History.NOTE));
     }
 
     /**
@@ -120,13 +189,7 @@ public final class OfflineLog {
      * @throws IllegalArgumentException when the node cannot go on with these; then its log is as it was
      */
     public void goOnWith(Survivors survivors, int id, Membership file) throws IOException {
-        SurvivingLog log = new SurvivingLog(
-                id,
-                file,
-                journal.recovered(),
-                newestWhole(),
-                journal.note(OwnIncarnation.NOTE),
-                journal.note(History.NOTE));
+        SurvivingLog log = read(id, file);
         survivors.check(log);
         Map<Integer, Renaming.Name> others = new TreeMap<>();
         Stream.of(
@@ -137,6 +200,7 @@ public final class OfflineLog {
                 .filter(other -> other != id)
                 .forEach(other -> others.put(other, survivors.directoryOf(other, log)));
         Renaming.ofOthers(journal, others);
+        fork(survivors, log, Long.parseLong(survivors.name(), 16), survivors.firstTerm());
         Membership members = survivors.membersFor(log);
         long term = survivors.termOf(id);
         if (!log.endsWith(term, members)) {
@@ -144,6 +208,7 @@ public final class OfflineLog {
             append(members, term, RestoredTerms.termAfter(known, wall.time()));
         }
         Renaming.ofOwn(journal, survivors.directoryOf(id, log));
+        resume();
     }
 
     /** Those that are newer and damaged are put aside, as at a start: the node's word must not count on them again. */

@@ -7,7 +7,9 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.RestoredTerms;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +119,25 @@ public final class SurvivingLog {
     /** The configuration in force at its end. */
     public Membership members() {
         return configurations.membership();
+    }
+
+    /** Its members at their addresses by the file, and again if the log has others. */
+    public List<Member> knownAddresses() {
+        return Stream.concat(members().all().stream(), logged().all().stream())
+                .map(member -> new Member(member.id(), member.address(), Member.DEFAULT_PRIORITY))
+                .distinct()
+                .toList();
+    }
+
+    /** As {@link #members}, with the addresses that the log has. */
+    public Membership logged() {
+        return configurations.logged();
+    }
+
+    /** The address that the log has for this node, if the file gives it another, as it does to a copy; else null. */
+    public @Nullable String formerAddress() {
+        Member logged = logged().find(self.id());
+        return logged == null || logged.address().equals(self.address()) ? null : logged.address();
     }
 
     /** The generation of a member, as that configuration names it. */

@@ -82,8 +82,24 @@ public final class Survivors {
 
     /** Of the entry that a survivor appends: beyond every term that any of them knows, and highest for the best log. */
     long termOf(int id) {
+        return firstTerm() + ranked.indexOf(find(id));
+    }
+
+    /** Of the history that they begin. */
+    long firstTerm() {
         long known = ranked.stream().mapToLong(Survivor::term).max().orElseThrow();
-        return RestoredTerms.termAfter(known, 0) + ranked.indexOf(find(id));
+        return RestoredTerms.termAfter(known, 0);
+    }
+
+    /** Whether that is the id and the address of a survivor. */
+    public boolean includes(Member member) {
+        return ranked.stream()
+                .anyMatch(one -> one.id() == member.id() && one.address().equals(member.address()));
+    }
+
+    /** The {@link HistoryId} that they get in a drill. */
+    public long drillId() {
+        return HistoryId.ofDrill(Long.parseLong(name(), 16));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.balsa.codec.IntroductionEncoder;
 import io.balsa.codec.ReadIndexRequestEncoder;
 import io.balsa.core.Members;
 import io.balsa.core.Raft;
+import io.balsa.internal.membership.Ancestry;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
@@ -71,7 +72,7 @@ public final class Introductions {
     private boolean introduceTo(Raft raft, int member, Link link) {
         Membership withSelf = raft.members().strandedJoiner();
         // Uncommitted and at index 0, so that the others neither believe it nor count its id as taken.
-        if (withSelf != null && !tell(link, raft.members(), 0, withSelf, false)) {
+        if (withSelf != null && !tell(link, raft, 0, withSelf, false)) {
             return false;
         }
         if (raft.members().needIntroduction() && !tellConfigurations(raft, member, link)) {
@@ -92,18 +93,19 @@ public final class Introductions {
         Membership taken = members.takenIds();
         return tellPresent(raft, link)
                 && (taken == null
-                        || tell(link, members, present - 1, taken, true)
+                        || tell(link, raft, present - 1, taken, true)
                                 && (raft.membership().find(member) != null || tellPresent(raft, link)));
     }
 
     private boolean tellPresent(Raft raft, Link link) {
         Members members = raft.members();
         long present = members.configurationIndex();
-        return tell(link, members, present, members.introduced(), present <= raft.commitIndex());
+        return tell(link, raft, present, members.introduced(), present <= raft.commitIndex());
     }
 
-    private static boolean tell(Link link, Members members, long index, Membership membership, boolean isCommitted) {
+    private static boolean tell(Link link, Raft raft, long index, Membership membership, boolean isCommitted) {
         byte[] configuration = MembershipCodec.encode(membership);
+        Ancestry ancestry = raft.envelope().history().ancestry();
         // Not kept: it is rare, and a host has thousands of replicas.
         ExpandableArrayBuffer told = new ExpandableArrayBuffer();
         IntroductionEncoder introduction = new IntroductionEncoder();
@@ -111,7 +113,9 @@ public final class Introductions {
         introduction
                 .wrap(told, Envelope.LENGTH)
                 .index(index)
-                .term(index == 0 ? 0 : members.configurationTerm(index))
+                .term(index == 0 ? 0 : raft.members().configurationTerm(index))
+                .recovery(ancestry.name())
+                .firstTerm(ancestry.firstTerm())
                 .committed(isCommitted ? BooleanType.TRUE : BooleanType.FALSE)
                 .putConfiguration(configuration, 0, configuration.length);
         return link.send(told, 0, introduction.limit());

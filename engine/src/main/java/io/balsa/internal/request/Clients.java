@@ -11,11 +11,11 @@ import io.balsa.codec.SurvivingEntryEncoder;
 import io.balsa.codec.WelcomeEncoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.LoopPart;
+import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
-import io.balsa.spi.RestoredTerms;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -159,7 +159,9 @@ public final class Clients implements LoopPart {
                 new SurvivingEntryEncoder().wrap(frame, Envelope.LENGTH).nonce(hello.nonce());
         if (index >= purged) {
             reply.index(index).term(raft.termAt(index));
-        } else if (hello.seenIndex() < purged && RestoredTerms.areOfOneCluster(hello.seenTerm(), raft.termAt(purged))) {
+        } else if (hello.seenIndex() < purged
+                && hello.seenTerm() > 0
+                && Timeline.compareLive(hello.seenTerm(), raft.termAt(purged)) == Timeline.Order.SAME) {
             // A snapshot from before the recovery holds everything that was committed up to its index.
             reply.index(hello.seenIndex()).term(hello.seenTerm());
         } else {
@@ -323,6 +325,7 @@ public final class Clients implements LoopPart {
                 .maxCommandLength(context.limits().maxCommandLength())
                 .electionTimeoutNs(context.raftConfig().electionTimeoutNs())
                 .maxBatchLength(maxBatchLength())
+                .firstTerm(context.raft().envelope().history().ancestry().firstTerm())
                 .memberCount(members.size());
         for (Member member : members) {
             group.next()

@@ -4,10 +4,10 @@ import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.core.Raft;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.OfflineLog;
+import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.statemachine.Cursors.Cursor;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import io.balsa.spi.EntryFrame;
-import io.balsa.spi.RestoredTerms;
 import io.balsa.spi.TimeStamps;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,7 @@ public final class FeedPositions {
             return Verdict.OTHER_LOG;
         }
         if (previous < raft.firstIndex() - 1) {
-            return RestoredTerms.isJump(at.term(), termNear(raft, previous)) ? Verdict.UNCONFIRMED : null;
+            return isOlder(at.term(), raft, previous) ? Verdict.UNCONFIRMED : null;
         }
         // If the entry is not in memory, the reader's first fetch compares the time.
         EntryFrame entry = new EntryFrame();
@@ -68,10 +68,16 @@ public final class FeedPositions {
         if (cursor != null && (seenTerm == 0 || cursor.index() >= raft.firstIndex())) {
             seenTerm = Math.max(seenTerm, termNear(raft, cursor.index() - 1));
         }
-        if (index <= 1 || !RestoredTerms.isJump(seenTerm, termNear(raft, index - 1))) {
+        if (index <= 1 || !isOlder(seenTerm, raft, index - 1)) {
             return null;
         }
         return index < raft.firstIndex() ? Verdict.UNCONFIRMED : Verdict.AMBIGUOUS;
+    }
+
+    /** Whether an entry of that term belongs to an older history than the log has at that index. */
+    private static boolean isOlder(long term, Raft raft, long index) {
+        long origin = raft.envelope().history().id();
+        return Timeline.of(origin, term).compare(Timeline.of(origin, termNear(raft, index))) == Timeline.Order.OLDER;
     }
 
     private static long termNear(Raft raft, long index) {

@@ -5,6 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.api.Refusal;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.ClientHelloDecoder;
+import io.balsa.codec.HistoryNoticeDecoder;
 import io.balsa.codec.IntroductionDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
 import io.balsa.codec.ReadIndexRequestDecoder;
@@ -108,6 +109,10 @@ public final class Admission {
         }
         int sender = received.sender();
         boolean isSelf = sender == envelope.nodeId();
+        if (!isSelf && received.template() == HistoryNoticeDecoder.TEMPLATE_ID) {
+            // The incarnation of a node of another history must not be noted as a member's.
+            return shaped(Speaker.MEMBER);
+        }
         if (!isSelf && isHeardFromAnybody(received.template())) {
             return admitIntroduction(sender);
         }

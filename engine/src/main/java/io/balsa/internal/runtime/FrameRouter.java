@@ -10,6 +10,7 @@ import io.balsa.codec.CodeReportDecoder;
 import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.GoodbyeDecoder;
+import io.balsa.codec.HistoryNoticeDecoder;
 import io.balsa.codec.PauseReplyDecoder;
 import io.balsa.codec.PauseRequestDecoder;
 import io.balsa.codec.ReadIndexReplyDecoder;
@@ -80,6 +81,7 @@ final class FrameRouter implements FrameReceiver {
     private final Feed feed;
     private final DivergenceMonitor divergence;
 
+    final HistoryNotices histories;
     private final LongFrames longFrames;
     private final RemovedMembers removed;
     private final Authorizer authorizer;
@@ -106,6 +108,7 @@ final class FrameRouter implements FrameReceiver {
         this.snapshots = parts.snapshots;
         this.feed = parts.feed;
         this.divergence = parts.applier.divergence;
+        this.histories = new HistoryNotices(parts.context, parts.journal, admission.versions());
         this.longFrames = new LongFrames(raft);
         this.removed = new RemovedMembers(raft);
         this.authorizer = parts.context.authorizer();
@@ -171,7 +174,12 @@ final class FrameRouter implements FrameReceiver {
     }
 
     private int admitPeer(DirectBuffer frame, int offset, int length) {
-        int template = admission.admitPeer(frame, offset, length);
+        int template = histories.isStopped() ? -1 : admission.admitPeer(frame, offset, length);
+        if (template == HistoryNoticeDecoder.TEMPLATE_ID) {
+            // Also from a removed member: a cluster may have given up on the learners that replace it.
+            histories.onNotice(received, frame);
+            return -1;
+        }
         if (template >= 0 && !removed.admits(received.sender(), template)) {
             counters.dropped(DropReason.SENDER);
             return -1;
@@ -181,7 +189,7 @@ final class FrameRouter implements FrameReceiver {
 
     @Override
     public void onPeerProgress(DirectBuffer frame, int offset, int length) {
-        if (admission.admitPart(frame, offset, length)) {
+        if (!histories.isStopped() && admission.admitPart(frame, offset, length)) {
             longFrames.onPart(received, frame);
         }
     }
@@ -233,7 +241,7 @@ final class FrameRouter implements FrameReceiver {
             status.onRequest(clientLink, StatusFrames.nonceOf(frame, offset));
             return;
         }
-        switch (admission.admitClient(frame, offset, length)) {
+        switch (histories.isStopped() ? -1 : admission.admitClient(frame, offset, length)) {
             case RequestsDecoder.TEMPLATE_ID -> onClientRequests(clientLink, frame);
             case ClientHelloDecoder.TEMPLATE_ID -> onHello(clientLink, frame);
             case GoodbyeDecoder.TEMPLATE_ID -> onGoodbye(clientLink);

@@ -22,6 +22,9 @@ public interface LoopView {
     /** The wire version that every member supports. Loop thread. */
     int clusterVersion();
 
+    /** Whether a newer history has stopped this loop (Rule 84). */
+    boolean isReplaced();
+
     /** Numbers about this loop; any thread. */
     Counters counters();
 

@@ -65,6 +65,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     private long workedAtNs;
     private boolean isFresh = true;
+    private boolean isWindingDown;
     boolean hasStored;
 
     NodeLoop(ReplicaAssembly setup) {
@@ -95,7 +96,12 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
             long nowNs = clock.turn();
             work = 0;
             upkeep = 0;
-            receive(nowNs);
+            if (!parts.router.histories.isStopped()) {
+                receive(nowNs);
+            }
+            if (parts.router.histories.isStopped()) {
+                return windDown(nowNs);
+            }
             propose(nowNs);
             replicate();
             persist();
@@ -115,6 +121,23 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         }
         upkeep += transport.poll(parts.router, limits.framesPerTurn());
         raft.onTick(nowNs);
+    }
+
+    /** The turn of a node whose history was replaced (Rule 84). It commits, applies and acknowledges nothing more, and soon ends. */
+    private int windDown(long nowNs) {
+        if (!isWindingDown) {
+            isWindingDown = true;
+            pendingCalls.giveUpUntouched();
+            pendingCalls.close();
+            parts.clients.sayGoodbyeToAll();
+        }
+        parts.router.histories.pollStopped(nowNs);
+        upkeep += transport.poll(parts.router, limits.framesPerTurn());
+        upkeep += journal.poll(this);
+        pendingCalls.flush(nowNs);
+        statusBoard.answer();
+        counters.add(Counter.TURNS, 1);
+        return upkeep + transport.flush();
     }
 
     /** Catches up with the appends that were stored since the last turn, because a stale read is answered as it arrives. */
@@ -213,11 +236,16 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     @Override
     public void onDurable(long position) {
-        raft.onDurable(position);
+        if (!isWindingDown) {
+            raft.onDurable(position);
+        }
     }
 
     @Override
     public void onRead(long token, long firstIndex, long lastIndex, DirectBuffer frames, int offset, int length) {
+        if (isWindingDown) {
+            return;
+        }
         if (token == Applier.READ_TOKEN) {
             parts.applier.onRead(lastIndex, frames, offset, length);
         } else if (token == Feed.READ_TOKEN) {
@@ -335,6 +363,11 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     }
 
     @Override
+    public boolean isReplaced() {
+        return parts.router.histories.isStopped();
+    }
+
+    @Override
     public int clusterVersion() {
         return parts.version.inForce();
     }
@@ -437,6 +470,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     private void endTurn(long nowNs) {
         watchCluster(nowNs);
         parts.introductions.send(raft, parts.context.links(), nowNs);
+        parts.router.histories.poll(nowNs);
         parts.proposals.endTurn();
         applyBackPressure();
         statusBoard.answer();

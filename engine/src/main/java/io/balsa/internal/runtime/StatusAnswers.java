@@ -112,6 +112,7 @@ final class StatusAnswers {
         if (chosen != 0) {
             values.put(StatusFrames.AWAITS_STATE_OF, chosen);
         }
+        loop.parts.router.histories.addTo(values);
         values.put("clock_ms", context.clock().wallMs());
         values.put("refused_by_members", StatusValues.word(refusals.refusedBy()));
         for (MemberStatus member : status.members()) {

@@ -115,5 +115,8 @@ public final class Features {
     /** A repeated request for a session is recognized by its {@code SessionOpening}. */
     public static final int OPENING_TOKENS = 17;
 
+    /** {@code HistoryNotice}, and the recovery in introductions and welcomes. */
+    public static final int HISTORY_NOTICES = 17;
+
     private Features() {}
 }

@@ -12,6 +12,7 @@ import io.balsa.codec.CodeReportDecoder;
 import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.GoodbyeDecoder;
+import io.balsa.codec.HistoryNoticeDecoder;
 import io.balsa.codec.IntroductionDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.MessagesDecoder;
@@ -239,9 +240,16 @@ public final class ReceivedFrame {
         if (version < AppendEntriesDecoder.historySinceVersion()) {
             return historyAt;
         }
-        return version < AppendEntriesDecoder.maxBatchLengthSinceVersion()
-                ? beforeBatches(templateId, presentLength)
-                : presentLength;
+        int length = version < Features.HISTORY_NOTICES ? beforeNotices(templateId, presentLength) : presentLength;
+        return version < AppendEntriesDecoder.maxBatchLengthSinceVersion() ? beforeBatches(templateId, length) : length;
+    }
+
+    private static int beforeNotices(int templateId, int presentLength) {
+        return switch (templateId) {
+            case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.recoveryEncodingOffset();
+            case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.firstTermEncodingOffset();
+            default -> presentLength;
+        };
     }
 
     private static int beforeBatches(int templateId, int presentLength) {
@@ -295,6 +303,7 @@ public final class ReceivedFrame {
             case BackfillRequestDecoder.TEMPLATE_ID -> BackfillRequestDecoder.BLOCK_LENGTH;
             case BackfillReplyDecoder.TEMPLATE_ID -> BackfillReplyDecoder.BLOCK_LENGTH;
             case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.BLOCK_LENGTH;
+            case HistoryNoticeDecoder.TEMPLATE_ID -> HistoryNoticeDecoder.BLOCK_LENGTH;
             case CampaignNowDecoder.TEMPLATE_ID -> CampaignNowDecoder.BLOCK_LENGTH;
             case CheckReportDecoder.TEMPLATE_ID -> CheckReportDecoder.decisionIdEncodingOffset();
             case ReadmissionDecoder.TEMPLATE_ID -> ReadmissionDecoder.BLOCK_LENGTH;
@@ -345,6 +354,7 @@ public final class ReceivedFrame {
                     FeedPageDecoder.TEMPLATE_ID,
                     CheckReportDecoder.TEMPLATE_ID,
                     CodeReportDecoder.TEMPLATE_ID,
+                    HistoryNoticeDecoder.TEMPLATE_ID,
                     IntroductionDecoder.TEMPLATE_ID -> afterData(frame, offset, end) >= 0;
             case RepairReplyDecoder.TEMPLATE_ID -> {
                 int frames = afterData(frame, offset, end);

@@ -43,6 +43,15 @@ public final class StatusFrames {
     /** In a status: the member whose state an operator has chosen, while this one does not have it yet. */
     public static final String AWAITS_STATE_OF = "awaits_state_of";
 
+    /** The node's history, as {@code Timeline} encodes it. */
+    public static final String HISTORY = "history";
+
+    /** Another history of the cluster that the node has heard of lately, from which node, and how many milliseconds ago. */
+    public static final String OTHER_HISTORY = "other_history";
+
+    public static final String OTHER_HISTORY_NODE = "other_history_node";
+    public static final String OTHER_HISTORY_AGE = "other_history_age_ms";
+
     /** The {@link #KIND} of a host's reply about one of its replicas. */
     public static final String REPLICA = "replica";
 

@@ -345,7 +345,7 @@ final class TurnedCluster {
         List.copyOf(nodes.values()).forEach(this::kill);
         Membership alone = Membership.of(List.of(member(id)));
         try (MemoryJournal journal = open(id)) {
-            new OfflineLog(journal, this::wallMs).appendMembers(alone);
+            new OfflineLog(journal, this::wallMs).goOnAlone(id, alone);
         }
         start(id, alone);
     }

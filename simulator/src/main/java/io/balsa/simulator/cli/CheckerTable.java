@@ -37,6 +37,8 @@ final class CheckerTable {
             "only nodes play an upgrade; HostVersionTest covers hosts",
             "StandbyTruth",
             "hosts have no standby site",
+            "OneHistoryServes",
+            "only nodes play a rival history; HostRecoveryTest covers hosts",
             "OneHistory",
             "only nodes play operator errors",
             Demand.A_LEADER_ELECTED.word(),

@@ -6,8 +6,10 @@ import io.balsa.internal.host.restore.HostRecovery;
 import io.balsa.internal.host.restore.StoppedHost;
 import io.balsa.internal.host.restore.SurvivorReport;
 import io.balsa.internal.membership.History;
+import io.balsa.internal.membership.Intent;
 import io.balsa.internal.membership.OfflineLog;
 import io.balsa.internal.membership.OwnIncarnation;
+import io.balsa.internal.membership.StopNote;
 import io.balsa.internal.membership.SurvivingLog;
 import io.balsa.internal.membership.Survivors;
 import io.balsa.journal.JournalConfig;
@@ -21,7 +23,6 @@ import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /** The steps of {@code balsa recover} on the simulated disk of a stopped node or host, by the code that it runs. They take no simulated time. */
@@ -55,7 +56,7 @@ public final class OfflineRecovery {
         try (RecordJournal journal = open(hardware.store)) {
             OfflineLog log = new OfflineLog(journal, hardware.clock::wallMs);
             if (survivors.ids().size() == 1) {
-                log.appendMembers(Membership.of(List.of(Objects.requireNonNull(file.find(identity.nodeId())))));
+                log.goOnAlone(identity.nodeId(), file);
             } else {
                 log.goOnWith(survivors, identity.nodeId(), file);
             }
@@ -66,6 +67,27 @@ public final class OfflineRecovery {
     public void promote(Survivors survivors, Membership file) throws IOException {
         try (RecordJournal journal = open(hardware.store)) {
             new OfflineLog(journal, hardware.clock::wallMs).goOnWith(survivors, identity.nodeId(), file);
+        }
+    }
+
+    /** @param isPromotion whether it is done as with {@code --standby} */
+    public void recoverAlone(Membership file, Intent intent, boolean isPromotion) throws IOException {
+        Survivors alone = new Survivors(List.of(readNode(file).survivor()));
+        try (RecordJournal journal = open(hardware.store)) {
+            OfflineLog log = new OfflineLog(journal, hardware.clock::wallMs).intending(intent);
+            if (isPromotion) {
+                log.goOnWith(alone, identity.nodeId(), file);
+            } else {
+                log.goOnAlone(identity.nodeId(), file);
+            }
+        }
+    }
+
+    /** With {@code --resume}. */
+    public void resume() {
+        try (RecordJournal journal = open(hardware.store)) {
+            StopNote.of(journal.note(StopNote.NOTE)).resumed(false).keepIn(journal);
+            journal.awaitNotes();
         }
     }
 
@@ -100,7 +122,7 @@ public final class OfflineRecovery {
     public void recoverHost(HostRecovery recovery, BalsaConfig file) throws IOException {
         StoppedHost host = readHost(file);
         recovery.check(host);
-        recovery.writeTo(open(hardware.store), host, hardware.clock::wallMs);
+        recovery.writeTo(open(hardware.store), host, hardware.clock::wallMs, Intent.REPLACE);
     }
 
     private RecordJournal open(SimStore store) {

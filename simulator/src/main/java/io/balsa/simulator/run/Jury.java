@@ -34,6 +34,7 @@ public final class Jury {
                 OneHistory.NAME,
                 SurvivorTruth.NAME,
                 StandbyTruth.NAME,
+                OneHistoryServes.NAME,
                 MajorityServes.NAME,
                 LeadSettles.NAME,
                 FeedTruth.NAME,

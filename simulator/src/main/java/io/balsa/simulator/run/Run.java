@@ -123,8 +123,9 @@ public final class Run {
                         && ConstantConditions.JUDGES.stream().anyMatch(jury::includes)) {
                     mistakeHash ^= ConstantConditions.playOnNodes(plan, onAnother);
                 }
-                if (plan.parameters().get(Parameter.STANDBY) != 0 && jury.includes(StandbyTruth.NAME)) {
-                    mistakeHash ^= StandbySite.play(plan, onAnother);
+                if (plan.parameters().get(Parameter.STANDBY) != 0) {
+                    mistakeHash ^= jury.includes(StandbyTruth.NAME) ? StandbySite.play(plan, onAnother) : 0;
+                    mistakeHash ^= jury.includes(OneHistoryServes.NAME) ? RivalHistory.play(plan, onAnother) : 0;
                 }
             } catch (RuntimeException | AssertionError e) {
                 failure = failureOf(e);

@@ -112,6 +112,18 @@ class ModelCheck {
     }
 
     @ParameterizedTest
+    @MethodSource("timelines")
+    void historiesAreComparedRightly(Path configuration) throws IOException, InterruptedException {
+        requireSafe("BalsaTimelines", configuration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("timelineMutants")
+    void comparisonThatBreaksARuleIsCaught(Path configuration) throws IOException, InterruptedException {
+        requireCaught("BalsaTimelines", configuration);
+    }
+
+    @ParameterizedTest
     @MethodSource("repairs")
     void repairIsSafe(Path configuration) throws IOException, InterruptedException {
         requireSafe("BalsaRepair", configuration);
@@ -229,6 +241,14 @@ class ModelCheck {
 
     static List<Path> decisionMutants() throws IOException {
         return configurations("decision-mutants");
+    }
+
+    static List<Path> timelines() throws IOException {
+        return configurations("timelines");
+    }
+
+    static List<Path> timelineMutants() throws IOException {
+        return configurations("timeline-mutants");
     }
 
     static List<Path> repairs() throws IOException {

@@ -56,7 +56,7 @@ class RecoverCommandTest {
 
     @Test
     void theLogGoesOnBehindASnapshotThatItDoesNotReach() {
-        assertThat(run("recover", "--config", file().toString(), "--yes"))
+        assertThat(run("recover", "--config", file().toString(), "--force", "--yes"))
                 .contains("up to index 10 of term 3", "a cluster of its own from index 11 ");
         try (Journal journal = node.open()) {
             Recovered held = journal.recovered();
@@ -71,8 +71,8 @@ class RecoverCommandTest {
     void aVoterIsNoStandby() {
         assertThat(run("recover", "--config", file().toString(), "--standby", "--force", "--yes"))
                 .contains("node 1 is a voter");
-        assertThat(run("recover", "--config", file().toString(), "--force", "--yes"))
-                .contains("need --standby");
+        assertThat(run("recover", "--config", file().toString(), "--resume", "--standby"))
+                .contains("--resume is a step of its own");
     }
 
     @Test
@@ -84,7 +84,7 @@ class RecoverCommandTest {
             bytes[bytes.length - 33]++;
             Files.write(snapshot, bytes);
         }
-        assertThat(run("recover", "--config", file().toString(), "--yes"))
+        assertThat(run("recover", "--config", file().toString(), "--force", "--yes"))
                 .contains("a cluster of its own from index 1");
         try (Journal journal = node.open()) {
             assertThat(journal.recovered().lastIndex()).isOne();

@@ -38,14 +38,14 @@ class RestoreCommandTest {
     @Test
     void aNodeDoesNotStartFromARestoreThatWasKilled() throws IOException {
         Path killed = folder.resolve("killed");
-        RestoreCommand.restore(node(machine), HEAD, state(() -> copy(machine, killed)));
+        RestoreCommand.restore(node(machine), HEAD, state(() -> copy(machine, killed)), new DrillOptions());
 
         assertThatThrownBy(() -> start(killed).close())
                 .isInstanceOf(JournalException.class)
                 .hasMessageContaining("balsa restore");
         assertThat(killed.resolve("data")).doesNotExist();
 
-        RestoreCommand.restore(node(killed), HEAD, state(() -> {}));
+        RestoreCommand.restore(node(killed), HEAD, state(() -> {}), new DrillOptions());
         assertRestored(killed);
         assertRestored(machine);
     }
@@ -53,14 +53,18 @@ class RestoreCommandTest {
     @Test
     void aNodeDoesNotStartFromARestoreThatFailed() throws IOException {
         IOException full = new IOException("no space left");
-        assertThatThrownBy(() -> RestoreCommand.restore(node(machine), HEAD, state(() -> {
-                    throw full;
-                })))
+        assertThatThrownBy(() -> RestoreCommand.restore(
+                        node(machine),
+                        HEAD,
+                        state(() -> {
+                            throw full;
+                        }),
+                        new DrillOptions()))
                 .isSameAs(full);
 
         assertThatThrownBy(() -> start(machine).close()).isInstanceOf(JournalException.class);
 
-        RestoreCommand.restore(node(machine), HEAD, state(() -> {}));
+        RestoreCommand.restore(node(machine), HEAD, state(() -> {}), new DrillOptions());
         assertRestored(machine);
     }
 

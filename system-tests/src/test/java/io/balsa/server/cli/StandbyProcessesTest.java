@@ -232,7 +232,7 @@ class StandbyProcessesTest {
         NodeProcess old = cluster.node(1);
         old.start();
         assertThat(old.awaitExit(PATIENCE)).isOne();
-        assertThat(old.logTail()).contains("removed");
+        assertThat(old.logTail()).contains("a recovery has replaced its history");
         old.kill();
     }
 

@@ -171,7 +171,11 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
                 || welcome.electionTimeoutNs() <= 0) {
             return false;
         }
+        if (connection.refusesDrill(received.sender(), received.history(), nowNs)) {
+            return true;
+        }
         int leaderId = welcome.leaderId();
+        connection.onFirstTerm(welcome.firstTerm());
         long term = welcome.term();
         long electionNs = welcome.electionTimeoutNs();
         int maxBatchLength = welcome.maxBatchLength();

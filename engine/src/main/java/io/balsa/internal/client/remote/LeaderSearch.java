@@ -1,7 +1,7 @@
 package io.balsa.internal.client.remote;
 
+import io.balsa.internal.membership.Timeline;
 import io.balsa.spi.Plausible;
-import io.balsa.spi.RestoredTerms;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -177,7 +177,7 @@ final class LeaderSearch {
 
     /** Whether a node in that term belongs to a cluster that took the place of the one known so far. */
     boolean isNewCluster(long term) {
-        return Plausible.isTerm(term, this.term) && RestoredTerms.isBetween(this.term, term);
+        return Plausible.isTerm(term, this.term) && Timeline.compareLive(term, this.term) == Timeline.Order.NEWER;
     }
 
     /** Another cluster answers from now on, whose terms may be lower. */

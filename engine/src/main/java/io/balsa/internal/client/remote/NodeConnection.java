@@ -6,6 +6,7 @@ import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.RestoredTerms;
@@ -86,6 +87,12 @@ final class NodeConnection implements Sender.Listener {
     /** Of the cluster that answered last with a leader. */
     private long history = HistoryId.UNKNOWN;
 
+    /** As the last welcome reported it. */
+    private long nodeTerm;
+
+    private long firstTerm;
+
+    private final RefusedHistories refusals = new RefusedHistories();
     private boolean isLeaving;
     private boolean isMoving;
     private long movingSinceNs;
@@ -306,6 +313,16 @@ final class NodeConnection implements Sender.Listener {
         return true;
     }
 
+    /** Before anything else of a welcome: leaves a node of a drill, unless this client has begun with one. */
+    boolean refusesDrill(int nodeId, long reported, long nowNs) {
+        boolean refuses = HistoryId.isDrill(reported) && HistoryId.isNamed(history) && !HistoryId.isDrill(history);
+        if (refuses) {
+            refusals.onDrill(nodeId, search.aimedAt());
+            lose(nowNs);
+        }
+        return refuses;
+    }
+
     /** The node answered a hello of this connection. */
     void onWelcome(int nodeId, int leaderId, long term, long electionNs, long nowNs) {
         heardNs = nowNs;
@@ -314,13 +331,13 @@ final class NodeConnection implements Sender.Listener {
         }
         isWelcomed = true;
         isHelloAnswered = true;
-        if (search.isNewCluster(term)) {
-            requests.onRecovery();
-            greeting.seen.doubt();
-        }
-        search.arrived(nodeId, leaderId, term, electionNs);
-        if (RestoredTerms.isBetween(term, search.term())) {
+        noticeRecovery(term, leaderId);
+        search.arrived(nodeId, leaderId, reachedByCluster(term, leaderId), electionNs);
+        if (isOlder(term)) {
             // A node from before a recovery, whose state and messages may be those of lost entries.
+            if (leaderId != 0) {
+                refusals.onOlderHistory(nodeId, term, search.term());
+            }
             lose(nowNs);
             return;
         }
@@ -345,6 +362,34 @@ final class NodeConnection implements Sender.Listener {
         }
     }
 
+    /** Before {@link #onWelcome}: the first term of the node's history; at most 0 if it reports none. */
+    void onFirstTerm(long reported) {
+        firstTerm = reported;
+    }
+
+    private void noticeRecovery(long term, int leaderId) {
+        boolean isRepeated = leaderId == 0 && term == nodeTerm;
+        nodeTerm = term;
+        if (search.isNewCluster(term) && !isRepeated) {
+            requests.onRecovery();
+            greeting.seen.doubt();
+        }
+    }
+
+    /**
+     * Each recovered or restored node begins in a term from its own clock, and the others may elect a leader in a lower one. So without a leader,
+     * only the first term of the history is certain.
+     */
+    private long reachedByCluster(long term, int leaderId) {
+        return leaderId == 0 && RestoredTerms.isJump(0, term)
+                ? Math.min(term, Math.max(search.term(), firstTerm))
+                : term;
+    }
+
+    private boolean isOlder(long term) {
+        return Timeline.compareLive(term, search.term()) == Timeline.Order.OLDER;
+    }
+
     /** Rule 82. Requests leave again after the next welcome. */
     void onSurvivingEntry(long index, long term) {
         if (isAtLeader()) {
@@ -361,13 +406,13 @@ final class NodeConnection implements Sender.Listener {
 
     /** The client has received a message of that entry. */
     void onMessage(long index) {
-        greeting.seen.add(index, search.term());
+        greeting.seen.add(index, Math.max(search.term(), nodeTerm));
     }
 
     /** A node of the cluster before a recovery may still answer stale reads, which say nothing about the present log. */
     @Override
     public void onResult(Request request, long index, long term) {
-        if (SessionCalls.revealsState(request) && !(request.isRead() && RestoredTerms.isBetween(term, search.term()))) {
+        if (SessionCalls.revealsState(request) && !(request.isRead() && isOlder(term))) {
             greeting.seen.add(index, term);
         }
     }

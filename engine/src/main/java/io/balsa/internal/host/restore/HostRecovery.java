@@ -1,5 +1,6 @@
 package io.balsa.internal.host.restore;
 
+import io.balsa.config.BalsaConfig;
 import io.balsa.config.HostConfig;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
@@ -7,12 +8,16 @@ import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.host.restore.SurvivorReport.Log;
 import io.balsa.internal.host.server.Shard;
+import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.Intent;
 import io.balsa.internal.membership.OfflineLog;
 import io.balsa.internal.membership.OwnIncarnation;
 import io.balsa.internal.membership.Renaming;
+import io.balsa.internal.membership.StopNote;
 import io.balsa.internal.membership.Survivor;
 import io.balsa.internal.membership.Survivors;
+import io.balsa.internal.membership.Timeline;
 import io.balsa.spi.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -115,6 +120,11 @@ public final class HostRecovery {
     /** The same on all hosts that were given the same reports, in any order. */
     public String name() {
         return hosts.name();
+    }
+
+    /** The survivors of the catalogue. */
+    public Survivors hosts() {
+        return hosts;
     }
 
     public List<Integer> hostIds() {
@@ -237,8 +247,11 @@ public final class HostRecovery {
     /**
      * Recovers a host that passed {@link #check}. Returns once that is durable, and closes the journal. The catalogue comes last, so the others
      * refuse a host whose recovery was interrupted. The same call then does the rest.
+     *
+     * @return the new history
      */
-    public void writeTo(Journal underlying, StoppedHost host, EpochClock wall) throws IOException {
+    public Timeline writeTo(Journal underlying, StoppedHost host, EpochClock wall, Intent intent) throws IOException {
+        Timeline timeline = null;
         SharedJournal.Settings settings = Shard.journalSettings(host.config.section(HostConfig.class));
         Set<Integer> present = host.firstIndexes().keySet();
         try (underlying;
@@ -256,13 +269,25 @@ public final class HostRecovery {
                         view.keepNote(Catalogue.RECOVERY_NOTE, note.array());
                     }
                     byte[] command = groupId == Catalogue.GROUP_ID ? catalogueCommand() : null;
-                    OfflineLog.ofGroup(view, wall, command)
-                            .goOnWith(plan.survivors(), host.id(), host.initialMembers(plan.spec()));
+                    OfflineLog log = OfflineLog.ofGroup(view, wall, command).intending(intent);
+                    log.goOnWith(plan.survivors(), host.id(), host.initialMembers(plan.spec()));
+                    timeline = log.timeline();
                 } else if (present.contains(groupId) || wasMember(journal, plan, host.id())) {
-                    leave(journal, plan, host.id());
+                    leave(journal, plan, host.id(), intent);
                 }
                 OfflineSync.step(journal);
             }
+            OfflineSync.await(journal);
+        }
+        return Objects.requireNonNull(timeline);
+    }
+
+    /** Replaces the note that keeps a host stopped. Returns once that is durable, and closes the journal. */
+    public static void keep(StopNote note, Journal underlying, BalsaConfig config) {
+        SharedJournal.Settings settings = Shard.journalSettings(config.section(HostConfig.class));
+        try (underlying;
+                SharedJournal journal = SharedJournal.open(underlying, settings)) {
+            note.keepIn(journal.open(Catalogue.GROUP_ID));
             OfflineSync.await(journal);
         }
     }
@@ -279,9 +304,12 @@ public final class HostRecovery {
     }
 
     /** The group goes on without this host. A replica can return only under the name that the recovered members expect of it. */
-    private static void leave(SharedJournal journal, Plan plan, int host) {
+    private static void leave(SharedJournal journal, Plan plan, int host, Intent intent) {
         int groupId = plan.spec().id();
         Journal view = open(journal, groupId);
+        if (intent == Intent.DRILL) {
+            History.assign(view, plan.survivors().drillId());
+        }
         plan.spec().keepIn(view);
         view.keepNote(
                 OwnIncarnation.NOTE,

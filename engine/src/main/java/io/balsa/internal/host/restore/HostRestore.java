@@ -8,6 +8,7 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.host.server.Shard;
+import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.NameSource;
 import io.balsa.internal.membership.OfflineLog;
@@ -49,6 +50,7 @@ public final class HostRestore {
     private final SnapshotHead catalogueHead;
     private final Iterable<Catalogue.Entry> oldGroups;
     private boolean mayHaveTimers;
+    private boolean isDrill;
 
     /** What a group begins with. */
     private sealed interface Beginning {
@@ -128,6 +130,16 @@ public final class HostRestore {
         beginnings.put(HostPoints.idOf(oldGroups, group), new FromSnapshot(head, snapshot));
     }
 
+    /** The new cluster is a drill. */
+    public void markAsDrill() {
+        isDrill = true;
+    }
+
+    /** Of the backup's catalogue, whose members are the hosts. */
+    public SnapshotHead catalogueHead() {
+        return catalogueHead;
+    }
+
     private static Catalogue catalogueOf(Backup backup) throws IOException {
         try (SnapshotStore.Content content = backup.snapshots().open(Catalogue.GROUP_ID)) {
             Catalogue catalogue = new Catalogue();
@@ -183,11 +195,13 @@ public final class HostRestore {
             long fingerprint = catalogue.origin();
             ByteArrayOutputStream state = new ByteArrayOutputStream();
             catalogue.snapshot().writeTo(state);
-            new OfflineLog(journal.open(Catalogue.GROUP_ID), wall)
+            Journal view = journal.open(Catalogue.GROUP_ID);
+            new OfflineLog(view, wall)
                     .writeBeginning(
                             headOf(catalogueHead, fingerprint),
                             OfflineLog.onlyState(new ByteArrayInputStream(state.toByteArray())),
                             hosts);
+            markIfDrill(view);
             int replicas = 0;
             for (Catalogue.Entry group : catalogue.groups()) {
                 if (group.hosts().contains(self)) {
@@ -240,7 +254,14 @@ public final class HostRestore {
                 }
             }
         }
+        markIfDrill(view);
         OfflineSync.step(journal);
+    }
+
+    private void markIfDrill(Journal view) {
+        if (isDrill) {
+            History.markAsDrill(view);
+        }
     }
 
     private Membership oldHosts() {

@@ -97,6 +97,11 @@ public final class StoppedHost {
         return Stream.concat(groups, Stream.of(CATALOGUE)).toList();
     }
 
+    /** Its members are the hosts. */
+    public SurvivingLog catalogueLog() {
+        return log(CATALOGUE);
+    }
+
     /** Empty if this host has no replica. */
     SurvivingLog log(GroupSpec spec) {
         int groupId = spec.id();

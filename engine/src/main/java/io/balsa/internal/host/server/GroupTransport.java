@@ -1,6 +1,7 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.api.Identity;
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.NodeStatus;
 import io.balsa.codec.AppendEntriesDecoder;
@@ -11,6 +12,7 @@ import io.balsa.internal.request.Principal;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
@@ -86,7 +88,7 @@ final class GroupTransport implements Transport {
 
     /** Whether frames may pass between this group and that host. */
     boolean isOpenTo(int host) {
-        return !isClosed && (isCatalogue || !security.isShutOut(host));
+        return !isClosed && (isCatalogue || !(hosts.isReplaced || security.isShutOut(host)));
     }
 
     boolean hasFrames() {
@@ -136,8 +138,13 @@ final class GroupTransport implements Transport {
 
     @Override
     public void connect(Membership membership) {
+        connect(membership, List.of());
+    }
+
+    @Override
+    public void connect(Membership membership, List<Member> outsiders) {
         if (isCatalogue) {
-            hosts.connect(membership);
+            hosts.connect(membership, outsiders);
         }
     }
 

@@ -73,6 +73,9 @@ final class HostLinks implements Quiescence.Hosts {
     private boolean holdsUpgrade = true;
     private volatile List<Integer> ids = List.of();
 
+    /** Whether a newer history has stopped the catalogue, and with it every group (Rule 84). */
+    boolean isReplaced;
+
     interface Listener {
         /** A host went down, came up, restarted, or may lead again or no longer. This one, too. */
         void onHostChanged(int host);
@@ -161,8 +164,8 @@ final class HostLinks implements Quiescence.Hosts {
     }
 
     /** The hosts are the members of the catalogue. */
-    void connect(Membership hosts) {
-        transport.connect(hosts);
+    void connect(Membership hosts, List<Member> outsiders) {
+        transport.connect(hosts, outsiders);
         ids = hosts.all().stream().map(Member::id).toList();
         for (Peer peer : List.copyOf(peers)) {
             if (hosts.find(peer.id) == null) {

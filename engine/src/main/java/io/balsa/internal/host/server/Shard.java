@@ -15,6 +15,7 @@ import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.internal.membership.StopNote;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
@@ -152,6 +153,8 @@ public final class Shard implements Loop {
         replicas = new Replicas(this);
         catalogueReplica = replicas.catalogueReplica;
         readmission = new HostReadmission(this, replicas);
+        hosts.isReplaced =
+                StopNote.of(catalogueReplica.journal.note(StopNote.NOTE)).isStopped();
     }
 
     /** Of the host's journal and transport. Its group id keeps a host and a single node out of each other's directories. */
@@ -210,7 +213,8 @@ public final class Shard implements Loop {
             run(queue.next());
             work++;
         }
-        work += runGroups(nowNs);
+        hosts.isReplaced |= catalogueReplica.loop() instanceof LoopView loop && loop.isReplaced();
+        work += hosts.isReplaced ? runCatalogueAlone() : runGroups(nowNs);
         membershipReads.poll();
         // The followers write while this host does.
         work += transport.flushEarly();
@@ -296,6 +300,12 @@ public final class Shard implements Loop {
             count++;
         }
         return count;
+    }
+
+    /** Until it ends the host. The groups get no more turns. */
+    private int runCatalogueAlone() {
+        queue.add(catalogueReplica);
+        return 0;
     }
 
     private int runGroups(long roundNs) {

@@ -15,6 +15,9 @@ import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.host.restore.HostRecovery;
 import io.balsa.internal.host.restore.StoppedHost;
 import io.balsa.internal.host.restore.SurvivorReport;
+import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.Intent;
+import io.balsa.internal.membership.StopNote;
 import io.balsa.spi.EntryFrame;
 import io.balsa.testing.MemoryJournal;
 import io.balsa.testing.MemoryNetwork;
@@ -130,6 +133,65 @@ class HostRecoveryTest {
         hosts.kill(2);
 
         assertThat(add(1, group)).isEqualTo(2);
+    }
+
+    @Test
+    void aLostMajorityThatServesStopsUntilItIsResumed() throws IOException {
+        int group = create("group", 3, 1, 2);
+        killAll();
+        recover(1);
+        List.of(2, 3, 4).forEach(hosts::start);
+        hosts.network.isolate(1);
+        hosts.pass(5_000);
+        assertThat(add(2, group)).isOne();
+
+        hosts.network.heal();
+        hosts.until("the notice", () -> hosts.host(2).shard.hosts.isReplaced);
+        var late = hosts.host(2).submit(group, ADD);
+        assertThatThrownBy(() -> hosts.pass(5_000)).hasMessageContaining("balsa recover --resume");
+        assertThat(late.isDone() && late.join().isApplied()).isFalse();
+        killAll();
+        hosts.start(2);
+        assertThatThrownBy(() -> hosts.pass(100)).isInstanceOf(RemovedException.class);
+        hosts.kill(2);
+
+        for (int id : List.of(2, 3, 4)) {
+            HostRecovery.keep(StopNote.NONE, hosts.openJournal(id), hosts.config(id));
+            hosts.start(id);
+        }
+        hosts.pass(5_000);
+        assertThat(add(2, group)).isEqualTo(2);
+    }
+
+    @Test
+    void lostHostsDoNotCountAsDown() throws IOException {
+        killAll();
+        recover(1);
+        hosts.pass(20_000);
+
+        assertThat(hosts.host(1).shard.summarize().hostsDown()).isEmpty();
+    }
+
+    @Test
+    void aDrillLeavesTheOriginalAlone() throws IOException {
+        int group = create("group", 3, 1, 2);
+        add(1, group);
+        hosts.kill(1);
+
+        StoppedHost copy = read(1);
+        plan(1).writeTo(hosts.openJournal(1), copy, () -> 0, Intent.DRILL);
+        hosts.start(1);
+        hosts.pass(5_000);
+
+        assertThat(add(1, group)).isEqualTo(2);
+        assertThat(add(2, group)).isEqualTo(2);
+        assertThat(hosts.host(1).shard.replicas())
+                .hasSize(2)
+                .allMatch(replica -> HistoryId.isDrill(Objects.requireNonNull(replica.loop())
+                        .raft()
+                        .envelope()
+                        .history()
+                        .id()));
     }
 
     @Test
@@ -393,7 +455,7 @@ class HostRecoveryTest {
     private void write(HostRecovery recovery, int id) throws IOException {
         StoppedHost host = read(id);
         recovery.check(host);
-        recovery.writeTo(hosts.openJournal(id), host, () -> 0);
+        recovery.writeTo(hosts.openJournal(id), host, () -> 0, Intent.REPLACE);
     }
 
     private StoppedHost read(int id) {

@@ -1,0 +1,120 @@
+package io.balsa.internal.membership;
+
+import io.balsa.api.Member;
+import io.balsa.config.Address;
+import io.balsa.internal.membership.Timeline.Fork;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node stores of the recoveries that led to its log. It is a note of its own, because an earlier release would drop these lines when it
+ * rewrites {@link History#NOTE}.
+ *
+ * @param forks  as in a {@link Timeline}
+ * @param lost   the members that the recoveries gave up, at each address that they may have
+ * @param timeMs of the last recovery, since the epoch
+ */
+public record Ancestry(List<Fork> forks, List<Member> lost, long timeMs) {
+    /** Name of the note beside the log. */
+    public static final String NOTE = "recoveries";
+
+    public static final Ancestry NONE = new Ancestry(List.of(), List.of(), 0);
+
+    private static final String FORKS = "forks";
+    private static final String LOST = "lost";
+    private static final String TIME = "time-ms";
+
+    public Ancestry {
+        forks = List.copyOf(forks);
+        lost = List.copyOf(lost);
+    }
+
+    /** {@link #NONE} where there is no note. */
+    public static Ancestry of(byte @Nullable [] note) {
+        return note == null || note.length == 0 ? NONE : of(Notes.read(NOTE, note));
+    }
+
+    /** @throws IllegalArgumentException if {@link #lines} has not made these */
+    static Ancestry of(Map<String, String> lines) {
+        return new Ancestry(
+                Fork.decodeAll(lines.getOrDefault(FORKS, "")),
+                Arrays.stream(lines.getOrDefault(LOST, "").split(" "))
+                        .filter(word -> !word.isEmpty())
+                        .map(Ancestry::memberOf)
+                        .toList(),
+                Long.parseLong(lines.getOrDefault(TIME, "0")));
+    }
+
+    static Member memberOf(String word) {
+        int end = word.indexOf('=');
+        String address = word.substring(end + 1);
+        Address.parse(address);
+        return new Member(Integer.parseInt(word.substring(0, Math.max(0, end))), address, Member.DEFAULT_PRIORITY);
+    }
+
+    static String wordOf(Member member) {
+        return member.id() + "=" + member.address();
+    }
+
+    Map<String, String> lines() {
+        Map<String, String> lines = new TreeMap<>();
+        lines.put(FORKS, Fork.encode(forks));
+        lines.put(LOST, lost.stream().map(Ancestry::wordOf).collect(Collectors.joining(" ")));
+        lines.put(TIME, Long.toString(timeMs));
+        return lines;
+    }
+
+    byte[] note() {
+        return Notes.write(lines());
+    }
+
+    /** Without the recoveries that a node or a log in that term has not entered: they were interrupted, or no leader followed them. */
+    Ancestry upTo(long term) {
+        List<Fork> entered =
+                forks.stream().takeWhile(fork -> fork.firstTerm() <= term).toList();
+        return entered.size() == forks.size() ? this : new Ancestry(entered, List.of(), 0);
+    }
+
+    /** After one more recovery, which gives up these members. */
+    Ancestry with(Fork fork, List<Member> givenUp, long nowMs) {
+        Stream<Member> earlier = replacesParent() && fork.replacesParent() ? lost.stream() : Stream.empty();
+        return new Ancestry(
+                Stream.concat(forks.stream(), Stream.of(fork)).toList(),
+                Stream.concat(givenUp.stream(), earlier)
+                        .map(member -> new Member(member.id(), member.address(), Member.DEFAULT_PRIORITY))
+                        .distinct()
+                        .toList(),
+                nowMs);
+    }
+
+    /** Of the last recovery; 0 for none. */
+    public long name() {
+        return forks.isEmpty() ? 0 : forks.getLast().name();
+    }
+
+    /** Of the last recovery; 0 for none. */
+    public long firstTerm() {
+        return forks.isEmpty() ? 0 : forks.getLast().firstTerm();
+    }
+
+    /** Whether the last recovery is to stop the members that it gave up. */
+    public boolean replacesParent() {
+        return !forks.isEmpty() && forks.getLast().replacesParent();
+    }
+
+    /** Whether that member may belong to a cluster that still serves, and so must not be contacted (Rule 85). */
+    public boolean avoids(Member member) {
+        return !replacesParent() && hasLost(member);
+    }
+
+    /** Whether a recovery has given up the member with that id and address. */
+    public boolean hasLost(Member member) {
+        return lost.stream()
+                .anyMatch(one -> one.id() == member.id() && one.address().equals(member.address()));
+    }
+}

@@ -1,0 +1,420 @@
+package io.balsa.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.CapturedLog;
+import io.balsa.api.Freshness;
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import io.balsa.api.MembershipChange;
+import io.balsa.config.SecurityConfig;
+import io.balsa.internal.client.CallForms;
+import io.balsa.internal.membership.History;
+import io.balsa.internal.membership.Intent;
+import io.balsa.internal.membership.OfflineLog;
+import io.balsa.internal.membership.OwnIncarnation;
+import io.balsa.internal.membership.StopNote;
+import io.balsa.internal.membership.SurvivingLog;
+import io.balsa.internal.membership.Survivor;
+import io.balsa.internal.membership.Survivors;
+import io.balsa.internal.membership.Timeline;
+import io.balsa.internal.runtime.SessionCluster.Remote;
+import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.StatusFrames;
+import io.balsa.node.Counter;
+import io.balsa.spi.TransportHandler;
+import io.balsa.testing.ForwardingTransport;
+import io.balsa.testing.MemoryJournal;
+import io.balsa.testing.MemoryNetwork;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rules 83 to 85: one history serves after a recovery, and only a deliberate one stops another. */
+class TwoHistoriesTest {
+    private static final int[] FIRST_SITE = {1, 2, 3};
+    private static final int LEARNER = 4;
+    private static final int LONG_MS = 3_000;
+
+    private final SessionCluster cluster = new SessionCluster();
+    private final TurnedCluster nodes = cluster.nodes;
+    private long wallMs = 1_800_000_000_000L;
+
+    @BeforeEach
+    void foundTheCluster() {
+        nodes.keepNotes();
+        assertServes(nodes.leader().id);
+    }
+
+    private Node node(int id) {
+        return Objects.requireNonNull(nodes.nodes.get(id), () -> "node " + id + " has stopped");
+    }
+
+    private void assertServes(int id) {
+        assertThat(cluster.await(node(id).add(1)).isApplied()).isTrue();
+        cluster.pass(100);
+    }
+
+    private void change(int through, UnaryOperator<MembershipChange> change) {
+        var from = MembershipChange.from(node(through).loop.raft().members().configurationIndex());
+        var done = cluster.await(node(through).cluster.change(change.apply(from), Duration.ofSeconds(5)));
+        assertThat(done.isDone()).isTrue();
+        cluster.pass(100);
+    }
+
+    private void addLearners(int... ids) {
+        for (int id : ids) {
+            nodes.join(id);
+            change(1, change -> change.putLearner(TurnedCluster.member(id)));
+        }
+    }
+
+    private void stop(int... ids) {
+        Arrays.stream(ids).forEach(id -> nodes.kill(node(id)));
+    }
+
+    private List<Node> start(int... ids) {
+        return Arrays.stream(ids).mapToObj(id -> nodes.start(id, fileOf(id))).toList();
+    }
+
+    private static Membership fileOf(int id) {
+        return id <= FIRST_SITE.length
+                ? MemoryNetwork.membership(FIRST_SITE.length)
+                : new Membership(List.of(), List.of(), List.of(TurnedCluster.member(id)));
+    }
+
+    private Survivor token(int id) {
+        try (MemoryJournal journal = nodes.open(id)) {
+            byte[] directory = journal.note(OwnIncarnation.NOTE);
+            return new SurvivingLog(id, fileOf(id), journal.recovered(), null, directory, journal.note(History.NOTE))
+                    .survivor();
+        }
+    }
+
+    /** Ten seconds apart. */
+    private void promote(int... ids) throws IOException {
+        Survivors survivors =
+                new Survivors(Arrays.stream(ids).mapToObj(this::token).toList());
+        for (int id : ids) {
+            wallMs += 10_000;
+            try (MemoryJournal journal = nodes.open(id)) {
+                new OfflineLog(journal, () -> wallMs).goOnWith(survivors, id, fileOf(id));
+            }
+        }
+    }
+
+    private void recoverAlone(int id, Intent intent) throws IOException {
+        wallMs += 60_000;
+        try (MemoryJournal journal = nodes.open(id)) {
+            new OfflineLog(journal, () -> wallMs).intending(intent).goOnAlone(id, fileOf(id));
+        }
+    }
+
+    /** It records no history. */
+    private void recoverWithEarlierRelease(int id) throws IOException {
+        try (MemoryJournal journal = nodes.open(id)) {
+            new OfflineLog(journal, () -> wallMs).appendMembers(Membership.of(List.of(TurnedCluster.member(id))));
+        }
+    }
+
+    private void resume(boolean isForced, int... ids) {
+        for (int id : ids) {
+            try (MemoryJournal journal = nodes.open(id)) {
+                StopNote.of(journal.note(StopNote.NOTE)).resumed(isForced).keepIn(journal);
+                journal.awaitNotes();
+            }
+        }
+    }
+
+    private Timeline reported(int id, String name) {
+        return Timeline.decode(String.valueOf(node(id).loop.statusValues().get(name)));
+    }
+
+    /** The first site removes its unreachable learner, which is promoted. Both serve, and the link between them is down. */
+    private List<Node> letTwoSitesServe() throws IOException {
+        addLearners(LEARNER);
+        stop(LEARNER);
+        assertServes(1);
+        change(1, change -> change.remove(LEARNER));
+        stop(FIRST_SITE);
+        promote(LEARNER);
+        start(LEARNER);
+        List<Node> old = start(FIRST_SITE);
+        nodes.network.isolate(LEARNER);
+        cluster.pass(2 * LONG_MS);
+        assertServes(1);
+        assertServes(LEARNER);
+        return old;
+    }
+
+    private void awaitStopOf(List<Node> old) {
+        cluster.until("the old site stops", () -> old.stream().allMatch(node -> node.removal != null));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OFF", "REQUIRE"})
+    void theOldSiteStopsAlthoughItHasRemovedThePromotedLearner(SecurityConfig.Mode tls) throws IOException {
+        nodes.network.security(tls);
+        List<Node> old = letTwoSitesServe();
+        Node leader = old.stream().filter(Node::isLeader).findFirst().orElseThrow();
+        long lastIndex = leader.loop.raft().lastIndex();
+
+        nodes.network.heal();
+        cluster.until("the notice", leader.loop::isReplaced);
+
+        assertThat(cluster.await(leader.add(1)).isApplied()).isFalse();
+        awaitStopOf(old);
+        assertThat(leader.removal).hasMessageContainingAll("node 4", "balsa replay", "balsa recover --resume");
+        assertThat(token(leader.id).last().index()).isEqualTo(lastIndex);
+        assertServes(LEARNER);
+        assertThat(reported(LEARNER, StatusFrames.OTHER_HISTORY).compare(reported(LEARNER, StatusFrames.HISTORY)))
+                .isEqualTo(Timeline.Order.OLDER);
+    }
+
+    @Test
+    void oneMemberThatHearsOfItStopsTheOthers() throws IOException {
+        List<Node> old = letTwoSitesServe();
+        int follower = old.stream().filter(node -> !node.isLeader()).findFirst().orElseThrow().id;
+
+        nodes.network.link(LEARNER, follower).heal();
+
+        awaitStopOf(old);
+        assertServes(LEARNER);
+    }
+
+    @Test
+    void aForcedRecoveryStopsAClusterThatStillSendsToTheSurvivor() throws IOException {
+        int survivor = nodes.follower().id;
+        stop(survivor);
+        List<Node> old = List.copyOf(nodes.nodes.values());
+        recoverAlone(survivor, Intent.REPLACE);
+
+        start(survivor);
+
+        awaitStopOf(old);
+        assertServes(survivor);
+    }
+
+    @Test
+    void aStoppedSiteStaysStoppedUntilItIsResumed() throws IOException {
+        List<Node> old = letTwoSitesServe();
+        nodes.network.heal();
+        awaitStopOf(old);
+        stop(LEARNER);
+
+        List<Node> restarted = start(FIRST_SITE);
+        cluster.pass(1);
+        assertThat(restarted).allMatch(node -> node.removal != null);
+
+        resume(false, FIRST_SITE);
+        List<Node> resumed = start(FIRST_SITE);
+        assertServes(1);
+        assertThat(node(1).adder.sum()).isEqualTo(4);
+        start(LEARNER);
+        awaitStopOf(resumed);
+
+        resume(true, FIRST_SITE);
+        start(FIRST_SITE);
+        cluster.pass(LONG_MS);
+        assertServes(1);
+    }
+
+    @Test
+    void aStoppedMemberCanBeRecovered() throws IOException {
+        List<Node> old = letTwoSitesServe();
+        nodes.network.heal();
+        awaitStopOf(old);
+        stop(LEARNER);
+
+        recoverAlone(1, Intent.REPLACE);
+        start(1);
+
+        assertServes(1);
+    }
+
+    @Test
+    void aPromotionThatNeverHasALeaderStopsNothing() throws IOException {
+        addLearners(4, 5);
+        stop(4, 5);
+        promote(4, 5);
+
+        start(4);
+        cluster.pass(LONG_MS);
+
+        assertThat(nodes.nodes).containsKeys(1, 2, 3);
+        assertServes(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DRILL", "UNCONFIRMED"})
+    void aRehearsalContactsNoMemberOfTheOriginal(Intent intent) throws IOException {
+        stop(3);
+        recoverAlone(3, intent);
+        Set<Member> contacted = new HashSet<>();
+        nodes.aroundTransports = transport -> new ForwardingTransport(transport) {
+            @Override
+            public int poll(TransportHandler handler, int limit) {
+                return inner.poll(handler, limit);
+            }
+
+            @Override
+            public void connect(Membership membership) {
+                contacted.addAll(membership.all());
+                super.connect(membership);
+            }
+        };
+
+        start(3);
+        cluster.pass(LONG_MS);
+
+        assertThat(contacted).map(Member::id).containsExactly(3);
+        assertServes(3);
+        assertServes(1);
+        assertServes(2);
+    }
+
+    @Test
+    void aRehearsalOfAnEarlierReleaseStopsNoClusterThatServes() throws IOException {
+        addLearners(LEARNER);
+        stop(LEARNER);
+        recoverWithEarlierRelease(LEARNER);
+        // The copy has another address.
+        Arrays.stream(FIRST_SITE).forEach(id -> nodes.network.link(id, LEARNER).cut());
+
+        start(LEARNER);
+        cluster.pass(LONG_MS);
+
+        assertThat(nodes.nodes).containsKeys(1, 2, 3);
+        assertServes(1);
+    }
+
+    @Test
+    void aLostMemberStillEndsAfterARecoveryOfAnEarlierRelease() throws IOException {
+        stop(FIRST_SITE);
+        recoverWithEarlierRelease(1);
+        start(1);
+        assertServes(1);
+
+        awaitStopOf(start(2));
+
+        assertServes(1);
+    }
+
+    @Test
+    void aClientOfTheOriginalRefusesADrill() throws IOException {
+        Remote client = cluster.client();
+        assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(2);
+        stop(FIRST_SITE);
+        recoverAlone(3, Intent.DRILL);
+        start(3);
+
+        var waiting = client.calls.call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(10)), 0, Long.BYTES);
+        assertThat(cluster.client().submit(Adder.add(100)).isApplied()).isTrue();
+        cluster.pass(500);
+        assertThat(waiting).isNotDone();
+
+        start(1, 2);
+        assertThat(cluster.await(waiting).asLong()).isEqualTo(12);
+        assertThat(client.losses).isEmpty();
+    }
+
+    @Test
+    void twoSurvivorsThatWereEachRecoveredAloneReportEachOtherAndNeitherStops() throws IOException {
+        stop(1);
+        assertServes(2);
+        stop(2, 3);
+        recoverAlone(1, Intent.REPLACE);
+        recoverAlone(2, Intent.REPLACE);
+
+        start(1, 2);
+        cluster.pass(LONG_MS);
+
+        assertServes(1);
+        assertServes(2);
+        assertThat(reported(1, StatusFrames.OTHER_HISTORY).name())
+                .isEqualTo(reported(2, StatusFrames.HISTORY).name());
+        assertThat(reported(2, StatusFrames.OTHER_HISTORY).compare(reported(2, StatusFrames.HISTORY)))
+                .isEqualTo(Timeline.Order.UNRELATED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewMemberLearnsTheHistoryAndIsStoppedByItsSuccessor(boolean isOfEarlierRelease) throws IOException {
+        stop(FIRST_SITE);
+        if (isOfEarlierRelease) {
+            recoverWithEarlierRelease(1);
+        } else {
+            recoverAlone(1, Intent.REPLACE);
+        }
+        start(1);
+        assertServes(1);
+        addLearners(4, 5);
+        cluster.pass(LONG_MS);
+        assertThat(reported(4, StatusFrames.HISTORY)).isEqualTo(reported(1, StatusFrames.HISTORY));
+        assertThat(node(4).loop.statusValues()).doesNotContainKey(StatusFrames.OTHER_HISTORY);
+
+        List<Node> old = List.of(node(1), node(4));
+        stop(5);
+        promote(5);
+        start(5);
+
+        awaitStopOf(old);
+        assertServes(5);
+    }
+
+    @Test
+    void aClientIsServedAfterItHasMetTheSurvivorWithTheHighestTerm() throws IOException {
+        addLearners(4, 5, 6);
+        Remote client = cluster.client();
+        assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(2);
+        cluster.pass(100);
+        stop(1, 2, 3, 4, 5, 6);
+        promote(4, 5, 6);
+        Node last = start(6).getFirst();
+        cluster.until("its answer", () -> last.count(Counter.CLIENTS) > 0);
+        cluster.pass(20);
+        stop(6);
+
+        start(4, 5);
+
+        assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(3);
+        start(6);
+        cluster.pass(LONG_MS);
+        assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(4);
+        assertThat(client.losses).isEmpty();
+    }
+
+    @Test
+    void aClientOfAPromotionThatIsUndoneSaysThatItNeedsARestart() throws IOException {
+        stop(FIRST_SITE);
+        recoverAlone(3, Intent.REPLACE);
+        Remote client = cluster.reader(start(3).getFirst());
+        assertThat(client.read(Freshness.since(2)).isApplied()).isTrue();
+        stop(3);
+
+        try (CapturedLog log = new CapturedLog("io.balsa.client")) {
+            start(1, 2);
+            cluster.pass(LONG_MS);
+
+            assertThat(client.read(Freshness.since(2)).isApplied()).isFalse();
+            while (log.containing("restart this client").isEmpty()
+                    && !Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(1_000_000);
+            }
+            assertThat(log.containing("from before a recovery that this client has seen"))
+                    .isNotEmpty();
+        }
+    }
+}

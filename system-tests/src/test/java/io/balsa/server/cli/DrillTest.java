@@ -1,0 +1,169 @@
+package io.balsa.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.server.cluster.FreePorts;
+import io.balsa.server.node.RunningNode;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Rule 85: what {@code recover}, {@code restore} and {@code status} do beside a cluster of one voter and one learner. */
+@Tag("thorough")
+class DrillTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final String VOTER = "voter";
+    private static final String LEARNER = "learner";
+    private static final String COPY = "copy";
+
+    private final List<Integer> ports = FreePorts.udp(3);
+    private final List<RunningNode> running = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    DrillTest() throws IOException {}
+
+    /** The learner is stopped and copied, and the voter runs. */
+    @BeforeEach
+    void copyTheLearner() throws IOException {
+        writeFile(VOTER, 1, ports.get(0), 1, ports.get(0));
+        writeFile(LEARNER, 2, ports.get(1), 1, ports.get(0));
+        writeFile(COPY, 2, ports.get(2), 2, ports.get(2));
+        start(VOTER);
+        RunningNode learner = start(LEARNER);
+        awaitStatus(0, VOTER);
+        run(0, VOTER, "member", "add", "--learner", "2=127.0.0.1:" + ports.get(1));
+        awaitStatus(0, VOTER);
+        stop(learner);
+        RecoveryCopy copy = new RecoveryCopy(folder.resolve(LEARNER), null, "");
+        copy.make();
+        Files.move(copy.path(), folder.resolve(COPY));
+    }
+
+    @AfterEach
+    void stopAll() {
+        List.copyOf(running).forEach(this::stop);
+    }
+
+    @Test
+    void aRecoveryIsRefusedWhileTheClusterServesAndADrillIsHarmless() throws IOException {
+        assertThat(run(2, COPY, "recover", "--yes")).contains("the cluster still serves: 1=", "--drill");
+        assertThat(run(2, LEARNER, "recover", "--drill", "--yes")).contains("is the address of node 2");
+        assertThat(folder.resolve(COPY + ".before-recovery")).doesNotExist();
+
+        assertThat(run(0, COPY, "recover", "--drill", "--yes")).contains("its history is d111000");
+        start(COPY);
+        start(LEARNER);
+
+        assertThat(awaitStatus(0, COPY)).contains("(a drill, recovered after index");
+        assertThat(awaitStatus(0, VOTER)).contains("\nhistory ").doesNotContain("drill");
+    }
+
+    @Test
+    void aCopyThatCannotReachTheOriginalDoesNotStopItLater() throws IOException {
+        stopAll();
+
+        assertThat(run(0, COPY, "recover", "--yes")).contains("this may be a copy", "will not stop them");
+        start(COPY);
+        awaitStatus(0, COPY);
+        start(VOTER);
+        start(LEARNER);
+
+        awaitStatus(0, VOTER);
+        assertThat(run(1, VOTER, "status", "--config", file(COPY).toString()))
+                .startsWith("two histories: ")
+                .contains("older history", "nodes [1]", "nodes [2]");
+    }
+
+    @Test
+    void aPromotionStopsTheFirstSiteUntilItIsResumed() throws IOException {
+        run(0, VOTER, "member", "remove", "2");
+        run(0, LEARNER, "recover", "--standby", "--force", "--yes");
+
+        start(LEARNER);
+
+        await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve(VOTER).resolve("stopped")));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(run(1, LEARNER, "status"))
+                        .startsWith("two histories: ")
+                        .containsPattern("older history \\w+: nodes \\[1]"));
+        stopAll();
+        assertThat(run(0, VOTER, "recover", "--resume")).contains("has replaced its history", "add --yes");
+        assertThat(run(0, VOTER, "recover", "--resume", "--yes")).contains("node 1 may start again");
+        start(VOTER);
+        awaitStatus(0, VOTER);
+    }
+
+    @Test
+    void aBackupIsRestoredAsADrill() throws IOException {
+        String backup = folder.resolve("voter.backup").toString();
+        run(0, VOTER, "snapshot");
+        assertThat(Operator.execute(
+                        new StringWriter(), "backup", folder.resolve(VOTER).toString(), backup))
+                .isZero();
+        writeFile("twin", 1, ports.get(0), 1, ports.get(0));
+        writeFile("restored", 1, ports.get(2), 1, ports.get(2));
+
+        assertThat(run(2, "twin", "restore", backup, "--drill")).contains("is the address of node 1");
+        run(0, "restored", "restore", backup, "--drill");
+        start("restored");
+
+        assertThat(awaitStatus(0, "restored")).contains("history d111000", "a drill");
+    }
+
+    private void writeFile(String name, int id, int port, int voter, int voterPort) throws IOException {
+        Files.writeString(file(name), """
+            balsa.cluster { name = test, members = [{ id = %d, address = "127.0.0.1:%d" }] }
+            balsa.node { id = %d, address = "127.0.0.1:%d" }
+            balsa.journal { directory = "%s", segment-size = 4MiB, max-record-length = 1MiB }
+            balsa.journal { reserve-size = 4MiB, prepare-limit = 4MiB }
+            balsa.transport.driver.directory = "%s"
+            balsa.raft { election-timeout = 2s, journal-stall-limit = 1m }
+            balsa.server.port = 0
+            balsa.admin.enabled = false
+            balsa.limits { close-timeout = 100ms, max-command-length = 16KiB }
+            """.formatted(
+                        voter, voterPort, id, port, folder.resolve(name), folder.resolve(name + "-driver")));
+    }
+
+    private Path file(String name) {
+        return folder.resolve(name + ".conf");
+    }
+
+    private RunningNode start(String name) throws IOException {
+        running.add(RunningNode.start(StoppedNode.of(file(name)).config()));
+        return running.getLast();
+    }
+
+    private void stop(RunningNode node) {
+        running.remove(node);
+        node.close();
+    }
+
+    private String awaitStatus(int exitCode, String name) {
+        String[] last = {""};
+        await().atMost(PATIENCE).untilAsserted(() -> last[0] = run(exitCode, name, "status"));
+        return last[0];
+    }
+
+    private String run(int exitCode, String name, String... words) {
+        StringWriter out = new StringWriter();
+        String[] arguments = Stream.concat(
+                        Stream.of(words), Stream.of("--config", file(name).toString()))
+                .toArray(String[]::new);
+        assertThat(Operator.execute(out, arguments)).as("%s", out).isEqualTo(exitCode);
+        return out.toString();
+    }
+}
