@@ -5,7 +5,9 @@
 (* any beginning of the log that a leader has or had: appends may be lost, *)
 (* late, repeated, and come from leaders of long ago. Everybody hears      *)
 (* everybody. Members may campaign at any time, so a transfer of           *)
-(* leadership is a campaign like any other.                                *)
+(* leadership is a campaign like any other. A node outside the voters      *)
+(* still gets the log and answers, so it is a learner: a change that drops *)
+(* a voter demotes it, and a later change may promote it again.            *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
@@ -65,7 +67,7 @@ Becomes(nodes, cast, led) ==
 (***************************************************************************)
 (* Elections.                                                              *)
 (***************************************************************************)
-\* RaftState.mayCampaign: whom a configuration removes may be the last who has it.
+\* RaftState.mayCampaign: whom a configuration removes or demotes may be the last who has it.
 MayCampaign(n) ==
     LET log == node[n].log
         before == Prefix(log, ConfiguredAt(log) - 1)
@@ -119,13 +121,15 @@ Hear(n, t) ==
 
 Leads(n) == node[n].term > 0 /\ n \in leadership[node[n].term].by
 
-\* Leader.commit: by the configuration in force, itself only if it is a member
+\* Leader.commit: by the configuration in force, itself only if it is a voter
 Commit(n) ==
     LET t == node[n].term
         log == node[n].log
+        standsIn == Mutant = "demoted leader counts as a voter" /\ n \notin InForce(log).voters \cup InForce(log).outgoing
+        IsEnough(S) == IsMajority(S, InForce(log)) \/ (standsIn /\ \E v \in Node : IsMajority(S \cup {v}, InForce(log)))
     IN  /\ Leads(n)
         /\ \E i \in leadership[t].commit + 1..Len(log) :
-            /\ log[i].term = t /\ IsMajority({v \in Node : leadership[t].match[v] >= i}, InForce(log))
+            /\ log[i].term = t /\ IsEnough({v \in Node : leadership[t].match[v] >= i})
             /\ Becomes(node, votes, [leadership EXCEPT ![t].commit = i])
 
 (***************************************************************************)
@@ -177,6 +181,19 @@ OneDecides ==
     \A t, later \in Term :
         (t < later /\ leadership[t].by # {} /\ leadership[later].by # {}) =>
             ~IsMajority({n \in Node : node[n].term <= t}, InForce(leadership[t].log))
+
+\* RaftState.isNeeded, for a node that knows all that is committed. MayCampaign also covers those that know less.
+IsNeeded(n) ==
+    LET log == node[n].log
+    IN  \/ n \in InForce(log).voters \cup InForce(log).outgoing
+        \/ MayCampaign(n) /\ ConfiguredAt(log) \notin Known(log) /\ Mutant # "demoted voter does not campaign"
+
+\* Wherever a change is interrupted, some node campaigns whose log can get the votes that it needs.
+Electable ==
+    \E n \in Node :
+        LET log == node[n].log
+            Grants(other) == LastTerm(log) > LastTerm(other) \/ (LastTerm(log) = LastTerm(other) /\ Len(log) >= Len(other))
+        IN  IsNeeded(n) /\ IsMajority({v \in Node : Grants(node[v].log)}, InForce(log))
 
 \* Nodes of which nothing tells one from the other.
 Image(p, S) == {p[n] : n \in S}

@@ -124,6 +124,7 @@
             <validValue name="RESET_TIME" description="Sets the cluster time back; `target` is 1 to keep deadlines at their dates, else 0">6</validValue>
             <validValue name="CURSOR" sinceVersion="8" description="The payload is the template `CursorEntry`, and the answer is as io.balsa.internal.wire.CursorRequest describes">8</validValue>
             <validValue name="HOLD_UPGRADE" sinceVersion="14" description="`target` is 1 to hold upgrades of the state machine, and 0 to release them">7</validValue>
+            <validValue name="CHANGE_WITH_DEMOTION" sinceVersion="17" description="A CHANGE with DEMOTE, which earlier releases cannot carry out">9</validValue>
         </enum>
         <enum name="CursorChange" encodingType="uint8">
             <validValue name="OPEN" description="Creates the cursor, or sets it. Index 0: a new one begins at 1, and another stays; -1: after this entry">1</validValue>
@@ -172,6 +173,7 @@
             <validValue name="REMOVE">2</validValue>
             <validValue name="LEARN">3</validValue>
             <validValue name="PROMOTE">4</validValue>
+            <validValue name="DEMOTE" sinceVersion="17">5</validValue>
         </enum>
         <enum name="MemberKind" encodingType="uint8">
             <validValue name="VOTER">1</validValue>

@@ -44,7 +44,7 @@ public enum ClusterRefusal {
     EARLIER_RELEASE(14),
     /** The member was readmitted 127 times. Replace it by one with another id. */
     READMITTED_TOO_OFTEN(15),
-    /** The member is already a voter: it cannot be promoted, and cannot become a learner again. */
+    /** The member is already a voter: it cannot be promoted, or added as a learner. {@link MembershipChange#demote} makes it a learner. */
     VOTES_ALREADY(16),
     /** The cluster time is not ahead of the members' clocks by more than {@code balsa.raft.max-clock-skew}. If the clocks are wrong, set them first. */
     TIME_NOT_AHEAD(17),
@@ -55,7 +55,9 @@ public enum ClusterRefusal {
     /** The request needs a certificate with the role {@code operate}. */
     OPERATE_ROLE_NEEDED(20),
     /** The client presented the certificate of a member that was removed. Use a client's certificate, or that of a current member. */
-    REMOVED_MEMBER(21);
+    REMOVED_MEMBER(21),
+    /** The request demotes a replica of a group on hosts, where the catalogue decides which replicas vote. Evacuate the host instead. */
+    PLACED_BY_CATALOGUE(22);
 
     private static final ClusterRefusal[] BY_CODE = values();
 

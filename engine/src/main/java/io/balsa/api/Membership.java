@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param voters the members that count in elections and commits
  * @param outgoing the voters of the old configuration during joint consensus, otherwise empty
- * @param learners the members that receive the log but are in no quorum
+ * @param learners the members that receive the log but are in no quorum. A voter that is being demoted is listed here and in
+ *     {@code outgoing}, and votes until the joint consensus ends
  */
 public record Membership(List<Member> voters, List<Member> outgoing, List<Member> learners) {
     public Membership {

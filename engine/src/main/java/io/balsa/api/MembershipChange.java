@@ -15,22 +15,40 @@ import java.util.List;
  * @param removed ids of the members to remove. A removed id can never be used again
  * @param learners members to add as learners, which they stay until they are promoted
  * @param promoted ids of the learners to make voters
+ * @param demoted ids of the voters to make learners
  */
 public record MembershipChange(
-        long fromIndex, List<Member> members, List<Integer> removed, List<Member> learners, List<Integer> promoted) {
+        long fromIndex,
+        List<Member> members,
+        List<Integer> removed,
+        List<Member> learners,
+        List<Integer> promoted,
+        List<Integer> demoted) {
     /** @throws IllegalArgumentException if an id occurs twice */
     public MembershipChange {
         members = List.copyOf(members);
         removed = List.copyOf(removed);
         learners = List.copyOf(learners);
         promoted = List.copyOf(promoted);
+        demoted = List.copyOf(demoted);
         List<Integer> ids = new ArrayList<>(removed);
+        ids.addAll(demoted);
         ids.addAll(promoted);
         learners.forEach(learner -> ids.add(learner.id()));
         members.forEach(member -> ids.add(member.id()));
         if (ids.stream().distinct().count() < ids.size()) {
             throw new IllegalArgumentException("a change names each member once, was " + ids);
         }
+    }
+
+    /** A change that demotes no voter. */
+    public MembershipChange(
+            long fromIndex,
+            List<Member> members,
+            List<Integer> removed,
+            List<Member> learners,
+            List<Integer> promoted) {
+        this(fromIndex, members, removed, learners, promoted, List.of());
     }
 
     /** A change that adds no learner, and promotes none. */
@@ -50,27 +68,39 @@ public record MembershipChange(
     public MembershipChange put(Member member) {
         List<Member> all = new ArrayList<>(members);
         all.add(member);
-        return new MembershipChange(fromIndex, all, removed, learners, promoted);
+        return new MembershipChange(fromIndex, all, removed, learners, promoted, demoted);
     }
 
     /** Adds a learner, which receives the log but is in no quorum until it is promoted. It must catch up first, as with {@link #put}. */
     public MembershipChange putLearner(Member learner) {
         List<Member> all = new ArrayList<>(learners);
         all.add(learner);
-        return new MembershipChange(fromIndex, members, removed, all, promoted);
+        return new MembershipChange(fromIndex, members, removed, all, promoted, demoted);
     }
 
     /** Makes learners voters, once they have caught up. */
     public MembershipChange promote(int... ids) {
         List<Integer> all = new ArrayList<>(promoted);
         Arrays.stream(ids).forEach(all::add);
-        return new MembershipChange(fromIndex, members, removed, learners, all);
+        return new MembershipChange(fromIndex, members, removed, learners, all, demoted);
+    }
+
+    /**
+     * Makes voters learners. They keep their ids and data, and can be promoted again. A member that is already a learner stays one. A demoted
+     * leader hands over as soon as the change is done, so the outcome may still name it as the leader.
+     *
+     * <p>With {@link #promote} in the same change, this switches from the voters of one site to the learners of another.
+     */
+    public MembershipChange demote(int... ids) {
+        List<Integer> all = new ArrayList<>(demoted);
+        Arrays.stream(ids).forEach(all::add);
+        return new MembershipChange(fromIndex, members, removed, learners, promoted, all);
     }
 
     /** Removes members. */
     public MembershipChange remove(int... ids) {
         List<Integer> all = new ArrayList<>(removed);
         Arrays.stream(ids).forEach(all::add);
-        return new MembershipChange(fromIndex, members, all, learners, promoted);
+        return new MembershipChange(fromIndex, members, all, learners, promoted, demoted);
     }
 }

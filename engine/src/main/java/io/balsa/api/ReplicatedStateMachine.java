@@ -344,7 +344,7 @@ public interface ReplicatedStateMachine {
     }
 
     /**
-     * Adds or removes members, or changes their addresses. New members must already be running. They receive the log before they vote.
+     * Adds, removes, promotes or demotes members, or changes their addresses. New members must already be running. They receive the log before they vote.
      *
      * @param timeout after it the outcome is unknown, but the change continues
      * @throws IllegalArgumentException when an address is not {@code host:port}

@@ -297,7 +297,7 @@ final class RaftState {
     }
 
     /**
-     * Also a node that its latest configuration removes, until that is committed (dissertation §4.2.2): it may be the only one that has
+     * Also a node that its latest configuration removes or demotes, until that is committed (dissertation §4.2.2): it may be the only one that has
      * the entry, and the others give no vote to a shorter log.
      */
     private boolean isNeeded() {
@@ -408,7 +408,7 @@ final class RaftState {
         priority = self == null ? 0 : self.priority();
         int highest = priority;
         hasPrecedence = false;
-        boolean isLastResort = self == null || isFenced;
+        boolean isLastResort = self == null || isFenced || configurations.leaves(nodeId);
         for (Member voter : membership().voters()) {
             if (voter.id() != latestLeaderId && !isFenced(voter.id())) {
                 hasPrecedence |= voter.priority() < priority;

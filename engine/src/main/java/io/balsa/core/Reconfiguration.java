@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a leader changes who is a member (Raft §6). New members learn the log first. Then the leader appends the joint configuration, and
  * when that is committed the new one. A leader that finds a joint configuration in its log ends it the same way, whoever began it.
+ * So the joint configuration already lists a demoted voter as a learner, beside its place in the old half.
  *
  * <p>Until they have caught up, new members are in no log: before the joint configuration is appended, a change can be given up without a trace.
  */
@@ -60,6 +61,9 @@ final class Reconfiguration {
     @Nullable
     ClusterRefusal begin(MembershipChange change, boolean allowsReturns) {
         Configurations present = state.configurations;
+        if (state.mayLeave != null && !change.demoted().isEmpty()) {
+            return ClusterRefusal.PLACED_BY_CATALOGUE;
+        }
         if (isUnderWay()) {
             return ClusterRefusal.CHANGE_UNDER_WAY;
         }
@@ -81,7 +85,9 @@ final class Reconfiguration {
         readmission.clear();
         quorumCheck.reset();
         wanted = plan.voters();
-        awaitsApply = allowsReturns || change.removed().stream().anyMatch(present.quorum()::isVoter);
+        awaitsApply = allowsReturns
+                || change.removed().stream().anyMatch(present.quorum()::isVoter)
+                || change.demoted().stream().anyMatch(present.quorum()::isVoter);
         wantedLearners = plan.learners();
         learners.begin(plan.catchingUp());
         return null;

@@ -51,7 +51,7 @@ final class Succession {
     }
 
     /**
-     * A leader that is fenced (Rule 49), or whose removal is committed (§6), hands over whatever the ranks are. If that fails it steps down: the
+     * A leader that is fenced (Rule 49), or whose removal or demotion is committed (§6), hands over whatever the ranks are. If that fails it steps down: the
      * others may reach each other better than it does.
      */
     boolean isForcedOut() {

@@ -132,6 +132,7 @@ final class ClusterCall {
             case OPERATE_ROLE_NEEDED -> "this needs a certificate with the role operate";
             case REMOVED_MEMBER -> "the certificate belongs to a removed member; use one with the role operate";
             case VOTES_ALREADY -> "that member is already a voter";
+            case PLACED_BY_CATALOGUE -> "the catalogue decides which replicas vote; evacuate the host instead";
             case READMITTED_TOO_OFTEN -> "that member was readmitted too often; replace it by one with another id";
         };
     }

@@ -76,6 +76,47 @@ final class MemberCommand {
     }
 
     @Command(
+            description = {
+                "Demotes voters to learners, which keep their ids and data.",
+                "A demoted leader hands over. On hosts, this changes only the catalogue."
+            },
+            mixinStandardHelpOptions = true)
+    int demote(
+            @Mixin ClusterCall cluster,
+            @Mixin From from,
+            @Parameters(paramLabel = "ID", arity = "1..*", description = "The voters to demote.") int[] ids) {
+        List<Integer> demoted = naming(NOTHING::demote, ids).demoted();
+        return cluster.run(
+                (connection, present) -> changeVoters(connection, from, change -> change.demote(present, demoted)),
+                VoterChange.WHEN_UNKNOWN);
+    }
+
+    @Command(
+            name = "switch",
+            description = {
+                "Makes these members the voters, and all other voters learners.",
+                "This is a planned switch of sites: one atomic change, which loses nothing.",
+                "It returns when one of the new voters leads, and is safe to repeat."
+            },
+            mixinStandardHelpOptions = true)
+    int switchTo(
+            @Mixin ClusterCall cluster,
+            @Mixin From from,
+            @Option(names = "--fewer-voters", description = "Allows a switch to fewer voters than there are now.")
+                    boolean allowsFewer,
+            @Parameters(paramLabel = "ID", arity = "1..*", description = "All members that are to vote.") int[] ids) {
+        List<Integer> voters = naming(NOTHING::promote, ids).promoted();
+        ClusterCall.Call call = (connection, present) -> {
+            if (connection.areHosts()) {
+                throw new UserError("this is a cluster of hosts, which has no standby site to switch to; use balsa host"
+                        + " evacuate or replace, which move replicas");
+            }
+            return changeVoters(connection, from, change -> change.switchTo(present, voters, allowsFewer));
+        };
+        return cluster.run(call, VoterChange.WHEN_UNKNOWN);
+    }
+
+    @Command(
             description = "Removes members, whose nodes then exit. Their ids are never used again.",
             mixinStandardHelpOptions = true)
     int remove(
@@ -160,6 +201,19 @@ final class MemberCommand {
             return nodes(connection).changeMembers(change, cluster.timeout()).join();
         };
         return cluster.run(call, ClusterCall.SEE_MEMBER_LIST);
+    }
+
+    private interface VoterCall {
+        ClusterOutcome on(VoterChange change) throws VoterChange.Failure;
+    }
+
+    private static ClusterOutcome changeVoters(ClusterConnection connection, From from, VoterCall call)
+            throws ClusterConnection.Failure {
+        try {
+            return call.on(new VoterChange(connection.cluster(), connection.timeout, from.index));
+        } catch (VoterChange.Failure e) {
+            throw new ClusterConnection.Failure(String.valueOf(e.getMessage()));
+        }
     }
 
     private static RaftClient nodes(ClusterConnection connection) {

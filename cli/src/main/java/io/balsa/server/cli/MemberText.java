@@ -3,6 +3,7 @@ package io.balsa.server.cli;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.internal.membership.Quorum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +14,7 @@ final class MemberText {
 
     private MemberText() {}
 
-    /** @param role leader, voter, leaving or learner */
+    /** @param role leader, voter, leaving, demoting or learner */
     private record Line(Member member, String role) {}
 
     private static List<Line> lines(ClusterOutcome.Done now) {
@@ -23,8 +24,9 @@ final class MemberText {
                 .forEach(member -> lines.add(new Line(member, member.id() == now.leaderId() ? "leader" : "voter")));
         members.outgoing().stream()
                 .filter(member -> members.voters().stream().noneMatch(voter -> voter.id() == member.id()))
-                .forEach(member -> lines.add(new Line(member, "leaving")));
-        members.learners().forEach(member -> lines.add(new Line(member, "learner")));
+                .forEach(member ->
+                        lines.add(new Line(member, members.learners().contains(member) ? "demoting" : "leaving")));
+        Quorum.nonVoters(members).forEach(member -> lines.add(new Line(member, "learner")));
         return lines;
     }
 

@@ -2,6 +2,7 @@ package io.balsa.server.cli;
 
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.membership.SurvivingLog;
 import io.balsa.internal.membership.Survivor;
 import io.balsa.server.survey.Inquiry;
@@ -43,7 +44,7 @@ record Promotion(BalsaConfig config, SurvivingLog log) {
 
     /** The learners that the log names, other than these. */
     List<Integer> learnersExcept(List<Integer> ids) {
-        return log.members().learners().stream()
+        return Quorum.nonVoters(log.members()).stream()
                 .map(Member::id)
                 .filter(id -> !ids.contains(id))
                 .toList();
@@ -81,7 +82,7 @@ record Promotion(BalsaConfig config, SurvivingLog log) {
 
     private List<Member> voters() {
         return log.members().all().stream()
-                .filter(member -> !log.members().learners().contains(member))
+                .filter(member -> !Quorum.nonVoters(log.members()).contains(member))
                 .toList();
     }
 }

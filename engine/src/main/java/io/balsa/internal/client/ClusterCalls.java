@@ -35,6 +35,10 @@ public final class ClusterCalls {
     public CompletableFuture<ClusterOutcome> change(MembershipChange change, Duration timeout) {
         change.members().forEach(member -> Address.parse(member.address()));
         change.learners().forEach(learner -> Address.parse(learner.address()));
+        if (!change.demoted().isEmpty()) {
+            return call(change, ClusterRequestKind.CHANGE_WITH_DEMOTION, 0, timeout)
+                    .thenApply(ClusterCalls::refusedIfUnknown);
+        }
         boolean isPlain = change.learners().isEmpty() && change.promoted().isEmpty();
         return call(change, isPlain ? ClusterRequestKind.CHANGE : ClusterRequestKind.CHANGE_OF_LEARNERS, 0, timeout);
     }
@@ -60,11 +64,14 @@ public final class ClusterCalls {
     }
 
     private CompletableFuture<ClusterOutcome> callIfKnown(ClusterRequestKind kind, boolean flag, Duration timeout) {
-        return call(MembershipChange.from(0), kind, flag ? 1 : 0, timeout)
-                // So a leader answers a request that it does not know, and it changes nothing then.
-                .thenApply(outcome -> outcome.equals(new ClusterOutcome.Unknown(Reason.FAILED))
-                        ? new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE)
-                        : outcome);
+        return call(MembershipChange.from(0), kind, flag ? 1 : 0, timeout).thenApply(ClusterCalls::refusedIfUnknown);
+    }
+
+    /** A leader answers {@code FAILED} to a kind of request that it does not know, and changes nothing. */
+    private static ClusterOutcome refusedIfUnknown(ClusterOutcome outcome) {
+        return outcome.equals(new ClusterOutcome.Unknown(Reason.FAILED))
+                ? new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE)
+                : outcome;
     }
 
     private CompletableFuture<ClusterOutcome> call(
@@ -79,11 +86,13 @@ public final class ClusterCalls {
                 request.memberCount(change.members().size()
                         + change.removed().size()
                         + change.learners().size()
-                        + change.promoted().size());
+                        + change.promoted().size()
+                        + change.demoted().size());
         change.members().forEach(member -> put(group, member, MemberChange.PUT));
         change.removed().forEach(id -> put(group, id, MemberChange.REMOVE));
         change.learners().forEach(learner -> put(group, learner, MemberChange.LEARN));
         change.promoted().forEach(id -> put(group, id, MemberChange.PROMOTE));
+        change.demoted().forEach(id -> put(group, id, MemberChange.DEMOTE));
         return calls.call(CallForms.CLUSTER, payload, 0, request.limit(), timeout.toNanos())
                 .thenApply(ClusterCalls::outcomeOf);
     }

@@ -43,6 +43,8 @@ public record ChangePlan(
             if (change.promoted().contains(member.id())) {
                 voters.add(member);
                 catchingUp.add(member);
+            } else if (change.demoted().contains(member.id())) {
+                learners.add(member);
             } else if (!change.removed().contains(member.id())) {
                 (votes(present, member.id()) ? voters : learners).add(member);
             }
@@ -66,7 +68,8 @@ public record ChangePlan(
 
     private static @Nullable ClusterRefusal refusalOf(
             MembershipChange change, Membership present, IntPredicate isTaken) {
-        if (Stream.concat(change.removed().stream(), change.promoted().stream())
+        if (Stream.of(change.removed(), change.promoted(), change.demoted())
+                .flatMap(List::stream)
                 .anyMatch(id -> present.find(id) == null)) {
             return ClusterRefusal.UNKNOWN_MEMBER;
         }

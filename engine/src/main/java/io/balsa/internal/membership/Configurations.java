@@ -225,9 +225,9 @@ public final class Configurations {
                 .toList();
     }
 
-    /** Whether the configuration in force removed that node, which voted. */
+    /** Whether the configuration in force removed or demoted that node, which voted. */
     public boolean leaves(int id) {
-        return history.size() > 2 && membership().find(id) == null && new Quorum(before()).isVoter(id);
+        return history.size() > 2 && !quorum.isVoter(id) && new Quorum(before()).isVoter(id);
     }
 
     /** A member that was removed, as it was last; null for members and strangers, and for whom the log has forgotten. */

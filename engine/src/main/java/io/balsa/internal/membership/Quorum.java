@@ -2,6 +2,7 @@ package io.balsa.internal.membership;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -28,6 +29,16 @@ public final class Quorum {
                 .sorted()
                 .toArray();
         scratch = new long[Math.max(voters.length, outgoing.length)];
+    }
+
+    /** The learners, except the voters that a joint configuration is still demoting. */
+    public static List<Member> nonVoters(Membership membership) {
+        if (!membership.isJoint()) {
+            return membership.learners();
+        }
+        List<Member> learners = new ArrayList<>(membership.learners());
+        learners.removeAll(membership.outgoing());
+        return learners;
     }
 
     private static int[] ids(List<Member> members) {

@@ -25,7 +25,8 @@ final class ClusterRequestReader {
         }
         request.wrap(payload, offset, ClusterRequestDecoder.BLOCK_LENGTH, ClusterRequestDecoder.SCHEMA_VERSION);
         int kind = request.kindRaw();
-        boolean isKnown = kind >= ClusterRequestKind.MEMBERS.value() && kind <= ClusterRequestKind.HOLD_UPGRADE.value();
+        boolean isKnown = kind >= ClusterRequestKind.MEMBERS.value() && kind <= ClusterRequestKind.HOLD_UPGRADE.value()
+                || kind == ClusterRequestKind.CHANGE_WITH_DEMOTION.value();
         if (!isKnown || !isWhole(payload, offset + ClusterRequestDecoder.BLOCK_LENGTH, offset + length)) {
             return null;
         }
@@ -66,6 +67,8 @@ final class ClusterRequestReader {
                 change = change.remove(id);
             } else if (what == MemberChange.PROMOTE.value()) {
                 change = change.promote(id);
+            } else if (what == MemberChange.DEMOTE.value()) {
+                change = change.demote(id);
             } else {
                 Address.parse(address);
                 Member named = new Member(id, address, priority);

@@ -119,7 +119,8 @@ public final class ClusterRequests implements LoopPart {
         } else if (version.isReplaying(featureOf(request.kind()))) {
             lost(from);
         } else if (request.kind() == ClusterRequestKind.CHANGE
-                || request.kind() == ClusterRequestKind.CHANGE_OF_LEARNERS) {
+                || request.kind() == ClusterRequestKind.CHANGE_OF_LEARNERS
+                || request.kind() == ClusterRequestKind.CHANGE_WITH_DEMOTION) {
             change(from, change);
         } else if (request.kind() == ClusterRequestKind.TRANSFER) {
             transfer(from, request.target());
@@ -137,6 +138,7 @@ public final class ClusterRequests implements LoopPart {
     private static int featureOf(ClusterRequestKind kind) {
         return switch (kind) {
             case CHANGE_OF_LEARNERS, READMIT -> Features.GENERATIONS;
+            case CHANGE_WITH_DEMOTION -> Features.DEMOTION;
             case RESET_TIME -> Features.TIME_RESETS;
             case HOLD_UPGRADE -> Features.UPGRADES;
             default -> 0;
@@ -144,7 +146,8 @@ public final class ClusterRequests implements LoopPart {
     }
 
     private void change(TrackedRequest from, MembershipChange change) {
-        if (!change.learners().isEmpty() && !version.has(Features.GENERATIONS)) {
+        if ((!change.learners().isEmpty() && !version.has(Features.GENERATIONS))
+                || (!change.demoted().isEmpty() && !version.has(Features.DEMOTION))) {
             refused(from, ClusterRefusal.EARLIER_RELEASE);
         } else {
             changer = begin(changer, from, context.raft().members().change(change));

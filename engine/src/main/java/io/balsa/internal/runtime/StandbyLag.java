@@ -56,6 +56,10 @@ public final class StandbyLag {
         if (isLearner()) {
             applyLag.sample(
                     storedIndex(), applier.appliedIndex(), context.clock().nowNs());
+        } else {
+            // After a demotion, what it measured before its promotion would pass for a lag.
+            completeAtNs = NONE;
+            awaitedAtNs = NONE;
         }
         if (!isLearner() || raft.leaderId() == 0 || context.isLeader()) {
             return;

@@ -4,6 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
 import io.balsa.config.RaftConfig;
+import io.balsa.internal.membership.Quorum;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
 import java.util.LinkedHashMap;
@@ -36,7 +37,7 @@ public final class StatusValues {
         values.put("snapshot_index", snapshotIndex);
         values.put("durability", status.durability());
         values.put("members", list(status.membership().all(), true));
-        values.put("learners", list(status.membership().learners(), false));
+        values.put("learners", list(Quorum.nonVoters(status.membership()), false));
         values.put("divergence", word(status.divergence().state()));
         values.put("diverged_from", status.divergence().fromIndex());
         values.put("diverged_to", status.divergence().toIndex());

@@ -118,5 +118,8 @@ public final class Features {
     /** {@code HistoryNotice}, and the recovery in introductions and welcomes. */
     public static final int HISTORY_NOTICES = 17;
 
+    /** A voter can become a learner, and campaigns until that is committed. */
+    public static final int DEMOTION = 17;
+
     private Features() {}
 }

@@ -93,6 +93,7 @@ class RolesTest {
             assertThat(List.of(
                             client.cluster.change(cluster.change().remove(other), TIMEOUT),
                             client.cluster.change(cluster.change().putLearner(TurnedCluster.member(4)), TIMEOUT),
+                            client.cluster.change(cluster.change().demote(other), TIMEOUT),
                             client.cluster.transfer(other, TIMEOUT),
                             client.cluster.readmit(other, TIMEOUT),
                             client.cluster.resetTime(false, TIMEOUT)))

@@ -72,6 +72,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             PausesApart::new,
             MajorityTime::new,
             RemovedStayOut::new,
+            LearnersFollow::new,
             VotersKept::new,
             ReplacementsApplied::new,
             LivesApart::new,

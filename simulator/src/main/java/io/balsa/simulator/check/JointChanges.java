@@ -54,6 +54,10 @@ final class JointChanges extends Checker {
                     before == null || follows(next, before),
                     node,
                     "goes to other members without a joint configuration");
+            require(
+                    before == null || !before.isJoint() || next.learners().equals(before.learners()),
+                    node,
+                    "ends a joint configuration with other learners than it names");
         }
     }
 

@@ -4,9 +4,11 @@ import io.balsa.simulator.machine.Chance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
- * What a plan has of learners that stay: they join, are away for a while, and are promoted, removed, or left as they are. Drawn apart from all
+ * What a plan has of learners that stay: they join, are away for a while, and are promoted, removed, or left as they are. In half of these plans
+ * voters are demoted, and the sites are switched there and back. Drawn apart from all
  * else: a plan without them is what it would be if there were none. Plans that lose data or demand a majority have none, because they count
  * every member as a voter.
  */
@@ -14,6 +16,8 @@ final class LearnerTrouble {
     private static final double SHARE = 0.3;
     private static final int MOST_LEARNERS = 2;
     private static final long MAX_GAP_MS = 8_000;
+    /** Within which a change is often still under way. */
+    private static final long SOON_MS = 400;
 
     private final Chance chance;
     private final Plan plan;
@@ -35,14 +39,36 @@ final class LearnerTrouble {
             return actions;
         }
         IntPredicate exists = PlanCheck.existing(plan, plan.parameters().get(Parameter.NODES));
+        List<Integer> learners = new ArrayList<>();
         int id = 0;
         for (int left = 1 + chance.below(MOST_LEARNERS); left > 0; left--) {
             do {
                 id++;
             } while (exists.test(id));
             live(id);
+            learners.add(id);
+        }
+        if (chance.below(2) == 0) {
+            switchSites(learners);
         }
         return actions;
+    }
+
+    private void switchSites(List<Integer> learners) {
+        int nodes = plan.parameters().get(Parameter.NODES);
+        List<Integer> founders = IntStream.rangeClosed(1, nodes).boxed().toList();
+        boolean isAway = false;
+        for (long atMs = chance.between(1, MAX_GAP_MS); atMs < endMs; atMs += chance.between(1, MAX_GAP_MS)) {
+            if (chance.below(3) == 0) {
+                add(atMs, new MemberAction.Demote(1 + chance.below(nodes)));
+            } else {
+                isAway = !isAway;
+                add(atMs, new MemberAction.Switch(isAway ? learners : founders));
+            }
+            if (chance.below(3) == 0) {
+                add(atMs + chance.between(0, SOON_MS), new LifeAction.CrashLeader(chance.between(1, MAX_GAP_MS)));
+            }
+        }
     }
 
     private void live(int id) {

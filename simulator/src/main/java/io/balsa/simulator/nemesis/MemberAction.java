@@ -33,6 +33,22 @@ public sealed interface MemberAction extends Action {
         }
     }
 
+    /** A voter becomes a learner. */
+    record Demote(int node) implements MemberAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.operator().change(change -> change.demote(node));
+        }
+    }
+
+    /** Those of these nodes that are members become the voters, and all other voters learners, in one change. */
+    record Switch(List<Integer> voters) implements MemberAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.operator().switchTo(voters);
+        }
+    }
+
     /** A member leaves. */
     record Remove(int node) implements MemberAction {
         @Override

@@ -61,6 +61,26 @@ final class Operator {
         return true;
     }
 
+    /** Makes these members the voters, and all other voters learners. */
+    boolean switchTo(List<Integer> voters) {
+        new Change(now -> switchOf(now, voters)).attempt(MOST_ATTEMPTS);
+        return true;
+    }
+
+    /** Null if these are the voters already. */
+    private static @Nullable MembershipChange switchOf(ClusterOutcome.Done now, List<Integer> voters) {
+        List<Integer> present =
+                now.membership().voters().stream().map(Member::id).toList();
+        List<Integer> promoted = voters.stream()
+                .filter(id -> now.membership().find(id) != null && !present.contains(id))
+                .toList();
+        List<Integer> demoted =
+                present.stream().filter(id -> !voters.contains(id)).toList();
+        return promoted.isEmpty() && demoted.isEmpty()
+                ? null
+                : new MembershipChange(now.index(), List.of(), List.of(), List.of(), promoted, demoted);
+    }
+
     /** An attempt of unknown outcome may have done it: null then. */
     private static @Nullable MembershipChange whatIsLeft(
             ClusterOutcome.Done now, List<Integer> added, List<Integer> removed) {

@@ -49,6 +49,7 @@ final class SnapshotLoss {
             case DiskAction.Corrupt _, DiskAction.LoseSector _, DiskAction.MisdirectSector _ -> false;
             case DiskAction.RunOutOfSpace _, DiskAction.DeleteSegment _ -> false;
             case LifeAction.Wipe _, MemberAction.Readmit _, MemberAction.Mistype _, DemandAction.Stand _ -> false;
+            case MemberAction.Demote _, MemberAction.Switch _ -> false;
             case MemberAction.Remove remove -> remove.node() > nodes;
             case MemberAction.Replace replace -> replace.node() > nodes;
             case MemberAction.Change change -> change.removed().stream().allMatch(node -> node > nodes);

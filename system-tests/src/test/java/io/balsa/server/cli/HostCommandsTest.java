@@ -421,6 +421,8 @@ class HostCommandsTest {
         expect(0, "host add --learner 4=" + address(4), "host 4 is a member");
         expect(0, "host add 4=" + address(4), "host 4 is a member");
         expect(2, "host add --learner 4=" + address(4), "is already a voter");
+        expect(0, "member demote 4", "4     learner");
+        expect(2, "member switch 2 3 4", "no standby site to switch to");
         Objects.requireNonNull(hosts.remove(4)).close();
         expect(0, "host remove 4", "host 4 is removed");
         expect(2, "group create --type kv --hosts 1,4 x", "there is no host 4");

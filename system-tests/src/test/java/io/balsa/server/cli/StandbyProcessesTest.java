@@ -241,10 +241,9 @@ class StandbyProcessesTest {
         while (!page.isEmpty()) {
             run(0, page.remove());
         }
-        for (int id : STANDBY) {
-            assertThat(cluster.node(id).awaitExit(PATIENCE)).isOne();
-            cluster.node(id).kill();
-        }
+        assertThat(run(0, "member list --config node4.conf"))
+                .containsPattern("[789] +leader")
+                .contains("4     learner", "5     learner", "6     learner");
     }
 
     private void checkLosses(Shown shown) throws IOException {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.ClusterOutcome;
+import io.balsa.api.ClusterRefusal;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
@@ -96,6 +97,34 @@ class HostAuthorizationTest {
                 .isEqualTo(new Outcome.NotAppended(Reason.REMOVED_MEMBER));
         client.as(member(leader));
         assertThat(await(client, client.call(CallForms.QUERY)).asLong()).isEqualTo(1);
+    }
+
+    @Test
+    void anOperatorDemotesAHostInTheCatalogueButNoReplicaOfAGroup() {
+        CertifiedClient group = connect(GROUP, client("olga", OPERATE));
+        var replicas = (ClusterOutcome.Done) await(group, group.cluster.members(TIMEOUT));
+        assertThat(await(
+                        group,
+                        group.cluster.change(
+                                MembershipChange.from(replicas.index()).demote(1), TIMEOUT)))
+                .isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.PLACED_BY_CATALOGUE));
+
+        ClusterOutcome.Done before = members(hosts.host(1));
+        TurnedHosts.Host demoted = hosts.host(before.leaderId());
+        CertifiedClient catalogue = connect(Catalogue.GROUP_ID, client("olga", OPERATE));
+        MembershipChange demotion = MembershipChange.from(before.index()).demote(before.leaderId());
+        assertThat(await(catalogue, catalogue.cluster.change(demotion, TIMEOUT)).isDone())
+                .isTrue();
+        hosts.pass(2_000);
+
+        assertThat(members(demoted).leaderId()).isNotEqualTo(before.leaderId());
+        assertThat(members(demoted).membership().learners())
+                .containsExactly(before.membership().find(before.leaderId()));
+        assertThat(requireNonNull(requireNonNull(demoted.shard.find(GROUP)).loop())
+                        .raft()
+                        .membership())
+                .isEqualTo(replicas.membership());
+        assertThat(hosts.await(demoted.submit(GROUP, ADD)).asLong()).isEqualTo(1);
     }
 
     private ClusterOutcome.Done members(TurnedHosts.Host host) {
