@@ -132,8 +132,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
             parts.clients.sayGoodbyeToAll();
         }
         parts.router.histories.pollStopped(nowNs);
-        upkeep += transport.poll(parts.router, limits.framesPerTurn());
-        upkeep += journal.poll(this);
+        upkeep += transport.poll(parts.router, limits.framesPerTurn()) + journal.poll(this);
         pendingCalls.flush(nowNs);
         statusBoard.answer();
         counters.add(Counter.TURNS, 1);

@@ -249,6 +249,25 @@ class HostCommandsTest {
     }
 
     @Test
+    void onlyAForcedRecoveryStopsHostsThatServe() throws IOException {
+        startWithGroups(1);
+        assertAllValuesOn(2, 1);
+        host(2).close();
+        String survivor = file(2).toString();
+
+        eventually(() -> assertThat(Operator.run("status", "--config", survivor)).doesNotContain("has no leader"));
+        assertThat(Operator.run("recover", "--yes", "--config", survivor)).contains("the cluster still serves");
+        assertThat(Operator.run("recover", "--yes", "--force", "--config", survivor)).contains("its history is ");
+        start(2);
+
+        eventually(() -> expect(0, "recover --resume", "has replaced its history"));
+        eventually(() -> expect(1, "status", "two histories: ", "older history"));
+        List.of(2, 3, 1).forEach(id -> host(id).close());
+        expect(0, "recover --resume --yes", "host 1 may start again");
+        expect(0, "recover --resume", "no newer history has stopped host 1");
+    }
+
+    @Test
     void statusAndTopNameABoundedNumberOfUnhealthyGroups() throws IOException {
         founders = 1;
         start(1);
