@@ -96,7 +96,7 @@ final class RemoteProcess implements Caller {
                 kept,
                 readsFromFollowers,
                 false,
-                (seen, last, term) -> losses.add(new LossNotice(seen, last, term)));
+                (seen, _, last, term) -> losses.add(new LossNotice(seen, last, term)));
     }
 
     private List<String> addresses() {

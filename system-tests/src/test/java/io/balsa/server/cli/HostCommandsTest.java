@@ -255,9 +255,11 @@ class HostCommandsTest {
         host(2).close();
         String survivor = file(2).toString();
 
-        eventually(() -> assertThat(Operator.run("status", "--config", survivor)).doesNotContain("has no leader"));
+        eventually(
+                () -> assertThat(Operator.run("status", "--config", survivor)).doesNotContain("has no leader"));
         assertThat(Operator.run("recover", "--yes", "--config", survivor)).contains("the cluster still serves");
-        assertThat(Operator.run("recover", "--yes", "--force", "--config", survivor)).contains("its history is ");
+        assertThat(Operator.run("recover", "--yes", "--force", "--config", survivor))
+                .contains("its history is ");
         start(2);
 
         eventually(() -> expect(0, "recover --resume", "has replaced its history"));
