@@ -9,6 +9,7 @@ import io.balsa.internal.membership.Survivors;
 import io.balsa.internal.membership.Timeline;
 import io.balsa.journal.JournalDump;
 import io.balsa.journal.errors.FileErrors;
+import io.balsa.server.cli.RecoveryResult.Outcome;
 import io.balsa.server.console.StillBusy;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -102,15 +104,38 @@ final class RecoverCommand implements Callable<Integer> {
                     + " address of the original. With --resume: ignores that recovery from now on.")
     private boolean isForced;
 
+    @Option(
+            names = "--json",
+            description = "Prints the result as one JSON object, and everything else to standard error.")
+    private boolean isJson;
+
     @Mixin
     private TlsOptions tls = new TlsOptions();
+
+    private RecoveryResult result = new RecoveryResult();
 
     @Override
     public Integer call() throws IOException {
         StoppedNode node = StoppedNode.of(configuration);
         boolean isHost = JournalDump.isOfHost(node.directory());
         checkOptions(isHost);
-        return run(node, isHost);
+        result = new RecoveryResult();
+        result.begin(node.config().cluster(), isHost);
+        return isJson ? runForJson(node, isHost) : run(node, isHost);
+    }
+
+    private int runForJson(StoppedNode node, boolean isHost) throws IOException {
+        CommandLine command = spec.commandLine();
+        PrintWriter out = command.getOut();
+        command.setOut(command.getErr());
+        try {
+            int exitCode = run(node, isHost);
+            out.println(result.toJson());
+            out.flush();
+            return exitCode;
+        } finally {
+            command.setOut(out);
+        }
     }
 
     private void checkOptions(boolean isHost) {
@@ -135,13 +160,15 @@ final class RecoverCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         try {
             if (resumes) {
-                new Resumption(node, isHost).run(isMeant, isForced, out);
+                result.outcome(
+                        new Resumption(node, isHost).run(isMeant, isForced, out) ? Outcome.RESUMED : Outcome.UNCHANGED);
                 return ExitCode.OK;
             }
             if (isHost) {
                 return recoverHost(node);
             }
             if (!isWhole(node, out)) {
+                result.outcome(Outcome.DAMAGED);
                 return ExitCode.SOFTWARE;
             }
             if (isStandby) {
@@ -163,11 +190,12 @@ final class RecoverCommand implements Callable<Integer> {
 
     private int recoverHost(StoppedNode node) throws IOException {
         if (salvages) {
-            SurvivingHost.salvage(node, copyTo, spec.commandLine());
+            SurvivingHost.salvage(node, copyTo, spec.commandLine(), result);
             return ExitCode.OK;
         }
-        SurvivingHost host = SurvivingHost.read(node, spec.commandLine());
+        SurvivingHost host = SurvivingHost.read(node, spec.commandLine(), result);
         if (host == null) {
+            result.outcome(Outcome.DAMAGED);
             return ExitCode.SOFTWARE;
         }
         if (reportFile != null) {
@@ -182,8 +210,7 @@ final class RecoverCommand implements Callable<Integer> {
     /** Before anything is changed. */
     private Intent intentOf(StoppedNode node, SurvivingLog log, Survivors survivors) {
         PrintWriter out = spec.commandLine().getOut();
-        FormerCluster former =
-                new FormerCluster(node.config(), log, survivors, text -> out.println("warning: " + text));
+        FormerCluster former = new FormerCluster(node.config(), log, survivors, text -> result.warn(out, text));
         if (isDrill) {
             return former.ofDrill(isForced);
         }
@@ -204,7 +231,9 @@ final class RecoverCommand implements Callable<Integer> {
 
     private SurvivingLog logOf(StoppedNode node) throws IOException {
         try (StillBusy busy = busy("reading the journal")) {
-            return node.log();
+            SurvivingLog log = node.log();
+            result.log(log.survivor(), node.config().cluster().name());
+            return log;
         }
     }
 
@@ -224,8 +253,9 @@ final class RecoverCommand implements Callable<Integer> {
         }
         // Not an error, because earlier releases recover a learner in this way.
         if (!isDrill && !new Promotion(node.config(), log).isVoter()) {
-            out.println(
-                    "warning: node " + log.survivor().id() + " is not a voter, and other nodes may have more log. To"
+            result.warn(
+                    out,
+                    "node " + log.survivor().id() + " is not a voter, and other nodes may have more log. To"
                             + " promote a standby site, run this with --standby before"
                             + " you start the node; see docs/standby.md");
         }
@@ -243,9 +273,10 @@ final class RecoverCommand implements Callable<Integer> {
             long index = offline.goOnAlone(id, node.config().cluster().initialMembers());
             out.println("node " + id + " is a cluster of its own from index " + index
                     + " on; everything in its log counts as committed");
-            out.println("its history is " + offline.timeline().text());
+            result.history(out, offline.timeline());
             out.println("a copy of its previous data is in " + copy.path());
         }
+        result.changed(Outcome.RECOVERED, copy);
     }
 
     private void promote(StoppedNode node, PrintWriter out) throws IOException {
@@ -254,6 +285,7 @@ final class RecoverCommand implements Callable<Integer> {
         Promotion promotion = new Promotion(node.config(), log);
         promotion.requireLearner();
         List<Integer> others = promotion.learnersExcept(survivors.ids());
+        result.otherLearners(others);
         boolean needsTokens = words.isEmpty() && (promotion.isNew() || !others.isEmpty());
         if (isMeant || !needsTokens) {
             promotion.requireCaughtUp(survivors.best());
@@ -282,11 +314,16 @@ final class RecoverCommand implements Callable<Integer> {
         if (!others.isEmpty()) {
             out.println("the learners " + others + " are left out, and cease to be members");
         }
+        printLastTime(survivors, log, out);
+        recoverTogether(node, survivors, log, out);
+    }
+
+    private void printLastTime(Survivors survivors, SurvivingLog log, PrintWriter out) {
         long timeMs = log.lastTimeMs();
         if (survivors.best().last().equals(log.survivor().last()) && timeMs > 0) {
             out.println("the last entry has the cluster time " + Instant.ofEpochMilli(timeMs));
+            result.chosenTime(Instant.ofEpochMilli(timeMs));
         }
-        recoverTogether(node, survivors, log, out);
     }
 
     private Survivors named(StoppedNode node) {
@@ -321,11 +358,14 @@ final class RecoverCommand implements Callable<Integer> {
         }
         out.println("node " + cluster.nodeId() + " is ready for recovery " + survivors.name()
                 + "; start the survivors once each of them has reported the same recovery");
-        out.println("its history is " + history.text());
+        result.history(out, history);
         out.println("a copy of its previous data is in " + copy.path());
+        result.changed(Outcome.RECOVERED, copy);
     }
 
-    private static void tellLosses(Survivors survivors, Survivor own, PrintWriter out) {
+    private void tellLosses(Survivors survivors, Survivor own, PrintWriter out) {
+        result.chosen(survivors);
+        result.recovery(survivors.name());
         Survivor best = survivors.best();
         out.println("the nodes " + survivors.ids() + " continue with the log of node " + best.id() + ", up to index "
                 + best.last().index() + " of term " + best.last().term() + "; everything in it counts as committed");
@@ -336,8 +376,9 @@ final class RecoverCommand implements Callable<Integer> {
         Timeline chosen = Timeline.of(best.history(), best.last().term());
         if (own.last().term() > 0
                 && Timeline.of(own.history(), own.last().term()).compare(chosen) == Timeline.Order.OLDER) {
-            out.println(
-                    "warning: node " + best.id() + " has run since an earlier recovery, so its log is chosen even if"
+            result.warn(
+                    out,
+                    "node " + best.id() + " has run since an earlier recovery, so its log is chosen even if"
                             + " it is shorter. If that recovery was a mistake, put its"
                             + " before-recovery copy back, or leave it out");
         }

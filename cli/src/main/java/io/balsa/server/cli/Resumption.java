@@ -13,8 +13,11 @@ import java.io.PrintWriter;
 
 /** {@code balsa recover --resume}: lets a node or host run again that a newer history has stopped. */
 record Resumption(StoppedNode node, boolean isHost) {
-    /** @param isForced whether that history cannot stop it again */
-    void run(boolean isMeant, boolean isForced, PrintWriter out) throws IOException {
+    /**
+     * @param isForced whether that history cannot stop it again
+     * @return whether anything was changed
+     */
+    boolean run(boolean isMeant, boolean isForced, PrintWriter out) throws IOException {
         String name = (isHost ? "host " : "node ") + node.config().cluster().nodeId();
         StopNote stop = StopNote.of(
                 isHost
@@ -22,13 +25,13 @@ record Resumption(StoppedNode node, boolean isHost) {
                         : JournalDump.note(node.directory(), StopNote.NOTE));
         if (!stop.isStopped()) {
             out.println("nothing was changed; no newer history has stopped " + name);
-            return;
+            return false;
         }
         String recovery = "recovery " + Long.toHexString(stop.name());
         if (!isMeant) {
             out.println(stop.reason());
             out.println("nothing was changed; stop the nodes of " + recovery + ", and add --yes to resume");
-            return;
+            return false;
         }
         keep(stop.resumed(isForced));
         out.println(name + " may start again with its own history. "
@@ -36,6 +39,7 @@ record Resumption(StoppedNode node, boolean isHost) {
                         ? "It ignores " + recovery + " from now on, so make sure that no client reaches that"
                         : "It stops again if it hears of " + recovery)
                 + "; restart the clients that have used it");
+        return true;
     }
 
     private void keep(StopNote note) {

@@ -42,8 +42,11 @@ final class SurvivingHost {
     private final StoppedHost host;
     private final SurvivorReport report;
     private final CommandLine command;
+    private final RecoveryResult result;
 
-    private SurvivingHost(StoppedNode files, StoppedHost host, SurvivorReport report, CommandLine command) {
+    private SurvivingHost(
+            StoppedNode files, StoppedHost host, SurvivorReport report, CommandLine command, RecoveryResult result) {
+        this.result = result;
         this.files = files;
         this.host = host;
         this.report = report;
@@ -51,7 +54,8 @@ final class SurvivingHost {
     }
 
     /** Checks and describes the directory. @return null if it is damaged */
-    static @Nullable SurvivingHost read(StoppedNode files, CommandLine command) throws IOException {
+    static @Nullable SurvivingHost read(StoppedNode files, CommandLine command, RecoveryResult result)
+            throws IOException {
         Path directory = files.directory();
         try (StillBusy busy = new StillBusy(command.getErr(), "reading the journal")) {
             if (!JournalDump.print(directory, false, command.getOut(), new JournalCommand.Groups())) {
@@ -71,18 +75,21 @@ final class SurvivingHost {
             }
             List<String> unrepaired = host.unrepaired();
             if (!unrepaired.isEmpty()) {
-                command.getOut()
-                        .println("INCOMPLETE: a recovery gives up the entries that this host has still to repair in "
+                result.warn(
+                        command.getOut(),
+                        "INCOMPLETE",
+                        "a recovery gives up the entries that this host has still to repair in "
                                 + String.join(", ", unrepaired));
             }
             SurvivorReport report =
                     host.report(id -> SnapshotFiles.openOfGroup(directory, id, Objects.requireNonNull(heads.get(id))));
-            return new SurvivingHost(files, host, report, command);
+            return new SurvivingHost(files, host, report, command, result);
         }
     }
 
     /** Removes the damage from the journal, after copying the directory. */
-    static void salvage(StoppedNode files, @Nullable Path copyTo, CommandLine command) throws IOException {
+    static void salvage(StoppedNode files, @Nullable Path copyTo, CommandLine command, RecoveryResult result)
+            throws IOException {
         Path directory = files.directory();
         RecoveryCopy copy = new RecoveryCopy(directory, copyTo, "-damaged");
         try (StillBusy busy = new StillBusy(command.getErr(), "copying and salvaging " + directory)) {
@@ -96,6 +103,7 @@ final class SurvivingHost {
         }
         command.getOut().println("the journal is salvaged; now run balsa recover without --salvage");
         command.getOut().println("a copy of its previous data is in " + copy.path());
+        result.changed(RecoveryResult.Outcome.SALVAGED, copy);
     }
 
     void writeReport(Path file) throws IOException {
@@ -103,6 +111,7 @@ final class SurvivingHost {
             throw new UserError(file + " exists already; name a new file");
         }
         Files.write(file, report.encode());
+        result.report(file);
         command.getOut()
                 .println("nothing was changed; copy " + file
                         + " to all survivors, and give each of them all reports with --survivors");
@@ -123,6 +132,8 @@ final class SurvivingHost {
         recovery.check(host);
         PrintWriter out = command.getOut();
         describe(recovery, out);
+        result.groups(recovery.hostIds(), recovery.recovered(), recovery.lost());
+        result.recovery(recovery.name());
         if (!isMeant) {
             out.println("nothing was changed; add --yes to recover"
                     + (isAlone ? ". If other hosts survived too, begin with --report on each instead" : ""));
@@ -146,8 +157,9 @@ final class SurvivingHost {
                         ? " is a cluster of its own"
                         : " is ready for recovery " + recovery.name()
                                 + "; start the survivors once each of them has reported the same recovery"));
-        out.println("its history is " + history.text());
+        result.history(out, history);
         out.println("a copy of its previous data is in " + copy.path());
+        result.changed(RecoveryResult.Outcome.RECOVERED, copy);
     }
 
     private static List<SurvivorReport> readReports(List<Path> files) throws IOException {

@@ -241,7 +241,12 @@ class HostCommandsTest {
 
         expect(0, "recover", "3 groups continue", "no survivor has the data of", "elsewhere", "nothing was changed");
         expect(2, "recover --standby --yes", "hosts have no standby site");
-        expect(0, "recover --yes", "data1.before-recovery");
+        String file = directory.resolve("host1.conf").toString();
+        assertThat(Operator.json(0, "recover", "--json", "--config", file).toString())
+                .contains("\"outcome\":\"unchanged\"", "\"kind\":\"host\"", "\"lostGroups\":[\"elsewhere\"]");
+        assertThat(Operator.json(0, "recover", "--json", "--yes", "--config", file)
+                        .toString())
+                .contains("\"outcome\":\"recovered\"", "\"survivors\":[1]", "data1.before-recovery");
         start(1);
         assertAllValuesOn(1, 3);
         expect(0, "group delete elsewhere", "deleted group elsewhere");

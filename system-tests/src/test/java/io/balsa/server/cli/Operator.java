@@ -1,5 +1,7 @@
 package io.balsa.server.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
@@ -9,6 +11,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What an operator of a cluster types, and what is answered. */
 public final class Operator {
@@ -29,6 +33,18 @@ public final class Operator {
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(out, true));
         return line.execute(arguments);
+    }
+
+    /** A command that must end with that exit code. @return its standard output, which must be one JSON value and nothing else */
+    public static JsonNode json(int exitCode, String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        CommandLine line = BalsaCommand.commandLine();
+        line.setOut(new PrintWriter(out, true));
+        line.setErr(new PrintWriter(err, true));
+        assertThat(line.execute(arguments)).as(err::toString).isEqualTo(exitCode);
+        assertThat(out.toString()).hasLineCount(1);
+        return new JsonMapper().readTree(out.toString());
     }
 
     /** A command of Redis to one node. */

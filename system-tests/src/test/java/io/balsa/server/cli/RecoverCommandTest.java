@@ -16,6 +16,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A node goes on from its newest snapshot, so the only member that a recovery names has to follow that. */
 class RecoverCommandTest {
@@ -65,6 +66,26 @@ class RecoverCommandTest {
             assertThat(held.term()).isGreaterThan(1_000_000);
             assertThat(held.configurations().getLast().index()).isEqualTo(SNAPSHOT_INDEX + 1);
         }
+    }
+
+    @Test
+    void theJsonOfOneStepHasWhatTheNextNeeds() {
+        JsonNode read = Operator.json(0, "recover", "--config", file().toString(), "--json");
+        assertThat(read.path("outcome").asString()).isEqualTo("unchanged");
+        assertThat(read.path("lastIndex").asLong()).isEqualTo(SNAPSHOT_INDEX);
+        assertThat(read.has("copy")).isFalse();
+        String token = read.path("token").asString();
+
+        JsonNode done = Operator.json(
+                0, "recover", "--config", file().toString(), "--json", "--force", "--yes", "--survivors", token);
+
+        assertThat(done.path("outcome").asString()).isEqualTo("recovered");
+        assertThat(done.path("survivors")).hasToString("[1]");
+        assertThat(done.path("chosenIndex").asLong()).isEqualTo(SNAPSHOT_INDEX);
+        assertThat(done.path("history").asString())
+                .endsWith("/" + done.path("recovery").asString());
+        assertThat(Path.of(done.path("copy").asString())).isDirectory();
+        assertThat(done.path("warnings")).isEmpty();
     }
 
     @Test
