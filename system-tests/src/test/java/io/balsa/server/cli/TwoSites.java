@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Puts 50 ms in each direction between the members of two sites on loopback. A member listens at 127.0.0.1, and is known by the same port of
@@ -43,19 +44,32 @@ final class TwoSites implements AutoCloseable {
 
     /** Before {@link #start}. */
     void add(int port, Site site) throws IOException {
-        relay.add(
-                new InetSocketAddress(HOST, port),
-                port,
-                first -> isFromOtherSite(first, site) ? this::delay : (datagram, route) -> route.send(datagram));
+        relay.add(new InetSocketAddress(HOST, port), port, _ -> filterFor(site));
+    }
+
+    /** With TLS a sender begins with the streams of a handshake, which do not show its site. */
+    private UdpRelay.Filter filterFor(Site site) {
+        AtomicBoolean isFar = new AtomicBoolean();
+        return (datagram, route) -> {
+            if (!route.isReply() && isFromOtherSite(datagram, site)) {
+                isFar.set(true);
+            }
+            if (isFar.get()) {
+                delay(datagram, route);
+            } else {
+                route.send(datagram);
+            }
+        };
     }
 
     void start() {
         relay.start();
     }
 
-    private static boolean isFromOtherSite(ByteBuffer first, Site site) {
-        SetupFlyweight setup = new SetupFlyweight(first);
-        return setup.headerType() == HeaderFlyweight.HDR_TYPE_SETUP
+    private static boolean isFromOtherSite(ByteBuffer datagram, Site site) {
+        SetupFlyweight setup = new SetupFlyweight(datagram);
+        return datagram.remaining() >= SetupFlyweight.HEADER_LENGTH
+                && setup.headerType() == HeaderFlyweight.HDR_TYPE_SETUP
                 && setup.streamId() == PEER_STREAM
                 && setup.termLength() != site.termLength;
     }
