@@ -192,6 +192,16 @@ public interface Journal extends AutoCloseable {
     }
 
     /**
+     * For how long background work of that kind has occupied the disk since the journal was opened, including work in progress. Never
+     * decreases, does not block and allocates nothing. Any thread.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default long diskWorkNs(DiskWork kind) {
+        return 0;
+    }
+
+    /**
      * Null if this journal cannot be repaired while it is open. A caller takes over the duty to fill its holes.
      *
      * @hidden Internal, not part of the API.

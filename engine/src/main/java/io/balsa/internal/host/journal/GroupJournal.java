@@ -2,6 +2,7 @@ package io.balsa.internal.host.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.spi.DiskWork;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
@@ -258,6 +259,11 @@ final class GroupJournal implements Journal {
     @Override
     public long scrubbedBytes() {
         return shared.underlying().scrubbedBytes();
+    }
+
+    @Override
+    public long diskWorkNs(DiskWork kind) {
+        return shared.underlying().diskWorkNs(kind);
     }
 
     @Override
