@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.command;
 
 import io.balsa.benchmarks.peer.Choice;
+import io.balsa.benchmarks.peer.Network;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.peer.Spec;
 import java.nio.file.Path;
@@ -45,11 +46,14 @@ public abstract class PeerOptions extends MeasureOptions {
             description = "Of a command, 8 or more (default: 256).")
     private int payload;
 
+    @Option(names = "--network", paramLabel = "KIND", description = Network.HELP)
+    private String network = Network.LOOPBACK.word();
+
     @Option(
             names = "--set",
             paramLabel = "SETTINGS",
-            description = "Further settings of the peer, for balsa in HOCON, for aeron properties with spaces between"
-                    + " (default: ${bundle:default-settings}).")
+            description = "Further settings of the nodes and the client, for balsa in HOCON, for aeron properties with"
+                    + " spaces between (default: ${bundle:default-settings}).")
     private @Nullable String settings;
 
     @Option(
@@ -69,6 +73,7 @@ public abstract class PeerOptions extends MeasureOptions {
     @Override
     public void check() {
         super.check();
+        Network.of(network);
         if (!durability().equals(PAGE_CACHE) && !fsync()) {
             throw new IllegalArgumentException("--durability is page-cache or fsync, not " + durability());
         }
@@ -118,7 +123,8 @@ public abstract class PeerOptions extends MeasureOptions {
 
     /** Of a cluster whose files go to that directory. */
     public final Spec spec(Path directory) {
-        return new Spec(mode(), fsync(), payload, directory, settings == null ? untoldSettings() : settings);
+        return new Spec(mode(), fsync(), payload, directory, settings == null ? untoldSettings() : settings)
+                .on(Network.of(network));
     }
 
     /** What is measured, for the report. */

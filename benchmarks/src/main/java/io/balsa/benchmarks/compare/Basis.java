@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.compare;
 
+import io.balsa.benchmarks.peer.Network;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -30,6 +31,9 @@ record Basis(String text) {
                 + Runtime.version() + ", " + System.getProperty("os.name") + " " + System.getProperty("os.version")
                 + (options.isQuick() ? ", quick" : "") + (options.isFigures() ? ", figures" : "")
                 + (options.isRough() ? ", rough" : "")
+                + (options.network() == Network.LOOPBACK
+                        ? ""
+                        : ", network " + options.network().word())
                 + (options.windows().isEmpty() ? "" : ", windows " + options.windows())
                 + (options.current().settings().isEmpty()
                         ? ""

@@ -3,6 +3,7 @@ package io.balsa.benchmarks.compare;
 import io.balsa.benchmarks.command.MeasureOptions;
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.load.Pace;
+import io.balsa.benchmarks.peer.Network;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.process.Machines;
 import io.balsa.config.Spelling;
@@ -130,6 +131,9 @@ final class CompareOptions extends MeasureOptions {
                         + " load how many times better this build is (default: none).")
     private @Nullable Path earlierJar;
 
+    @Option(names = "--network", paramLabel = "KIND", description = Network.HELP)
+    private String network = Network.LOOPBACK.word();
+
     @Option(
             names = "--set",
             paramLabel = "SETTINGS",
@@ -195,6 +199,10 @@ final class CompareOptions extends MeasureOptions {
 
     int p99LimitUs() {
         return p99LimitUs;
+    }
+
+    Network network() {
+        return Network.of(network);
     }
 
     Machines machines() {
@@ -277,6 +285,7 @@ final class CompareOptions extends MeasureOptions {
                     "--node works for the rows default* and processes*, and without --earlier");
         }
         // Before anything is made of what was typed.
+        network();
         peers();
         rows();
         windows.forEach(Pace::closed);

@@ -135,10 +135,17 @@ final class Comparison {
         }
     }
 
-    private boolean run(Job job) throws IOException, InterruptedException {
-        Path log = job.log(options.directory());
+    /** The arguments of {@code bench} for that job. */
+    List<String> arguments(Job job) {
         List<String> arguments = job.arguments(options.directory(), options.warmupS(), options.seconds());
         arguments.addAll(options.machines().arguments());
+        arguments.addAll(List.of("--network", options.network().word()));
+        return arguments;
+    }
+
+    private boolean run(Job job) throws IOException, InterruptedException {
+        Path log = job.log(options.directory());
+        List<String> arguments = arguments(job);
         Path scratch = Directories.temporary("classes");
         int exit;
         try {

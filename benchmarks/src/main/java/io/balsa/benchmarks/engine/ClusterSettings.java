@@ -1,7 +1,10 @@
 package io.balsa.benchmarks.engine;
 
+import io.balsa.benchmarks.peer.Network;
+import io.balsa.benchmarks.peer.Spec;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.transport.aeron.AeronConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -25,9 +28,32 @@ public record ClusterSettings(String durability, String profile, String override
     /** From the defaults, beside durability and profile. */
     public static final String DIFFERENCES = "election-timeout = 1s, heartbeat-interval = 100ms";
 
+    private static final List<String> ANY_ADDRESSES = List.of("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
     private static final long MS = 1_000_000;
     private static final Pattern TLS = Pattern.compile("(?m)^ *tls *= *(.+?) *$");
     private static final Pattern PREFERRED = Pattern.compile("(?m)^ *preferred *= *(\\d+) *$");
+
+    /** Those of a run, with the datagrams of its network. */
+    public static ClusterSettings of(Spec spec) {
+        return new ClusterSettings(spec.durability(), spec.mode(), spec.settings()).on(spec.network());
+    }
+
+    /** On Ethernet, loopback addresses get {@code udp.mtu} too, unless the overrides set {@code udp.loopback-mtu}. */
+    public ClusterSettings on(Network network) {
+        if (network == Network.LOOPBACK) {
+            return this;
+        }
+        String mtu = "balsa.transport.udp.loopback-mtu = " + ofClient("").udp().mtu() + "\n";
+        return new ClusterSettings(durability, profile, mtu + overrides);
+    }
+
+    /** Names the size of datagrams, for reports. */
+    public String datagrams() {
+        AeronConfig.UdpConfig udp = ofClient("").udp();
+        return udp.mtu() == udp.loopbackMtu()
+                ? "datagrams of " + udp.mtu() + " bytes"
+                : "datagrams of " + udp.loopbackMtu() + " bytes on loopback and " + udp.mtu() + " between machines";
+    }
 
     /** What undoes them: the times of who sets none. */
     public static String usualTimes() {
@@ -56,6 +82,10 @@ public record ClusterSettings(String durability, String profile, String override
 
     /** The same. {@code addresses}: of all nodes, that of node 1 first. */
     public BalsaConfig at(int nodeId, List<String> addresses, Path directory) {
+        return parse(nodeId, addresses, directory, security("member-" + nodeId));
+    }
+
+    private BalsaConfig parse(int nodeId, List<String> addresses, Path directory, String further) {
         Matcher preferred = PREFERRED.matcher(overrides);
         int preferredId = preferred.find() ? Integer.parseInt(preferred.group(1)) : 0;
         String members = IntStream.rangeClosed(1, addresses.size())
@@ -75,13 +105,13 @@ public record ClusterSettings(String durability, String profile, String override
                 CLUSTER_NAME, members, nodeId, DIFFERENCES, profile, directory.resolve("node-" + nodeId), durability);
         // One text, whose later lines count: a configuration that is changed afterwards is read anew.
         return BalsaConfig.parse(
-                text + TLS.matcher(preferred.replaceAll("")).replaceAll("") + security("member-" + nodeId),
+                text + TLS.matcher(preferred.replaceAll("")).replaceAll("") + "\n" + further,
                 "the benchmark's configuration");
     }
 
-    /** The keys of {@code balsa.security} for a client; empty without TLS. */
-    public String clientSecurity() {
-        return security("load");
+    /** The transport of a client: that of the nodes with the client's certificate, and {@code further} keys over it. */
+    public AeronConfig ofClient(String further) {
+        return parse(1, ANY_ADDRESSES, Path.of(""), further + security("load")).section(AeronConfig.class);
     }
 
     private String security(String holder) {

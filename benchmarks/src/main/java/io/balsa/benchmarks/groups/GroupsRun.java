@@ -94,7 +94,7 @@ public final class GroupsRun {
     private static void runCluster(Spec given, boolean fsync, Plan plan, Findings findings)
             throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory(given.directory(), "cluster");
-        Spec spec = new Spec(given.mode(), fsync, given.payload(), directory, given.settings());
+        Spec spec = new Spec(given.mode(), fsync, given.payload(), directory, given.settings()).on(given.network());
         try (Launcher launcher = new Launcher(directory, Ground.plain(directory))) {
             Hosts cluster = new Hosts(launcher);
             cluster.start(spec, plan.groups());

@@ -53,7 +53,8 @@ final class Hosts {
         Members members = launcher.ground().members();
         String overrides = "%s\nbalsa.transport.driver.directory = \"%s\"\n%s"
                 .formatted(ClusterSettings.usualTimes(), members.drivers(), spec.settings());
-        ClusterSettings settings = new ClusterSettings(spec.durability(), spec.mode(), overrides + ownSettings);
+        ClusterSettings settings =
+                new ClusterSettings(spec.durability(), spec.mode(), overrides + ownSettings).on(spec.network());
         HostTask task =
                 new HostTask(id, members.addresses(), settings, spec.directory().toString(), groups, spec.payload());
         launcher.add(id, "host", task, Launcher.heap(heapMib(groups), "-XX:+AlwaysPreTouch"))

@@ -6,6 +6,7 @@ import io.balsa.benchmarks.peer.Accounts;
 import io.balsa.benchmarks.peer.Choice;
 import io.balsa.benchmarks.peer.DistributedPeer;
 import io.balsa.benchmarks.peer.NamedAccounts;
+import io.balsa.benchmarks.peer.Network;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.aeron.AeronClusterPeer;
 import io.balsa.benchmarks.peer.balsa.TypedPeer;
@@ -95,12 +96,19 @@ final class LedgerOptions extends MeasureOptions {
             description = "The mode of Aeron Cluster; an unknown one lists them (default: shared-yield).")
     private String aeronMode = "shared-yield";
 
-    @Option(names = "--set", paramLabel = "HOCON", description = "Further settings of Balsa's nodes (default: none).")
+    @Option(names = "--network", paramLabel = "KIND", description = Network.HELP)
+    private String network = Network.LOOPBACK.word();
+
+    @Option(
+            names = "--set",
+            paramLabel = "HOCON",
+            description = "Further settings of Balsa's nodes and client (default: none).")
     private String settings = "";
 
     @Override
     public void check() {
         super.check();
+        Network.of(network);
         if (accounts < 2 || accounts > MAX_ACCOUNTS) {
             throw new IllegalArgumentException("--accounts is 2 to " + MAX_ACCOUNTS + ", not " + accounts);
         }
@@ -149,7 +157,8 @@ final class LedgerOptions extends MeasureOptions {
                 isBalsa ? (peer.usualSettings() + preferred + "\n" + settings).strip() : "",
                 0,
                 accounts,
-                hasNames());
+                hasNames(),
+                Network.of(network));
     }
 
     @Override

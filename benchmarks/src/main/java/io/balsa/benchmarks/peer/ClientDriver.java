@@ -27,18 +27,18 @@ public final class ClientDriver implements AutoCloseable {
     private @Nullable Thread thread;
     private volatile boolean isThreaded;
 
-    private ClientDriver(Path directory) {
+    private ClientDriver(Path directory, Network network) {
         this.directory = directory;
         this.driver = new PolledDriver(new MediaDriver.Context()
                 .aeronDirectoryName(directory.resolve("driver").toString())
-                .mtuLength(MTU)
+                .mtuLength(network.aeronMtu(MTU))
                 .socketRcvbufLength(SOCKET_BUFFER)
                 .socketSndbufLength(SOCKET_BUFFER));
     }
 
     /** Starts the driver on a thread of its own. */
     static ClientDriver start(Spec spec) throws IOException {
-        ClientDriver started = new ClientDriver(Directories.forDrivers(spec.directory()));
+        ClientDriver started = new ClientDriver(Directories.forDrivers(spec.directory()), spec.network());
         started.startThread();
         return started;
     }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
  * @param stateBytes of snapshots, for rows about them; 0 for none, so that logs are kept from the first command on
  * @param accounts of the ledger, which replaces the {@link Tape} as the state machine; 0 for no ledger
  * @param hasNames whether the ledger is that of {@link NamedAccounts}
+ * @param network decides the size of datagrams, for nodes and clients
  */
 public record Spec(
         String mode,
@@ -23,13 +24,19 @@ public record Spec(
         String settings,
         long stateBytes,
         int accounts,
-        boolean hasNames) {
+        boolean hasNames,
+        Network network) {
     /** Nodes of every cluster. */
     public static final int NODES = 3;
 
     /** Without snapshots. */
     public Spec(String mode, boolean fsync, int payload, Path directory, String settings) {
-        this(mode, fsync, payload, directory, settings, 0, 0, false);
+        this(mode, fsync, payload, directory, settings, 0, 0, false, Network.LOOPBACK);
+    }
+
+    /** The same with the datagrams of another network. */
+    public Spec on(Network other) {
+        return new Spec(mode, fsync, payload, directory, settings, stateBytes, accounts, hasNames, other);
     }
 
     /** The same with snapshots of that length, and further settings. */
@@ -42,7 +49,8 @@ public record Spec(
                 further.isEmpty() ? settings : settings + "\n" + further,
                 bytes,
                 accounts,
-                hasNames);
+                hasNames,
+                network);
     }
 
     /** The class of durability, as in every table. */

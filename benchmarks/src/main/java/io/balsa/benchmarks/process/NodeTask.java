@@ -3,6 +3,7 @@ package io.balsa.benchmarks.process;
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.peer.DistributedPeer;
 import io.balsa.benchmarks.peer.Members;
+import io.balsa.benchmarks.peer.Network;
 import io.balsa.benchmarks.peer.Spec;
 import java.nio.file.Path;
 
@@ -23,6 +24,7 @@ record NodeTask(
         long stateBytes,
         int accounts,
         boolean hasNames,
+        Network network,
         Members members,
         int node) {
     static NodeTask of(DistributedPeer peer, Spec spec, Ground ground, int node) {
@@ -36,12 +38,13 @@ record NodeTask(
                 spec.stateBytes(),
                 spec.accounts(),
                 spec.hasNames(),
+                spec.network(),
                 ground.members(),
                 node);
     }
 
     Spec spec() {
-        return new Spec(mode, fsync, payload, Path.of(directory), settings, stateBytes, accounts, hasNames);
+        return new Spec(mode, fsync, payload, Path.of(directory), settings, stateBytes, accounts, hasNames, network);
     }
 
     DistributedPeer distributedPeer() {

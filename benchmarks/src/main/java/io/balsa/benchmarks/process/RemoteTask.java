@@ -32,6 +32,7 @@ record RemoteTask(NodeTask task, Map<String, String> certificates) {
                 task.stateBytes(),
                 task.accounts(),
                 task.hasNames(),
+                task.network(),
                 new Members(
                         given.hosts(),
                         given.ports(),

@@ -123,7 +123,8 @@ final class RowRun {
                         options.peer().usualSettings())
                 .withState(
                         (long) options.mebibytes() << 20,
-                        options.spec(directory).settings());
+                        options.spec(directory).settings())
+                .on(options.spec(directory).network());
         try (ProcessCluster cluster = ProcessCluster.start(options.peer(), spec, Ground.plain(directory))) {
             use.of(cluster);
         } finally {

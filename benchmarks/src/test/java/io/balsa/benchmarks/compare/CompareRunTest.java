@@ -111,6 +111,17 @@ class CompareRunTest {
     }
 
     @Test
+    void everyRunGetsTheNetworkAndResultsOfTwoNetworksNeverMix() throws Exception {
+        CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--network", "ethernet");
+        Comparison comparison = new Comparison(options, new PrintWriter(new StringWriter()));
+
+        assertThat(comparison.jobs())
+                .isNotEmpty()
+                .allSatisfy(job -> assertThat(comparison.arguments(job)).containsSequence("--network", "ethernet"));
+        assertThat(Basis.of(options)).isNotEqualTo(Basis.of(new CompareOptions()));
+    }
+
+    @Test
     void twoSettingsTakeTurnsAtTheWindowsThatAreAskedFor() {
         List<Job> jobs = jobs(
                 "--quick --reps 1 --peers balsa --rows remote-fsync --windows 1,4096 --set a=1 --baseline-set a=2");

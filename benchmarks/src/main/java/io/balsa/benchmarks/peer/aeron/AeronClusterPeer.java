@@ -70,7 +70,7 @@ public final class AeronClusterPeer implements DistributedPeer {
     @Override
     public Session connect(Spec spec, Members members, Replies replies) {
         AeronProperties.set(spec.settings());
-        return AeronSession.remote(AeronMode.of(spec.mode()), new AeronPorts(members), replies);
+        return AeronSession.remote(spec, new AeronPorts(members), replies);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.balsa.benchmarks.peer.aeron;
 import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.driver.ThreadingMode;
 import io.balsa.benchmarks.peer.Choice;
+import io.balsa.benchmarks.peer.Network;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -93,12 +94,12 @@ enum AeronMode {
     }
 
     /** Of what commands travel in: from the client, and from the leader to the others. */
-    int mtu() {
-        return mtu;
+    int mtu(Network network) {
+        return network.aeronMtu(mtu);
     }
 
     /** Of all else, whose terms may be as short as 64 KiB. */
-    int usualMtu() {
-        return Math.min(mtu, MOST_OF_SHORT_TERMS);
+    int usualMtu(Network network) {
+        return Math.min(mtu(network), MOST_OF_SHORT_TERMS);
     }
 }

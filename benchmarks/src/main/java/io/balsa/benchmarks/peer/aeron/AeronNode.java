@@ -9,6 +9,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.balsa.benchmarks.peer.LedgerNode;
 import io.balsa.benchmarks.peer.ManyClients;
+import io.balsa.benchmarks.peer.Network;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.Tape;
 import io.balsa.benchmarks.peer.Waiting;
@@ -52,14 +53,14 @@ final class AeronNode implements LedgerNode {
         ErrorHandler errors = error ->
                 System.getLogger(AeronNode.class.getName()).log(System.Logger.Level.WARNING, "node " + id, error);
         ClusteredMediaDriver driver = ClusteredMediaDriver.launch(
-                driver(mode, driverDirectory, errors),
+                driver(mode, spec.network(), driverDirectory, errors),
                 archive(mode, driverDirectory, errors)
                         .archiveDir(home.resolve("archive").toFile())
                         .fileSyncLevel(spec.fsync() ? 1 : 0)
                         .catalogFileSyncLevel(spec.fsync() ? 1 : 0)
                         .controlChannel("aeron:udp?endpoint=" + ports.address(id, AeronPorts.Use.ARCHIVE))
                         .replicationChannel(ports.anyPort(id)),
-                consensus(mode, driverDirectory, errors)
+                consensus(mode, spec.network(), driverDirectory, errors)
                         .clusterMemberId(id)
                         .clusterMembers(ports.members())
                         .replicationChannel(ports.anyPort(id))
@@ -114,7 +115,7 @@ final class AeronNode implements LedgerNode {
         return false;
     }
 
-    static MediaDriver.Context driver(AeronMode mode, String directory, ErrorHandler errors) {
+    static MediaDriver.Context driver(AeronMode mode, Network network, String directory, ErrorHandler errors) {
         return new MediaDriver.Context()
                 .aeronDirectoryName(directory)
                 .threadingMode(mode.driver())
@@ -123,8 +124,8 @@ final class AeronNode implements LedgerNode {
                 .senderIdleStrategy(mode.idle().get())
                 .receiverIdleStrategy(mode.idle().get())
                 .termBufferSparseFile(true)
-                .mtuLength(mode.usualMtu())
-                .ipcMtuLength(mode.usualMtu())
+                .mtuLength(mode.usualMtu(network))
+                .ipcMtuLength(mode.usualMtu(network))
                 .initialWindowLength(WINDOW)
                 .socketRcvbufLength(SOCKET_BUFFER)
                 .socketSndbufLength(SOCKET_BUFFER)
@@ -142,14 +143,15 @@ final class AeronNode implements LedgerNode {
                 .errorHandler(errors);
     }
 
-    private static ConsensusModule.Context consensus(AeronMode mode, String directory, ErrorHandler errors) {
+    private static ConsensusModule.Context consensus(
+            AeronMode mode, Network network, String directory, ErrorHandler errors) {
         return new ConsensusModule.Context()
                 .aeronDirectoryName(directory)
                 .archiveContext(local())
                 .ingressChannel("aeron:udp")
                 .isIpcIngressAllowed(true)
                 .maxConcurrentSessions(ManyClients.MAX_CLIENTS)
-                .logChannel("aeron:udp?term-length=64m|mtu=" + mode.mtu())
+                .logChannel("aeron:udp?term-length=64m|mtu=" + mode.mtu(network))
                 .idleStrategySupplier(mode.idle())
                 .errorHandler(errors);
     }

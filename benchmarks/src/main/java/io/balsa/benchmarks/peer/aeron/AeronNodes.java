@@ -56,7 +56,7 @@ final class AeronNodes implements Cluster {
     public Session connect(Place place, Replies replies) {
         AeronMode mode = AeronMode.of(spec.mode());
         if (place == Place.REMOTE) {
-            return AeronSession.remote(mode, ports, replies);
+            return AeronSession.remote(spec, ports, replies);
         }
         return AeronSession.embedded(mode, leader().driverDirectory(), replies);
     }
@@ -81,7 +81,7 @@ final class AeronNodes implements Cluster {
                 .ownsAeronClient(false)
                 .messageTimeoutNs(TimeUnit.MINUTES.toNanos(1))
                 .ingressChannel("aeron:udp?term-length=" + termLength + "|mtu="
-                        + AeronMode.of(spec.mode()).mtu())
+                        + AeronMode.of(spec.mode()).mtu(spec.network()))
                 .ingressEndpoints(leader + "=" + ports.address(leader, AeronPorts.Use.INGRESS))
                 .egressChannel(ports.anyPortOfClient() + "|term-length=" + ClientDriver.TERM_LENGTH);
         List<SharedAeronSession> sessions = new ArrayList<>();
@@ -104,8 +104,8 @@ final class AeronNodes implements Cluster {
     static String settings(Spec spec) {
         AeronMode mode = AeronMode.of(spec.mode());
         return "mode " + spec.mode() + ", fileSyncLevel " + (spec.fsync() ? 1 : 0) + ", log term-length 64m, mtu "
-                + mode.mtu() + " of ingress and log, "
-                + mode.usualMtu()
+                + mode.mtu(spec.network()) + " of ingress and log, "
+                + mode.usualMtu(spec.network())
                 + " elsewhere, window 1m, socket buffers 2m, sparse terms, the log's flow control as by default"
                 + (mode.isClientTurned() ? ", the client and its driver turned by the caller" : "")
                 + (spec.settings().isEmpty() ? "" : ", " + spec.settings());

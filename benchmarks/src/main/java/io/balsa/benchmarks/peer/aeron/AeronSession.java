@@ -10,6 +10,7 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.Header;
 import io.balsa.benchmarks.peer.Replies;
 import io.balsa.benchmarks.peer.Session;
+import io.balsa.benchmarks.peer.Spec;
 import java.nio.ByteOrder;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -46,13 +47,15 @@ final class AeronSession implements Session, EgressListener {
         this.client = AeronCluster.connect(context.clone());
     }
 
-    static AeronSession remote(AeronMode mode, AeronPorts ports, Replies replies) {
+    static AeronSession remote(Spec spec, AeronPorts ports, Replies replies) {
+        AeronMode mode = AeronMode.of(spec.mode());
         ErrorHandler errors = Throwable::printStackTrace;
-        MediaDriver driver = MediaDriver.launch(
-                AeronNode.driver(mode, ports.clientDriverDirectory(), errors).threadingMode(mode.clientDriver()));
+        MediaDriver driver =
+                MediaDriver.launch(AeronNode.driver(mode, spec.network(), ports.clientDriverDirectory(), errors)
+                        .threadingMode(mode.clientDriver()));
         AeronCluster.Context context = new AeronCluster.Context()
                 .aeronDirectoryName(driver.aeronDirectoryName())
-                .ingressChannel("aeron:udp?mtu=" + mode.mtu())
+                .ingressChannel("aeron:udp?mtu=" + mode.mtu(spec.network()))
                 .ingressEndpoints(ports.ingressEndpoints())
                 .egressChannel(ports.anyPortOfClient());
         return open(mode, driver, context, replies);

@@ -80,7 +80,7 @@ public final class BalsaCluster implements Cluster {
     }
 
     static BalsaCluster start(Spec spec, boolean isTyped, int size) throws IOException {
-        ClusterSettings settings = new ClusterSettings(spec.durability(), spec.mode(), spec.settings());
+        ClusterSettings settings = ClusterSettings.of(spec);
         return new BalsaCluster(spec, isTyped, FreePorts.udp(size))
                 .start(settings::all, tape -> isTyped ? new TypedTape(tape, spec) : new TapeMachine(tape, true));
     }
@@ -163,9 +163,9 @@ public final class BalsaCluster implements Cluster {
 
     @Override
     public void connectMany(int count, ManyClients many) {
-        AeronConfig transport = AeronConfig.of("balsa.transport.driver { mode = external, directory = \"%s\" }"
-                        .formatted(many.driver().directory())
-                + clientSecurity(spec));
+        AeronConfig transport = ClusterSettings.of(spec)
+                .ofClient("balsa.transport.driver { mode = external, directory = \"%s\" }"
+                        .formatted(many.driver().directory()));
         List<String> addresses = List.of("127.0.0.1:" + ports.get(nodes.indexOf(leader())));
         // The default queues are for thousands of commands in flight, and would take gigabytes here.
         int maxCommandLength = BitUtil.findNextPositivePowerOfTwo(Math.max(spec.payload(), SMALL_COMMAND));
@@ -202,9 +202,10 @@ public final class BalsaCluster implements Cluster {
     }
 
     private static RaftClient.Builder coldClient(Spec spec, List<String> addresses) {
+        AeronConfig transport = ClusterSettings.of(spec).ofClient("");
         return RaftClient.builder(addresses)
                 .cluster(ClusterSettings.CLUSTER_NAME)
-                .transport(() -> AeronClientTransport.open(AeronConfig.of(clientSecurity(spec))));
+                .transport(() -> AeronClientTransport.open(transport));
     }
 
     static RaftClient.Builder client(Spec spec, List<String> addresses) {
@@ -222,11 +223,7 @@ public final class BalsaCluster implements Cluster {
     }
 
     private static BalsaConfig ofNodes(Spec spec, List<String> addresses) {
-        return new ClusterSettings(spec.durability(), spec.mode(), spec.settings()).at(1, addresses, spec.directory());
-    }
-
-    private static String clientSecurity(Spec spec) {
-        return new ClusterSettings(spec.durability(), spec.mode(), spec.settings()).clientSecurity();
+        return ClusterSettings.of(spec).at(1, addresses, spec.directory());
     }
 
     private static LoopConfig.Profile profile(Spec spec) {
@@ -252,7 +249,7 @@ public final class BalsaCluster implements Cluster {
 
     static String settings(Spec spec) {
         return "profile " + spec.mode() + ", durability " + spec.durability() + ", "
-                + ClusterSettings.DIFFERENCES
+                + ClusterSettings.of(spec).datagrams() + ", " + ClusterSettings.DIFFERENCES
                 + (spec.settings().isEmpty() ? "" : ", and over that " + spec.settings());
     }
 

@@ -47,6 +47,7 @@ final class BalsaNode implements LedgerNode {
         Leadership leadership = new Leadership();
         String drivers = "\nbalsa.transport.driver.directory = \"" + members.drivers() + "\"";
         BalsaConfig config = new ClusterSettings(spec.durability(), spec.mode(), spec.settings() + drivers)
+                .on(spec.network())
                 .at(node + 1, members.addresses(), spec.directory());
         RaftNode started = RaftNode.builder(timeline.after("configuration", config))
                 .journal((identity, own) -> timeline.after("journal", ChronicleJournal.open(identity, own)))

@@ -39,7 +39,7 @@ final class Batch {
 
     private Batch() {}
 
-    /** The longest batch of such commands: one datagram, unless a single command is longer. */
+    /** The longest batch of such commands: one datagram of loopback, unless a single command is longer. */
     static int maxLength(int payload) {
         return Math.max(Endpoint.MTU - AERON_HEADER_LENGTH, HEADER_LENGTH + Integer.BYTES + payload);
     }

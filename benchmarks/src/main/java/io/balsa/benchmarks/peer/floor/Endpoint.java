@@ -5,6 +5,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.balsa.benchmarks.peer.ClientDriver;
+import io.balsa.benchmarks.peer.Network;
 import io.balsa.benchmarks.peer.PolledDriver;
 import io.balsa.benchmarks.peer.Waiting;
 import java.nio.file.Path;
@@ -34,10 +35,10 @@ final class Endpoint implements AutoCloseable {
     }
 
     /** With a driver of its own in that directory. */
-    static Endpoint launch(Path directory) {
+    static Endpoint launch(Path directory, Network network) {
         PolledDriver driver = new PolledDriver(new MediaDriver.Context()
                 .aeronDirectoryName(directory.toString())
-                .mtuLength(MTU)
+                .mtuLength(network.aeronMtu(MTU))
                 .initialWindowLength(WINDOW)
                 .socketRcvbufLength(SOCKET_BUFFER)
                 .socketSndbufLength(SOCKET_BUFFER));

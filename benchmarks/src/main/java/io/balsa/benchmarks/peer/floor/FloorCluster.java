@@ -67,7 +67,7 @@ final class FloorCluster implements Cluster {
     }
 
     private Endpoint launch(String name) {
-        return own(Endpoint.launch(drivers.resolve(name)));
+        return own(Endpoint.launch(drivers.resolve(name), spec.network()));
     }
 
     private Log openLog(int node) throws IOException {

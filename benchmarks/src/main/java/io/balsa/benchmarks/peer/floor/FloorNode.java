@@ -34,7 +34,7 @@ final class FloorNode implements Node {
     FloorNode(Spec spec, Members members, int node) throws IOException {
         Path file = spec.directory().resolve("node-" + node + ".journal");
         journal = new Journal(file, spec.mode().equals(FloorPeer.MAPPED), spec.fsync());
-        endpoint = Endpoint.launch(Path.of(members.drivers(), "floor-" + node));
+        endpoint = Endpoint.launch(Path.of(members.drivers(), "floor-" + node), spec.network());
         Log log = new Log(journal, tape, spec.payload());
         Subscription batches = endpoint.subscribe(members.address(node, BATCHES_PORT));
         Agent agent = node == LEADER
@@ -71,7 +71,7 @@ final class FloorNode implements Node {
     }
 
     static Session connect(Spec spec, Members members, Replies replies) {
-        Endpoint endpoint = Endpoint.launch(Path.of(members.drivers(), "floor-client"));
+        Endpoint endpoint = Endpoint.launch(Path.of(members.drivers(), "floor-client"), spec.network());
         try {
             ExclusivePublication requests =
                     endpoint.publish(members.address(LEADER, BATCHES_PORT), Endpoint.TERM_LENGTH);

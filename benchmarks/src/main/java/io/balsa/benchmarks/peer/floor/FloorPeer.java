@@ -50,7 +50,7 @@ public final class FloorPeer implements DistributedPeer {
                         Journal.FILE_LENGTH >> 20,
                         Log.TAIL_LENGTH >> 10,
                         Endpoint.TERM_LENGTH >> 10,
-                        Endpoint.MTU);
+                        spec.network().aeronMtu(Endpoint.MTU));
     }
 
     @Override
