@@ -25,6 +25,9 @@ final class LeaderSearch {
     /** After so long among fallbacks a member is tried again. */
     private static final long FALLBACK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** A dispensable address gets this part of the time to answer. */
+    private static final int HASTE_DIVISOR = 5;
+
     private final NodeAddresses addresses;
     private final SharedLinks shared;
     private final Map<String, Avoided> avoided = new HashMap<>();
@@ -41,6 +44,9 @@ final class LeaderSearch {
     private long fallbacksBeganNs;
     /** Whether the address was known to be down when it was chosen, for lack of a better one. */
     private boolean isLastResort;
+
+    /** Whether the address may be that of a dead voter, without which the others elect. */
+    private boolean isDispensable;
 
     /** An address that could not be reached. @param term known then: who is elected in a later one can be reached by somebody */
     private record Avoided(long sinceNs, long term) {}
@@ -76,15 +82,30 @@ final class LeaderSearch {
     }
 
     /** The address to try next; not the one before, if there is another. */
-    String aim(long nowNs) {
+    String aim(boolean needsLeader, long nowNs) {
         begin(nowNs);
+        addresses.skipLearners(needsLeader);
         String leader = isLeaderElsewhere(nowNs) ? addresses.of(leaderId) : null;
-        return aimAt(leader != null ? leader : next(nowNs));
+        aimAt(leader != null ? leader : next(nowNs));
+        isDispensable = leader == null && !isAtFallback && !hasFailed(aimedAt) && mayAnotherVoterBeDown();
+        return aimedAt;
+    }
+
+    /** Once as many have failed as a majority can do without, the others are not dead but slow or distant, or no leader will be elected. */
+    private boolean mayAnotherVoterBeDown() {
+        long failed = addresses.voters().stream().filter(this::hasFailed).count();
+        return failed > 0 && failed < (addresses.voters().size() - 1) / 2;
+    }
+
+    /** How long the present address may be silent before the next one is tried. */
+    long firstAnswerNs(long connectNs) {
+        return isDispensable ? connectNs / HASTE_DIVISOR : connectNs;
     }
 
     /** As {@link #aim}, for a given address. */
     String aimAt(String address) {
         aimedAt = address;
+        isDispensable = false;
         isLastResort = shared.isDown(address);
         nodeId = 0;
         leaderId = 0;

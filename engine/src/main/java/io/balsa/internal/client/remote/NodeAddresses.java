@@ -1,9 +1,11 @@
 package io.balsa.internal.client.remote;
 
+import io.balsa.codec.MemberKind;
 import io.balsa.codec.WelcomeDecoder;
 import io.balsa.codec.WelcomeDecoder.MemberDecoder;
 import io.balsa.config.Address;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where nodes can be reached. The <em>members</em> are those of the latest report that is up to date, and at first the configured addresses.
- * All others are <em>fallbacks</em>: former members, and what lagging nodes reported. Only the leader's report removes an address, because any
+ * All others are <em>fallbacks</em>: former members, what lagging nodes reported, and learners while the client needs the leader. Only the leader's report removes an address, because any
  * other node may have been removed itself. A configured address is never removed, because the cluster may be restored there. Loop thread.
  */
 final class NodeAddresses {
@@ -32,6 +34,12 @@ final class NodeAddresses {
     private final SequencedSet<String> fallbacks = new LinkedHashSet<>();
 
     private List<String> reported = List.of();
+    private Set<String> reportedLearners = Collections.emptySet();
+    // Of the report that was adopted last.
+    private List<String> learners = List.of();
+    private List<String> voters = List.of();
+
+    private boolean skipsLearners;
     private boolean isReportAdopted;
     private boolean hasFormer;
 
@@ -54,6 +62,20 @@ final class NodeAddresses {
 
     Collection<String> fallbacks() {
         return fallbacks;
+    }
+
+    /** One address for each; none before a report is adopted. */
+    List<String> voters() {
+        return voters;
+    }
+
+    /** Whether learners are fallbacks. A learner serves reads, but is not elected. */
+    void skipLearners(boolean skips) {
+        if (skips != skipsLearners) {
+            skipsLearners = skips;
+            (skips ? members : fallbacks).removeAll(learners);
+            (skips ? fallbacks : members).addAll(learners);
+        }
     }
 
     /** A known address has had its turn. */
@@ -98,15 +120,21 @@ final class NodeAddresses {
         frame.getBytes(offset, copy);
         learnedFrom.wrap(copy);
         Set<String> named = new LinkedHashSet<>();
+        Set<String> namedLearners = new LinkedHashSet<>();
         for (MemberDecoder member : welcome.member()) {
             int id = member.id();
+            boolean isLearner = member.kindRaw() == MemberKind.LEARNER.value();
             String address = member.address();
             if (id > 0 && isAddress(address)) {
                 byId.put(id, address);
                 named.add(address);
+                if (isLearner) {
+                    namedLearners.add(address);
+                }
             }
         }
         reported = List.copyOf(named);
+        reportedLearners = namedLearners;
         reported.forEach(this::add);
         isReportAdopted = false;
         hasFormer = true;
@@ -124,10 +152,20 @@ final class NodeAddresses {
                 present.add(address);
             }
         }
+        voters = reported.stream().filter(address -> !isLearner(address)).toList();
+        learners = present.stream().filter(this::isLearner).toList();
+        if (skipsLearners) {
+            learners.forEach(present::remove);
+        }
         members.reversed().forEach(fallbacks::addFirst);
         fallbacks.removeAll(present);
         members.retainAll(present);
         members.addAll(present);
+    }
+
+    private boolean isLearner(String address) {
+        return reportedLearners.contains(
+                reported.contains(address) ? address : of(answeredBy.getOrDefault(address, 0)));
     }
 
     /** The last report came from the leader: nodes that it does not name are members no more. */

@@ -416,7 +416,7 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private int connect(long nowNs) {
-        return connect(search.aim(nowNs), nowNs);
+        return connect(search.aim(needsLeader, nowNs), nowNs);
     }
 
     private int connect(String address, long nowNs) {
@@ -438,7 +438,9 @@ final class NodeConnection implements Sender.Listener {
             sinceNs = nowNs;
             return sayHello(nowNs);
         }
-        long timeoutNs = times.connectNs() * (transport.isHandshaking() ? ClientSettings.Times.HANDSHAKE_FACTOR : 1);
+        long timeoutNs = transport.isHandshaking()
+                ? times.connectNs() * ClientSettings.Times.HANDSHAKE_FACTOR
+                : search.firstAnswerNs(times.connectNs());
         return nowNs - sinceNs >= timeoutNs ? timeOut(nowNs) : 0;
     }
 
