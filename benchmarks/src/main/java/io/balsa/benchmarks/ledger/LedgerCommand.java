@@ -12,7 +12,12 @@ import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.balsa.TypedPeer;
 import io.balsa.benchmarks.process.Ground;
 import io.balsa.benchmarks.process.ProcessCluster;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +62,7 @@ public final class LedgerCommand extends MeasureCommand {
                     String name = peer + " " + durability;
                     out.printf("%n%s, run %d%n", name, repetition);
                     Findings findings = new Findings(out);
-                    Run run = measure(LedgerOptions.peer(peer), durability, findings);
+                    Run run = measure(LedgerOptions.peer(peer), durability, repetition, findings);
                     report.runs.computeIfAbsent(name, _ -> new ArrayList<>()).add(run);
                     // After each run, so that a later failure loses nothing.
                     if (options.report != null) {
@@ -71,17 +76,33 @@ public final class LedgerCommand extends MeasureCommand {
         return 0;
     }
 
-    private Run measure(DistributedPeer peer, String durability, Findings findings) throws Exception {
+    private Run measure(DistributedPeer peer, String durability, int repetition, Findings findings) throws Exception {
         Spec spec = options.spec(peer, durability, Directories.temporary("ledger"));
         String settings = ProcessCluster.settings(peer, spec);
         findings.remark(settings);
         try (ProcessCluster cluster = ProcessCluster.start(peer, spec, Ground.plain(spec.directory()))) {
             new LedgerRun(options, cluster, findings).run(peer instanceof TypedPeer);
         } finally {
-            Directories.delete(spec.directory());
+            try {
+                keepLogs(spec.directory(), peer.name() + "-" + durability + "-" + repetition);
+            } finally {
+                Directories.delete(spec.directory());
+            }
         }
         Subject subject = new Subject(peer.name(), peer.version(), spec.mode(), settings, durability, spec.payload());
         return new Run(subject, findings.found().values(), findings.found().samples());
+    }
+
+    private void keepLogs(Path directory, String run) throws IOException {
+        if (options.logs == null) {
+            return;
+        }
+        Path kept = Files.createDirectories(options.logs.resolve(run));
+        try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.log")) {
+            for (Path log : logs) {
+                Files.copy(log, kept.resolve(log.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
     }
 
     private static void printMedians(Map<String, List<Run>> runs, PrintWriter out) {

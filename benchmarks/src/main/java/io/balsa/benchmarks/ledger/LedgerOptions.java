@@ -26,11 +26,16 @@ final class LedgerOptions extends MeasureOptions {
     enum Scenario {
         FIGURES,
         PEAK,
+        SNAPSHOTS,
         FAULTS,
         ROLLING_RESTART;
 
         boolean disrupts() {
             return this == FAULTS || this == ROLLING_RESTART;
+        }
+
+        boolean measuresSnapshots() {
+            return this == FIGURES || this == SNAPSHOTS;
         }
 
         String word() {
@@ -41,8 +46,9 @@ final class LedgerOptions extends MeasureOptions {
     @Option(
             names = "--scenario",
             paramLabel = "NAME",
-            description = "figures; peak for only the rates and processor times, also with futures; or for Balsa alone"
-                    + " faults or rolling-restart (default: figures).")
+            description = "figures; peak for only the rates and processor times, also with futures; snapshots for the"
+                    + " figures without the restart; or for Balsa alone faults or rolling-restart (default:"
+                    + " figures).")
     private String scenario = Scenario.FIGURES.word();
 
     @Option(
@@ -69,6 +75,21 @@ final class LedgerOptions extends MeasureOptions {
             description = "After the warm-up, also measures full load for this long, with the automatic snapshots that"
                     + " it causes. Aeron Cluster takes none (default: 0).")
     int sustainS;
+
+    @Option(
+            names = "--snapshots",
+            paramLabel = "N",
+            description = "Measures the latency through so many snapshots, one after the other, and reports each and"
+                    + " their medians (default: 1).")
+    int snapshots = 1;
+
+    @Option(
+            names = "--logs",
+            paramLabel = "DIR",
+            description = "Keeps the logs of the nodes there. They are empty unless the variable BALSA_LOG_LEVEL is"
+                    + " set, for example to INFO (default: none).")
+    @Nullable
+    Path logs;
 
     @Option(names = "--runs", paramLabel = "N", description = "Repetitions, each with new processes (default: 1).")
     int runs = 1;
@@ -116,7 +137,11 @@ final class LedgerOptions extends MeasureOptions {
             throw new IllegalArgumentException("--runs and --rate are 1 or more");
         }
         if (sustainS < 0 || (sustainS > 0 && scenario().disrupts())) {
-            throw new IllegalArgumentException("--sustain is 0 or more, and needs --scenario figures or peak");
+            throw new IllegalArgumentException(
+                    "--sustain is 0 or more, and needs --scenario figures, peak or snapshots");
+        }
+        if (snapshots < 1 || (snapshots > 1 && !scenario().measuresSnapshots())) {
+            throw new IllegalArgumentException("--snapshots is 1 or more, and needs --scenario figures or snapshots");
         }
         Choice.of("kind of keys", keys, List.of("dense", "uuid"), Function.identity());
         peers().forEach(name -> Choice.of("peer", name, PEERS, Function.identity()));

@@ -19,12 +19,15 @@ import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.LedgerRequest;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.io.IOException;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -198,15 +201,14 @@ final class LedgerRun {
     }
 
     private void measureFigures() throws IOException, InterruptedException {
-        boolean isComplete = options.scenario() == LedgerOptions.Scenario.FIGURES;
-        if (isComplete) {
-            measureSnapshot();
-            expectedSnapshots++;
+        if (options.scenario().measuresSnapshots()) {
+            measureSnapshots();
+            expectedSnapshots += options.snapshots;
         }
         long snapshots = max(LedgerRequest.SNAPSHOTS);
         findings.find("snapshots", snapshots);
         findings.find("automatic snapshots", snapshots - expectedSnapshots);
-        if (isComplete) {
+        if (options.scenario() == LedgerOptions.Scenario.FIGURES) {
             measureRestart();
         }
     }
@@ -219,35 +221,77 @@ final class LedgerRun {
         }
     }
 
-    private void measureSnapshot() throws IOException, InterruptedException {
+    /** One snapshot and the quiet time before it, in nanoseconds since the load began. */
+    private record SnapshotTimes(
+            long quietFromNs, long quietUntilNs, long requestedNs, long writtenNs, long recoveredNs) {
+        Histogram before(LatencyTimeline timeline) {
+            return timeline.between(quietFromNs, quietUntilNs);
+        }
+
+        Histogram through(LatencyTimeline timeline) {
+            return timeline.between(quietUntilNs, recoveredNs);
+        }
+
+        double tookS() {
+            return (writtenNs - requestedNs) / 1e9;
+        }
+    }
+
+    private void measureSnapshots() throws IOException, InterruptedException {
         LatencyTimeline timeline = new LatencyTimeline(INTERVAL_NS);
-        long settledNs = Math.ceilDiv(options.warmupS(), 3) * SECOND_NS;
-        long quietUntilNs = settledNs + options.seconds() * SECOND_NS;
-        long requestedNs;
-        long writtenNs;
-        long recoveredNs;
+        List<SnapshotTimes> all = new ArrayList<>();
+        LocalTime began;
         try (SteadyLoad load =
                 new SteadyLoad(Pace.open(options.ratePerSec), Accounts.COMMAND_BYTES, connector, timeline::record)) {
-            load.awaitDueBy(settledNs);
-            List<Long> before = LedgerRequest.SNAPSHOTS.askAll(cluster);
-            load.awaitDueBy(quietUntilNs);
-            requestedNs = load.elapsedNs();
-            List<Long> after = LedgerRequest.AWAIT_SNAPSHOT.askAll(cluster);
-            writtenNs = load.elapsedNs();
-            // The backlog of a pause belongs to the snapshot.
-            load.awaitDueBy(writtenNs);
-            recoveredNs = load.elapsedNs() + SECOND_NS;
-            load.awaitDueBy(recoveredNs);
-            load.drain();
-            if (IntStream.range(0, after.size()).anyMatch(node -> after.get(node) > before.get(node) + 1)) {
-                findings.remark("CAUTION: an automatic snapshot also ran at the fixed rate");
+            long quietFromNs = Math.ceilDiv(options.warmupS(), 3) * SECOND_NS;
+            while (all.size() < options.snapshots) {
+                all.add(snapshotUnder(load, quietFromNs));
+                quietFromNs = all.getLast().recoveredNs;
             }
+            began = LocalTime.now(ZoneId.systemDefault()).minusNanos(load.elapsedNs());
+            load.drain();
         }
-        find("no snapshot", timeline.between(settledNs, quietUntilNs));
-        find("through a snapshot", timeline.between(quietUntilNs, recoveredNs));
-        findings.find("snapshot at, s", requestedNs / 1e9);
-        findings.find("snapshot took, s", (writtenNs - requestedNs) / 1e9);
+        for (int i = 0; all.size() > 1 && i < all.size(); i++) {
+            findOne("snapshot " + (i + 1), all.get(i), timeline, began);
+        }
+        find("no snapshot", all.stream().map(one -> one.before(timeline)).toList());
+        find(
+                "through a snapshot",
+                all.stream().map(one -> one.through(timeline)).toList());
+        findings.find("snapshot at, s", all.getFirst().requestedNs / 1e9);
+        findings.find("snapshot took, s", median(all, SnapshotTimes::tookS));
         keep(timeline);
+    }
+
+    private SnapshotTimes snapshotUnder(SteadyLoad load, long quietFromNs) throws IOException, InterruptedException {
+        long quietUntilNs = quietFromNs + options.seconds() * SECOND_NS;
+        load.awaitDueBy(quietFromNs);
+        List<Long> before = LedgerRequest.SNAPSHOTS.askAll(cluster);
+        load.awaitDueBy(quietUntilNs);
+        long requestedNs = load.elapsedNs();
+        List<Long> after = LedgerRequest.AWAIT_SNAPSHOT.askAll(cluster);
+        long writtenNs = load.elapsedNs();
+        // The backlog of a pause belongs to the snapshot.
+        load.awaitDueBy(writtenNs);
+        long recoveredNs = load.elapsedNs() + SECOND_NS;
+        load.awaitDueBy(recoveredNs);
+        if (IntStream.range(0, after.size()).anyMatch(node -> after.get(node) > before.get(node) + 1)) {
+            findings.remark("CAUTION: an automatic snapshot also ran at the fixed rate");
+        }
+        return new SnapshotTimes(quietFromNs, quietUntilNs, requestedNs, writtenNs, recoveredNs);
+    }
+
+    /** Also prints times of day, by which the nodes' logs can be searched. */
+    private void findOne(String name, SnapshotTimes times, LatencyTimeline timeline, LocalTime began) {
+        findings.remark("%s was requested at %tT.%<tL, and its slowest command was due at about %tT.%<tL"
+                .formatted(
+                        name,
+                        began.plusNanos(times.requestedNs),
+                        began.plusNanos(timeline.slowestNs(times.quietUntilNs, times.recoveredNs))));
+        findings.find(name + ", p99 before it, ms", times.before(timeline).getValueAtPercentile(99) / 1e6);
+        findings.find(name + ", p99 ms", times.through(timeline).getValueAtPercentile(99) / 1e6);
+        findings.find(name + ", max ms", times.through(timeline).getMaxValue() / 1e6);
+        findings.find(name + ", took s", times.tookS());
     }
 
     private void measureDisruptions() throws IOException, InterruptedException {
@@ -267,7 +311,7 @@ final class LedgerRun {
             load.awaitDueBy(load.elapsedNs() + options.seconds() * SECOND_NS);
             load.drain();
         }
-        find("waits", timeline.between(settledNs, Long.MAX_VALUE));
+        find("waits", List.of(timeline.between(settledNs, Long.MAX_VALUE)));
         keep(timeline);
     }
 
@@ -278,17 +322,24 @@ final class LedgerRun {
         findings.keep("max us", timeline.us(100));
     }
 
-    private void find(String phase, Histogram latencies) {
-        if (latencies.getTotalCount() == 0) {
+    /** Reports the medians over the repetitions of a phase, and keeps all their latencies. */
+    private void find(String phase, List<Histogram> repetitions) {
+        if (repetitions.stream().anyMatch(latencies -> latencies.getTotalCount() == 0)) {
             throw new IllegalStateException(phase + ": every command failed; give a lower --rate");
         }
-        findings.keep(phase, latencies);
+        Histogram sum = new Histogram(repetitions.getFirst().getNumberOfSignificantValueDigits());
+        repetitions.forEach(sum::add);
+        findings.keep(phase, sum);
         for (String percentile : PERCENTILES) {
             findings.find(
                     phase + ", p" + percentile + " ms",
-                    latencies.getValueAtPercentile(Double.parseDouble(percentile)) / 1e6);
+                    median(repetitions, one -> one.getValueAtPercentile(Double.parseDouble(percentile)) / 1e6));
         }
-        findings.find(phase + ", max ms", latencies.getMaxValue() / 1e6);
+        findings.find(phase + ", max ms", median(repetitions, one -> one.getMaxValue() / 1e6));
+    }
+
+    private static <T> double median(List<T> all, Function<T, Double> value) {
+        return Spread.of(all.stream().map(value).toList()).median();
     }
 
     /** Closes a follower instead of killing it, after which Aeron would wait ten seconds for its mark files. */

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.load;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -27,6 +28,14 @@ public final class LatencyTimeline {
         Histogram latencies = new Histogram(SIGNIFICANT_DIGITS);
         intervals.subMap(fromNs / intervalNs, toNs / intervalNs).values().forEach(latencies::add);
         return latencies;
+    }
+
+    /** When the interval with the longest wait begins, among those of {@link #between}; {@code fromNs} if there is none. */
+    public long slowestNs(long fromNs, long toNs) {
+        return intervals.subMap(fromNs / intervalNs, toNs / intervalNs).entrySet().stream()
+                .max(Comparator.comparingLong(interval -> interval.getValue().getMaxValue()))
+                .map(interval -> interval.getKey() * intervalNs)
+                .orElse(fromNs);
     }
 
     /** When each interval begins. */

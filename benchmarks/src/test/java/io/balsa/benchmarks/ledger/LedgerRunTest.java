@@ -8,6 +8,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,31 @@ class LedgerRunTest {
                 .containsKeys("with futures, commands/s", "with futures, client, cpu us/command")
                 .containsEntry("replicas verified", 3.0)
                 .doesNotContainKeys("snapshot took, s", "restart, s");
+    }
+
+    @Test
+    void severalSnapshotsAreReportedOneByOneAndAsMedians() throws Exception {
+        Path logs = directory.resolve("logs");
+        Map<String, Double> values = run("--scenario snapshots --snapshots 3 --peers balsa --logs " + logs);
+
+        Map.of(
+                        "p99 ms",
+                        "through a snapshot, p99 ms",
+                        "max ms",
+                        "through a snapshot, max ms",
+                        "took s",
+                        "snapshot took, s")
+                .forEach((ofOne, median) -> assertThat(Stream.of(1, 2, 3)
+                                .map(number -> values.get("snapshot " + number + ", " + ofOne))
+                                .sorted())
+                        .element(1)
+                        .isEqualTo(values.get(median)));
+        assertThat(values)
+                .containsEntry("snapshots", 5.0)
+                .containsEntry("automatic snapshots", 0.0)
+                .containsEntry("replicas verified", 3.0)
+                .doesNotContainKey("restart, s");
+        assertThat(logs.resolve("typed-page-cache-1/node-2.log")).exists();
     }
 
     @Test
