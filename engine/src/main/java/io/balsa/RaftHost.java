@@ -17,8 +17,6 @@ import io.balsa.internal.host.server.GroupListeners;
 import io.balsa.internal.host.server.HostMetrics;
 import io.balsa.internal.host.server.HostSummary;
 import io.balsa.internal.host.server.HostThreads;
-import io.balsa.internal.host.server.Shard;
-import io.balsa.internal.platform.ClassPreloader;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.Libraries;
@@ -110,7 +108,6 @@ public final class RaftHost implements AutoCloseable {
      */
     public static Builder builder(BalsaConfig config) {
         JvmFlags.checkForNode();
-        ClassPreloader.start(Shard.class);
         return new Builder(config);
     }
 

@@ -12,7 +12,6 @@ import io.balsa.config.ClusterConfig;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.eventloop.Clocks;
-import io.balsa.internal.platform.ClassPreloader;
 import io.balsa.internal.platform.DirectMemory;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
@@ -21,7 +20,6 @@ import io.balsa.internal.platform.WaitingThreads;
 import io.balsa.internal.runtime.AdminModule;
 import io.balsa.internal.runtime.ListenerThread;
 import io.balsa.internal.runtime.NodeHandle;
-import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.internal.runtime.NodeThreads;
 import io.balsa.internal.runtime.ReplicaAssembly;
 import io.balsa.internal.runtime.ShardThreads;
@@ -73,7 +71,6 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
      */
     public static Builder builder(BalsaConfig config) {
         JvmFlags.checkForNode();
-        ClassPreloader.start(NodeLoop.class);
         return new Builder(config);
     }
 

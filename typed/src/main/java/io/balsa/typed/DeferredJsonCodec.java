@@ -1,6 +1,5 @@
 package io.balsa.typed;
 
-import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.typed.internal.schema.Schema;
 import io.balsa.typed.internal.state.PartReader;
 import java.io.IOException;
@@ -9,8 +8,8 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON codec of a binary protocol, created in the background or at its first use. Most such protocols never meet JSON, and loading Jackson would be the longest
- * step of their start. Thread safe.
+ * The JSON codec of a binary protocol, created at its first use, because a client of such a protocol rarely needs Jackson. A state machine
+ * {@linkplain #load loads} it at once. Thread safe.
  */
 final class DeferredJsonCodec<T> implements ValidatingCodec<T> {
     private final Class<T> type;
@@ -22,25 +21,12 @@ final class DeferredJsonCodec<T> implements ValidatingCodec<T> {
         this.use = use;
     }
 
-    /** Otherwise the first JSON request would stall the event loop for about an election timeout. */
-    static void loadInBackground(Runnable loader) {
-        Thread.ofPlatform()
-                .daemon()
-                .name("balsa-json-preload")
-                .uncaughtExceptionHandler((_, failure) -> new CarrierSafeLogger("io.balsa.typed")
-                        .log(
-                                System.Logger.Level.ERROR,
-                                "this node cannot read JSON; check that the Jackson jars are of one version, or remove"
-                                        + " them",
-                                failure))
-                .start(loader);
-    }
-
     /** Threads that race create equivalent codecs. */
     ValidatingCodec<T> load() {
         ValidatingCodec<T> codec = created;
         if (codec == null) {
-            codec = (ValidatingCodec<T>) JacksonCodecs.json().create(type, use);
+            codec = (ValidatingCodec<T>)
+                    JacksonDependency.link(() -> JacksonCodecs.json().create(type, use));
             created = codec;
         }
         return codec;
@@ -51,10 +37,9 @@ final class DeferredJsonCodec<T> implements ValidatingCodec<T> {
         return Schema.JSON;
     }
 
-    /** Needs only a parser, so that a malformed request does not make the event loop load the rest. */
     @Override
     public void validate(Schema schema, Schema.Root root, byte[] bytes) {
-        JacksonCodecs.validateJson(schema, root, bytes);
+        load().validate(schema, root, bytes);
     }
 
     @Override

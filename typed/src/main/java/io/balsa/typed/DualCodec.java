@@ -76,10 +76,6 @@ final class DualCodec<T> implements Codec<T> {
         return writesBinary ? new BinaryPartReader(type, in) : ((ValidatingCodec<T>) other()).partReader(in);
     }
 
-    boolean defersJson() {
-        return other instanceof DeferredJsonCodec;
-    }
-
     void loadJson() {
         if (other instanceof DeferredJsonCodec<T> deferred) {
             deferred.load();

@@ -33,7 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteFeature;
@@ -62,7 +61,6 @@ import tools.jackson.databind.type.TypeFactory;
  */
 public final class JacksonCodecs implements Codec.Factory {
     private static final JacksonCodecs JSON = new JacksonCodecs(new JsonFactory());
-    private static final TokenStreamFactory JSON_REQUESTS = JSON.formatFor(Codec.Use.REQUEST);
 
     private final TokenStreamFactory format;
     private final Map<Codec.Use, ObjectMapper> mappers = new ConcurrentHashMap<>();
@@ -84,6 +82,10 @@ public final class JacksonCodecs implements Codec.Factory {
     @Override
     public <T> Codec<T> create(Class<T> type, Codec.Use use) {
         JacksonDependency.require();
+        return JacksonDependency.link(() -> newCodec(type, use));
+    }
+
+    private <T> Codec<T> newCodec(Class<T> type, Codec.Use use) {
         ObjectMapper mapper = mappers.computeIfAbsent(use, this::newMapper);
         // Jackson inspects a class at its first use, which would otherwise delay the event loop.
         for (DeclaredType each : DeclaredTypes.of(type, use == Codec.Use.STATE)) {
@@ -92,14 +94,6 @@ public final class JacksonCodecs implements Codec.Factory {
             mapper.writerFor(declared);
         }
         return new JacksonCodec<>(mapper.readerFor(type), mapper.writerFor(type), use);
-    }
-
-    /** As {@link ValidatingCodec#validate}, without a mapper. */
-    static void validateJson(Schema schema, Schema.Root root, byte[] bytes) {
-        JsonValidator.requireUtf8(bytes);
-        try (JsonParser parser = JSON_REQUESTS.createParser(ObjectReadContext.empty(), bytes)) {
-            JsonValidator.validate(schema, root, parser);
-        }
     }
 
     private static JavaType toJackson(DeclaredType type, TypeFactory factory) {

@@ -1,5 +1,8 @@
 package io.balsa.typed;
 
+import java.security.CodeSource;
+import java.util.function.Supplier;
+
 /** Detects Jackson, which is optional, without initializing it. */
 final class JacksonDependency {
     static final String ADVICE = "add the dependency tools.jackson.core:jackson-databind in version 3.1 or later";
@@ -9,6 +12,33 @@ final class JacksonDependency {
     static void require() {
         if (!isPresent()) {
             throw new IllegalStateException("JSON needs Jackson 3: " + ADVICE + ", or use Protocol.binary");
+        }
+    }
+
+    /** Runs code that loads Jackson's classes, and names the jars if they do not fit each other. */
+    static <T> T link(Supplier<T> code) {
+        try {
+            return code.get();
+        } catch (LinkageError e) {
+            throw new IllegalStateException(
+                    "Jackson cannot be loaded (" + e + "), probably because its jars are of different releases:"
+                            + " jackson-databind is " + locate("tools.jackson.databind.JavaType")
+                            + ", jackson-core is " + locate("tools.jackson.core.Version")
+                            + ", and jackson-annotations is " + locate("com.fasterxml.jackson.annotation.JsonInclude")
+                            + ". Import tools.jackson:jackson-bom before any other BOM that sets their versions,"
+                            + " or use Protocol.binary without jackson-databind",
+                    e);
+        }
+    }
+
+    private static String locate(String name) {
+        try {
+            CodeSource source = Class.forName(name, false, JacksonDependency.class.getClassLoader())
+                    .getProtectionDomain()
+                    .getCodeSource();
+            return source == null ? "of unknown origin" : String.valueOf(source.getLocation());
+        } catch (ClassNotFoundException | LinkageError e) {
+            return "missing or incomplete";
         }
     }
 

@@ -123,11 +123,11 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
      * A protocol with {@link JacksonCodecs#json()}.
      *
      * @throws IllegalArgumentException if a type is not supported; the message names the component
-     * @throws IllegalStateException if Jackson 3.1 or later is not on the class path
+     * @throws IllegalStateException if Jackson 3.1 or later is not on the class path, or its jars do not fit each other
      */
     public static <C, Q, R> Protocol<C, Q, R> of(Class<C> commands, Class<Q> queries, Class<R> replies) {
         JacksonDependency.require();
-        return of(commands, queries, replies, JacksonCodecs.json());
+        return of(commands, queries, replies, JacksonDependency.link(() -> JacksonCodecs.json()));
     }
 
     /** A protocol with other codecs, which also write the snapshots. */
@@ -481,22 +481,15 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     }
 
     private OwnSchema newSchema(StateType.Revisions revisions) {
-        if (commands.defersJson()) {
-            DeferredJsonCodec.loadInBackground(this::loadJson);
-        }
+        // Now, because any client may send JSON, and a logged command that cannot be decoded would stop every node.
+        commands.loadJson();
+        queries.loadJson();
+        replies.loadJson();
         return new OwnSchema(
                 IntStream.rangeClosed(revisions.first(), revisions.last())
                         .mapToObj(revision -> describe(stateCodec(revisions.typeOf(revision), revision), revision))
                         .toList(),
-                readableFormats(),
-                this::loadJson);
-    }
-
-    /** The codecs that the event loop uses. Snapshots are read on another thread. */
-    private void loadJson() {
-        commands.loadJson();
-        queries.loadJson();
-        replies.loadJson();
+                readableFormats());
     }
 
     /** @param state null to leave the state out */

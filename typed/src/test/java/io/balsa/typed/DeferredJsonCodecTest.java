@@ -1,33 +1,54 @@
 package io.balsa.typed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.api.StateMachine;
-import io.balsa.typed.internal.schema.OwnSchema;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.ObjectMapper;
 
 class DeferredJsonCodecTest {
     record Add(long amount) {}
 
+    @ParameterizedTest
+    @ValueSource(classes = {BinaryStart.class, JsonStart.class})
+    void mixedJacksonJarsFailTheStartAndAreNamed(Class<?> start) throws Exception {
+        try (URLClassLoader loader = withOlderAnnotations()) {
+            // The second attempt meets classes whose initialization has failed.
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> run(start, loader))
+                        .withMessageContainingAll(
+                                location(ObjectMapper.class).getPath(),
+                                location(JsonParser.class).getPath(),
+                                location(JsonInclude.class).getPath(),
+                                "jackson-bom")
+                        .withCauseInstanceOf(LinkageError.class);
+            }
+        }
+    }
+
     @Test
-    @SuppressWarnings("unchecked")
-    void aBinaryProtocolCreatesItsMapperOnAnotherThread() throws Exception {
-        String ofMapper = "tools.jackson.databind.deser.DeserializerCache";
-        CompletableFuture<Thread> loading = new CompletableFuture<>();
+    void aBinaryClientNeedsNoWorkingJackson() throws Exception {
+        try (URLClassLoader loader = withOlderAnnotations()) {
+            assertThatNoException().isThrownBy(() -> run(BinaryClient.class, loader));
+        }
+    }
+
+    /** Hides an annotation that databind needs, and that jackson-annotations 2.19 does not have. */
+    private static URLClassLoader withOlderAnnotations() {
         URL[] all = Stream.of(
                         Protocol.class,
                         Add.class,
@@ -36,27 +57,25 @@ class DeferredJsonCodecTest {
                         ObjectMapper.class,
                         JsonParser.class,
                         JsonInclude.class)
-                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .map(DeferredJsonCodecTest::location)
                 .toArray(URL[]::new);
-        try (URLClassLoader loader = new URLClassLoader(all, ClassLoader.getPlatformClassLoader()) {
+        return new URLClassLoader(all, ClassLoader.getPlatformClassLoader()) {
             @Override
             protected Class<?> findClass(String name) throws ClassNotFoundException {
-                if (name.equals(ofMapper)) {
-                    loading.complete(Thread.currentThread());
+                if (name.equals("com.fasterxml.jackson.annotation.JsonSerializeAs")) {
+                    throw new ClassNotFoundException(name);
                 }
                 return super.findClass(name);
             }
-        }) {
-            var start = (Consumer<String>) loader.loadClass(BinaryStart.class.getName())
-                    .getConstructor()
-                    .newInstance();
+        };
+    }
 
-            start.accept(
-                    schemaOf(Protocol.binary(Add.class, Long.class, Long.class)).text());
-            Thread thread = loading.get(1, TimeUnit.MINUTES);
-            assertThat(thread).isNotSameAs(Thread.currentThread());
-            thread.join();
-        }
+    private static URL location(Class<?> type) {
+        return type.getProtectionDomain().getCodeSource().getLocation();
+    }
+
+    private static void run(Class<?> program, ClassLoader loader) throws ReflectiveOperationException {
+        ((Runnable) loader.loadClass(program.getName()).getConstructor().newInstance()).run();
     }
 
     @Test
@@ -80,10 +99,6 @@ class DeferredJsonCodecTest {
         }
     }
 
-    private static OwnSchema schemaOf(Protocol<?, ?, ?> protocol) {
-        return requireNonNull(protocol.newGate(Long.class).ownSchema());
-    }
-
     private static boolean accepts(Protocol<?, ?, ?> protocol, String command) {
         byte[] bytes = command.getBytes(UTF_8);
         try {
@@ -94,17 +109,25 @@ class DeferredJsonCodecTest {
         }
     }
 
-    /** Checks the schema of a log as a starting node does, and then a malformed command. */
-    public static final class BinaryStart implements Consumer<String> {
-        public BinaryStart() {}
-
+    /** Does what the constructor of a typed state machine does. */
+    public static final class BinaryStart implements Runnable {
         @Override
-        public void accept(String stored) {
-            var protocol = Protocol.binary(Add.class, Long.class, Long.class);
-            schemaOf(protocol).checkLog(stored, false);
-            if (accepts(protocol, "malformed")) {
-                throw new AssertionError("a malformed command was accepted");
-            }
+        public void run() {
+            Protocol.binary(Add.class, Long.class, Long.class).newGate(Long.class);
+        }
+    }
+
+    public static final class JsonStart implements Runnable {
+        @Override
+        public void run() {
+            Protocol.of(Add.class, Long.class, Long.class).newGate(Long.class);
+        }
+    }
+
+    public static final class BinaryClient implements Runnable {
+        @Override
+        public void run() {
+            Protocol.binary(Add.class, Long.class, Long.class).commands.encode(new Add(1));
         }
     }
 }

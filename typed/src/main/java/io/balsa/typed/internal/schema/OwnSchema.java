@@ -22,7 +22,6 @@ public final class OwnSchema implements StateMachineSchema {
     private final List<Revision> revisions;
     private final String text;
     private final List<String> readableFormats;
-    private final Runnable onJson;
     private final Map<String, Stored> parsed = new ConcurrentHashMap<>();
     private final Map<String, Change> changeByText = new ConcurrentHashMap<>();
     private final Map<String, Boolean> predecessors = new ConcurrentHashMap<>();
@@ -43,16 +42,12 @@ public final class OwnSchema implements StateMachineSchema {
      */
     public record Revision(Schema schema, Map<String, Class<?>> classes) {}
 
-    /**
-     * @param revisions consecutive, and the current one last
-     * @param onJson called for each stored schema that writes JSON, when it is first read
-     */
-    public OwnSchema(List<Revision> revisions, List<String> readableFormats, Runnable onJson) {
+    /** @param revisions consecutive, and the current one last */
+    public OwnSchema(List<Revision> revisions, List<String> readableFormats) {
         this.revisions = revisions;
         this.schema = revisions.getLast().schema;
         this.text = SchemaText.print(schema).intern();
         this.readableFormats = readableFormats;
-        this.onJson = onJson;
         stored(text); // now, instead of on the event loop
     }
 
@@ -120,9 +115,6 @@ public final class OwnSchema implements StateMachineSchema {
 
     private Stored compared(String storedText) {
         Schema stored = SchemaText.parse(storedText);
-        if (stored.formats().getFirst().equals(Schema.JSON)) {
-            onJson.run();
-        }
         boolean isOlder = Compatibility.unsafeChanges(stored, schema, Schema.Root.COMMANDS)
                 .isEmpty();
         boolean isNewer = Compatibility.unsafeChanges(schema, stored, Schema.Root.COMMANDS)
