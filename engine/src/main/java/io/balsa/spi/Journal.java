@@ -134,6 +134,15 @@ public interface Journal extends AutoCloseable {
     void read(long token, long fromIndex, long toIndex, int maxBytes);
 
     /**
+     * As {@link #read}, for the compaction of a host's journal. Unless it is urgent, the read may be delayed in favour of the syncs.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void readToCompact(long token, long fromIndex, long toIndex, int maxBytes, boolean isUrgent) {
+        read(token, fromIndex, toIndex, maxBytes);
+    }
+
+    /**
      * Reads a note: a small named value that the engine stores beside the log, for data that rarely changes and must survive a restart.
      *
      * @return its content; empty if there is none yet; null if this journal does not store notes

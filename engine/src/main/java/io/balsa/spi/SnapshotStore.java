@@ -176,6 +176,22 @@ public interface SnapshotStore extends Closeable {
             return null;
         }
 
+        /**
+         * Writes the rest at full speed, even if that delays the journal's syncs. Called by the thread that writes.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        default void hurry() {}
+
+        /**
+         * For how long the thread that writes has waited for the disk so far. Called by that thread.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        default long waitedNs() {
+            return 0;
+        }
+
         /** Makes the snapshot durable and adds it to {@link #list}, unless that has two with a higher index. */
         void finish() throws IOException;
     }

@@ -87,7 +87,7 @@ public final class ChronicleJournal {
                     identity,
                     config,
                     new OwnThreads(identity.nodeId()),
-                    () -> SnapshotFiles.open(config.directory(), store.spareRoom()),
+                    () -> SnapshotFiles.open(config.directory(), store.spareRoom(), store.deleter()),
                     isRepaired);
         } catch (JournalException failure) {
             store.close();

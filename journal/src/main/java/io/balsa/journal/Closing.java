@@ -18,6 +18,7 @@ record Closing(
      */
     void within(long timeoutNs, Runnable lastWrite) {
         long deadline = System.nanoTime() + timeoutNs;
+        store.scheduler().stop();
         // Closing a file blocks while another thread syncs it.
         Thread ending = Thread.ofPlatform()
                 .daemon()

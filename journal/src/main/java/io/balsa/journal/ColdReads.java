@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.spi.DiskWork;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
@@ -23,6 +24,13 @@ final class ColdReads {
     /** Their memory serves the next reads: to make it anew costs more than to read. One for the state machine and one for a member. */
     private final Queue<ColdRead> delivered = new ArrayBlockingQueue<>(2);
 
+    /** Only compaction is background work: a replica waits for its reads. */
+    enum Purpose {
+        REPLICA,
+        COMPACTION,
+        URGENT_COMPACTION
+    }
+
     ColdReads(RecordStore store, JournalThreads threads, Repairs repairs) {
         this.repairs = repairs;
         this.store = store;
@@ -35,7 +43,7 @@ final class ColdReads {
     }
 
     /** Starts a read. Loop thread. */
-    void start(ColdRead read) {
+    void start(ColdRead read, Purpose purpose) {
         if (repairs.takes(read)) {
             return;
         }
@@ -44,12 +52,16 @@ final class ColdReads {
         if (earlier != null) {
             read.reuse(earlier);
         }
-        threads.execute(() -> run(read));
+        threads.execute(() -> run(read, purpose));
     }
 
-    private void run(ColdRead read) {
+    private void run(ColdRead read, Purpose purpose) {
         try (SegmentBytes bytes = store.read(read.segment())) {
-            read.run(bytes);
+            switch (purpose) {
+                case REPLICA -> read.run(bytes);
+                case COMPACTION -> store.scheduler().run(DiskWork.COMPACT, () -> read.run(bytes));
+                case URGENT_COMPACTION -> store.scheduler().runNow(DiskWork.COMPACT, () -> read.run(bytes));
+            }
         } catch (IOException | RuntimeException | Error cause) {
             read.fail(unreadable(read, cause));
         } finally {

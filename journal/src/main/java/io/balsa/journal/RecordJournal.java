@@ -4,6 +4,7 @@ import io.balsa.codec.EntriesRecordEncoder;
 import io.balsa.codec.PurgeRecordEncoder;
 import io.balsa.codec.RecordType;
 import io.balsa.codec.TruncateRecordEncoder;
+import io.balsa.spi.DiskWork;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
@@ -433,12 +434,23 @@ public final class RecordJournal implements Journal {
 
     @Override
     public void read(long token, long fromIndex, long toIndex, int maxBytes) {
+        reads.start(planRead(token, fromIndex, toIndex, maxBytes), ColdReads.Purpose.REPLICA);
+    }
+
+    @Override
+    public void readToCompact(long token, long fromIndex, long toIndex, int maxBytes, boolean isUrgent) {
+        reads.start(
+                planRead(token, fromIndex, toIndex, maxBytes),
+                isUrgent ? ColdReads.Purpose.URGENT_COMPACTION : ColdReads.Purpose.COMPACTION);
+    }
+
+    private ColdRead planRead(long token, long fromIndex, long toIndex, int maxBytes) {
         requireUsable();
         if (fromIndex < state.firstIndex() || toIndex > state.lastIndex() || fromIndex > toIndex) {
             throw new IllegalArgumentException("read of " + fromIndex + " to " + toIndex + ", the journal holds "
                     + state.firstIndex() + " to " + state.lastIndex());
         }
-        reads.start(new ColdRead(index, index.find(fromIndex), token, fromIndex, toIndex, maxBytes));
+        return new ColdRead(index, index.find(fromIndex), token, fromIndex, toIndex, maxBytes);
     }
 
     @Override
@@ -532,6 +544,11 @@ public final class RecordJournal implements Journal {
     @Override
     public long scrubbedBytes() {
         return scrubber.bytes();
+    }
+
+    @Override
+    public long diskWorkNs(DiskWork kind) {
+        return store.scheduler().workNs(kind);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.journal.disk.DiskScheduler;
 import io.balsa.spi.Journal;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -55,6 +56,11 @@ public interface RecordStore extends AutoCloseable {
      */
     default long newSalt() {
         return new SecureRandom().nextLong();
+    }
+
+    /** Schedules the background work on this store's disk. Constant; any thread. */
+    default DiskScheduler scheduler() {
+        return DiskScheduler.NONE;
     }
 
     /** Segments that are there, lowest number first, whatever state a crash left them in. */

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 final class Pacer {
     private static final long SLICE_NS = 1_000_000;
 
-    /** A longer slice was mostly a wait for the disk, or a pause of the process. */
+    /** A longer slice was mostly a pause of the process, or a wait for the disk that the store did not report. */
     private static final long MAX_SLICE_NS = 10 * SLICE_NS;
 
     /** Bytes between two looks at the clock. */

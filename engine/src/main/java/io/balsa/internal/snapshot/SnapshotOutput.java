@@ -1,8 +1,11 @@
 package io.balsa.internal.snapshot;
 
+import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** What a state is written to. Counts and paces the bytes, and shows the loop whether the writing thread hangs on the disk. */
 final class SnapshotOutput extends OutputStream {
@@ -12,17 +15,41 @@ final class SnapshotOutput extends OutputStream {
     private final AtomicLong steps = new AtomicLong();
 
     private OutputStream out = OutputStream.nullOutputStream();
+    private SnapshotStore.@Nullable Writing file;
+    private volatile boolean isUrgent;
     private long count;
     private long seenSteps = -1;
     private long seenAtNs;
 
-    SnapshotOutput(Pacer pacer) {
-        this.pacer = pacer;
+    SnapshotOutput(int cpuPercent) {
+        this.pacer = new Pacer(cpuPercent, this::workClockNs, LockSupport::parkNanos);
     }
 
-    void open(OutputStream file) {
-        out = file;
+    /** Stands still while the writer waits for the disk. That takes no processor, and the store does its own pacing. */
+    private long workClockNs() {
+        return System.nanoTime() - (file == null ? 0 : file.waitedNs());
+    }
+
+    void open(SnapshotStore.Writing opened) {
+        file = opened;
+        out = opened.state();
+        passOnUrgency();
         step();
+    }
+
+    /** The store is to write the rest at full speed. Loop thread. */
+    void hurry() {
+        isUrgent = true;
+    }
+
+    boolean isUrgent() {
+        return isUrgent;
+    }
+
+    private void passOnUrgency() {
+        if (isUrgent && file != null) {
+            file.hurry();
+        }
     }
 
     long count() {
@@ -60,6 +87,7 @@ final class SnapshotOutput extends OutputStream {
     private void onWritten(int length) {
         step();
         count += length;
+        passOnUrgency();
         pacer.onBytes(length);
     }
 

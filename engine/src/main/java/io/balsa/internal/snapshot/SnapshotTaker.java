@@ -14,7 +14,6 @@ import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +25,9 @@ public final class SnapshotTaker {
     private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.SnapshotTaker");
     /** After one that failed. */
     private static final long RETRY_NS = 10_000_000_000L;
+
+    /** A snapshot is no longer paced on the disk once the log has grown by this fraction of what makes the next one due. */
+    private static final int URGENT_DIVISOR = 4;
 
     private static final String DEFERRED =
             "this node takes no snapshot, and keeps its log, until its schema is in force:"
@@ -124,6 +126,9 @@ public final class SnapshotTaker {
         logBytes += bytes;
         if (output != null && bytes > 0) {
             output.pacer.onApplied();
+            if (!output.isUrgent() && config.isDue(logBytes * URGENT_DIVISOR, newestBytes, 0)) {
+                output.hurry();
+            }
         }
     }
 
@@ -253,8 +258,11 @@ public final class SnapshotTaker {
         logBytes = 0;
         room.forget();
         newestAtNs = nowNs;
-        SnapshotOutput out =
-                new SnapshotOutput(new Pacer(config.cpuPercent(), System::nanoTime, LockSupport::parkNanos));
+        SnapshotOutput out = new SnapshotOutput(config.cpuPercent());
+        if (state.isPausing() || state.isWrittenByLoop()) {
+            // Commands wait for this snapshot, so slowing it down would not help them.
+            out.hurry();
+        }
         output = out;
         service.setPaused(state.isPausing());
         if (state.isPausing()) {
@@ -336,7 +344,7 @@ public final class SnapshotTaker {
         SnapshotStore.Writing file = null;
         try {
             file = store.write(head);
-            out.open(file.state());
+            out.open(file);
             state.writeTo(out, file, () -> tasks.post(this::resume));
             return new Draft(new Written(head, out.count()), state, file, event, out.pacer);
         } catch (Throwable e) {

@@ -6,6 +6,8 @@ import io.balsa.journal.JournalConfig;
 import io.balsa.journal.RecordStore;
 import io.balsa.journal.SegmentBytes;
 import io.balsa.journal.WriteMode;
+import io.balsa.journal.disk.DiskScheduler;
+import io.balsa.journal.disk.GradualDeleter;
 import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.SpareRoom;
@@ -35,7 +37,12 @@ public final class ChronicleRecordStore implements RecordStore {
 
     private static final int METADATA_LENGTH = 128 * 1024;
 
+    /** With less free space, background work is not paced, and deleted files are freed at once. */
+    private static final long LOW_SPACE = 1L << 30;
+
     private final JournalConfig config;
+    private final DiskScheduler scheduler = new DiskScheduler(this::isShortOfSpace);
+    private final GradualDeleter deleter;
     private final Syncs syncs;
     private final DirectoryLock lock;
     private final FilePool pool;
@@ -118,12 +125,28 @@ public final class ChronicleRecordStore implements RecordStore {
         return reserve.forSnapshots();
     }
 
+    /** Deletes the large files of this directory, also for its snapshots. */
+    public GradualDeleter deleter() {
+        return deleter;
+    }
+
+    @Override
+    public DiskScheduler scheduler() {
+        return scheduler;
+    }
+
+    private boolean isShortOfSpace() {
+        return reserve.isShort() || !reserve.hasFree(LOW_SPACE);
+    }
+
     private ChronicleRecordStore(JournalConfig config, Syncs syncs, DirectoryLock lock, int nodeId) throws IOException {
         this.config = config;
         this.syncs = syncs;
         this.rewritten = new RewrittenFiles(syncs);
         this.lock = lock;
-        this.pool = new FilePool(config.directory(), config.poolSize(), CycleWriter.blockSize(config.segmentSize()));
+        this.deleter = new GradualDeleter(config.directory(), scheduler);
+        this.pool = new FilePool(
+                config.directory(), config.poolSize(), CycleWriter.blockSize(config.segmentSize()), deleter);
         this.reserve = new DiskReserve(config, pool, syncs);
         this.files = new SegmentFiles(config.directory(), syncs, pool);
         this.mark = new MarkFile(config.directory(), syncs);
@@ -163,7 +186,7 @@ public final class ChronicleRecordStore implements RecordStore {
 
     @Override
     public SegmentBytes readDirect(long segment, IntConsumer pace) throws IOException {
-        return new DirectSegment(pathOf(segment), pace);
+        return new DirectSegment(pathOf(segment), pace, scheduler);
     }
 
     private Path pathOf(long segment) throws NoSuchFileException {
@@ -330,6 +353,7 @@ public final class ChronicleRecordStore implements RecordStore {
         boolean interrupted = Thread.interrupted();
         try {
             writer().commit(length);
+            scheduler.onLogWritten(length);
         } finally {
             restore(interrupted);
         }
@@ -342,7 +366,9 @@ public final class ChronicleRecordStore implements RecordStore {
             if (segment == currentSegment) {
                 space().syncs();
             }
+            long beganNs = scheduler.onSyncBegins();
             written.forceRecords(syncs);
+            scheduler.onSyncEnded(beganNs);
             if (segment != currentSegment) {
                 unforced.remove(segment);
                 filesAhead().leave(written);
@@ -454,6 +480,7 @@ public final class ChronicleRecordStore implements RecordStore {
             return;
         }
         closed = true;
+        scheduler.stop();
         Thread closing = Thread.ofPlatform()
                 .daemon()
                 .name("balsa-journal-close-" + files.directoryName())
@@ -468,6 +495,7 @@ public final class ChronicleRecordStore implements RecordStore {
         try (lock;
                 mark;
                 rewritten) {
+            deleter.close();
             closeFiles();
         } catch (IOException | RuntimeException failure) {
             LOG.log(System.Logger.Level.WARNING, "closing " + config.directory() + ": " + FileErrors.describe(failure));

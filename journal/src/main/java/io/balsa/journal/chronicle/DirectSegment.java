@@ -2,6 +2,7 @@ package io.balsa.journal.chronicle;
 
 import io.balsa.journal.DamageException;
 import io.balsa.journal.SegmentBytes;
+import io.balsa.journal.disk.DiskScheduler;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.scrub.DirectFile;
 import io.balsa.spi.JournalException;
@@ -19,9 +20,9 @@ final class DirectSegment implements SegmentBytes {
     private final DirectFile file;
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
 
-    DirectSegment(Path path, IntConsumer pace) throws IOException {
+    DirectSegment(Path path, IntConsumer pace, DiskScheduler scheduler) throws IOException {
         this.path = path;
-        this.file = DirectFile.open(path, pace);
+        this.file = DirectFile.open(path, pace, scheduler);
     }
 
     @Override

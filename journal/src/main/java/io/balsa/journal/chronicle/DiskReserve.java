@@ -233,7 +233,7 @@ final class DiskReserve {
 
     private synchronized void becomeShort() {
         if (!isShort) {
-            isFull = pool.isEmpty();
+            isFull = pool.bytes() == 0;
             isShort = true;
             LockSupport.unpark(thread);
         }

@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.journal.disk.GradualDeleter;
 import io.balsa.journal.errors.RepeatedWarning;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,6 +34,7 @@ final class FilePool {
     private final RepeatedWarning notKept =
             new RepeatedWarning(FilePool.class, "a purged journal file could not be kept for reuse and is deleted");
     private final RecentFiles recent;
+    private final GradualDeleter deleter;
     private volatile @Nullable Path life;
     private int named;
 
@@ -42,8 +44,8 @@ final class FilePool {
      * @param size     bytes of all files together
      * @param fileSize bytes of each
      */
-    FilePool(Path directory, long size, long fileSize) throws IOException {
-        this(directory, size, fileSize, Files::list);
+    FilePool(Path directory, long size, long fileSize, GradualDeleter deleter) throws IOException {
+        this(directory, size, fileSize, deleter, Files::list);
     }
 
     /** As {@link Files#list}. */
@@ -52,7 +54,8 @@ final class FilePool {
         Stream<Path> list(Path folder) throws IOException;
     }
 
-    FilePool(Path directory, long size, long fileSize, Lister lister) {
+    FilePool(Path directory, long size, long fileSize, GradualDeleter deleter, Lister lister) {
+        this.deleter = deleter;
         this.folder = directory.resolve(FOLDER);
         this.fileSize = fileSize;
         this.most = size / fileSize;
@@ -119,13 +122,14 @@ final class FilePool {
         }
     }
 
-    /** Deletes all that is here. @return whether there was anything */
+    /** Deletes all that is here, and frees the space of all deleted files of the directory. @return whether there was anything */
     boolean clear() {
-        boolean hadFiles = !isEmpty() || !unknown.isEmpty();
+        boolean hadFiles = bytes() > 0 || !unknown.isEmpty();
         deleteUnknown();
         for (Path file = files.poll(); file != null; file = files.poll()) {
             delete(file);
         }
+        deleter.freeAll();
         return hadFiles;
     }
 
@@ -137,18 +141,18 @@ final class FilePool {
         }
     }
 
-    /** Deletes a file. Its space is free on return, which takes that it is not mapped. */
+    /** Deletes a file. If space is short, it is free on return, which takes that it is not mapped. */
     void remove(Path file) throws IOException {
         if (recent.forget(file)) {
             ChronicleQueues.awaitReleases();
         }
-        Files.deleteIfExists(file);
+        deleter.delete(file);
     }
 
     /** How many files may be here: no more than the limit, nor than the disk has room for beside them, because others need it too. */
     private long roomFor(Path there) {
         // Not through Files.getFileStore, which reads the table of mounts each time.
-        return Math.min(most, there.toFile().getUsableSpace() / fileSize);
+        return Math.min(most, (there.toFile().getUsableSpace() + deleter.pendingBytes()) / fileSize);
     }
 
     /**
@@ -182,9 +186,9 @@ final class FilePool {
         return name;
     }
 
-    /** Of all files that are here. */
+    /** What {@link #clear} would free. */
     long bytes() {
-        return files.size() * fileSize;
+        return files.size() * fileSize + deleter.pendingBytes();
     }
 
     private boolean mayKeep(Path file) throws IOException {

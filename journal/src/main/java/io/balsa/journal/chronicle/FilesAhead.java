@@ -11,7 +11,6 @@ import io.balsa.spi.ReplicationThreads;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -361,7 +360,7 @@ final class FilesAhead {
                     earlier.unmap();
                 }
             }
-            Files.deleteIfExists(used);
+            pool.remove(used);
         }
         return PreparedFile.create(segment, path, fileLength(), allocates);
     }

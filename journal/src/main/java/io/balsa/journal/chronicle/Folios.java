@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.balsa.journal.JournalConfig;
+import io.balsa.journal.disk.LinuxCalls;
 import java.io.RandomAccessFile;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.invoke.MethodHandle;

@@ -1,6 +1,8 @@
 package io.balsa.journal.scrub;
 
+import io.balsa.journal.disk.DiskScheduler;
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.DiskWork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -32,15 +34,18 @@ public final class DirectFile implements Closeable {
     private final int alignment;
     private final long size;
     private final IntConsumer pace;
+    private final DiskScheduler scheduler;
     private Arena arena = Arena.ofConfined();
     private MemorySegment window = arena.allocate(0);
     private long start;
     private int held;
 
-    private DirectFile(FileChannel channel, int alignment, IntConsumer pace) throws IOException {
+    private DirectFile(FileChannel channel, int alignment, IntConsumer pace, DiskScheduler scheduler)
+            throws IOException {
         this.channel = channel;
         this.alignment = alignment;
         this.pace = pace;
+        this.scheduler = scheduler;
         try {
             size = channel.size();
         } catch (IOException failure) {
@@ -50,22 +55,25 @@ public final class DirectFile implements Closeable {
     }
 
     /** @param pace is given the length of each read before it is made */
-    public static DirectFile open(Path file, IntConsumer pace) throws IOException {
-        return open(file, DIRECT, pace);
+    public static DirectFile open(Path file, IntConsumer pace, DiskScheduler scheduler) throws IOException {
+        return open(file, DIRECT, pace, scheduler);
     }
 
-    static DirectFile open(Path file, @Nullable OpenOption direct, IntConsumer pace) throws IOException {
+    static DirectFile open(Path file, @Nullable OpenOption direct, IntConsumer pace, DiskScheduler scheduler)
+            throws IOException {
         Exception refusal = null;
         if (direct != null) {
             try {
                 int blockSize = Math.toIntExact(Files.getFileStore(file).getBlockSize());
-                return new DirectFile(FileChannel.open(file, StandardOpenOption.READ, direct), blockSize, pace);
+                return new DirectFile(
+                        FileChannel.open(file, StandardOpenOption.READ, direct), blockSize, pace, scheduler);
             } catch (IOException | UnsupportedOperationException failure) {
                 // If the cause is not O_DIRECT, the next attempt fails too.
                 refusal = failure;
             }
         }
-        DirectFile cached = new DirectFile(FileChannel.open(file, StandardOpenOption.READ), Long.BYTES, pace);
+        DirectFile cached =
+                new DirectFile(FileChannel.open(file, StandardOpenOption.READ), Long.BYTES, pace, scheduler);
         if (HAS_LOGGED_FALLBACK.compareAndSet(false, true)) {
             LOG.log(
                     System.Logger.Level.INFO,
@@ -120,9 +128,11 @@ public final class DirectFile implements Closeable {
         while (held < length) {
             int wanted = Math.min(most, length - held);
             pace.accept(wanted);
-            int read = channel.read(window.asSlice(held, wanted).asByteBuffer(), start + held);
-            held += Math.max(read, 0);
-            if (read <= 0 || read % alignment != 0 || start + held >= size) {
+            ByteBuffer into = window.asSlice(held, wanted).asByteBuffer();
+            scheduler.run(DiskWork.SCRUB, () -> channel.read(into, start + held));
+            int read = into.position();
+            held += read;
+            if (read == 0 || read % alignment != 0 || start + held >= size) {
                 return;
             }
         }

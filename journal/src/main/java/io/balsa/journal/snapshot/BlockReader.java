@@ -20,22 +20,10 @@ final class BlockReader {
     private long offset;
 
     /** What is needed of a {@link FileChannel}. */
-    private interface Source {
+    interface Source {
         int read(ByteBuffer into, long position) throws IOException;
 
         long size() throws IOException;
-    }
-
-    private record Cached(FileChannel channel) implements Source {
-        @Override
-        public int read(ByteBuffer into, long position) throws IOException {
-            return channel.read(into, position);
-        }
-
-        @Override
-        public long size() throws IOException {
-            return channel.size();
-        }
     }
 
     private record Direct(DirectFile file) implements Source {
@@ -58,17 +46,8 @@ final class BlockReader {
         this(file, new Direct(direct), 0, Long.MAX_VALUE);
     }
 
-    /** Reads the preamble of a whole file. */
-    BlockReader(Path file, FileChannel channel) throws IOException {
-        this(file, channel, 0, Long.MAX_VALUE);
-    }
-
     /** Reads the preamble of a snapshot that lies within a file. It ends with the file at the latest. */
-    BlockReader(Path file, FileChannel channel, long start, long maxLength) throws IOException {
-        this(file, new Cached(channel), start, maxLength);
-    }
-
-    private BlockReader(Path file, Source channel, long start, long maxLength) throws IOException {
+    BlockReader(Path file, Source channel, long start, long maxLength) throws IOException {
         this.start = start;
         this.maxLength = maxLength;
         this.file = file;

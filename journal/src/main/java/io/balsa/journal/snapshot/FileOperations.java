@@ -1,5 +1,7 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.disk.DiskScheduler;
+import io.balsa.journal.disk.GradualDeleter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,6 +14,25 @@ import java.nio.file.StandardOpenOption;
 interface FileOperations {
     /** The real ones. */
     FileOperations REAL = new FileOperations() {};
+
+    /** The real ones, beside a running journal. */
+    static FileOperations scheduled(GradualDeleter deleter) {
+        return new FileOperations() {
+            @Override
+            public DiskScheduler scheduler() {
+                return deleter.scheduler();
+            }
+
+            @Override
+            public void delete(Path file) throws IOException {
+                deleter.delete(file);
+            }
+        };
+    }
+
+    default DiskScheduler scheduler() {
+        return DiskScheduler.NONE;
+    }
 
     /** A folder could not be opened, so that no sync began: it can be tried again, as when too many files were open. */
     final class NotOpened extends IOException {

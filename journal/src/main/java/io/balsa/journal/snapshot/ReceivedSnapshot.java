@@ -1,6 +1,8 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.disk.DiskScheduler;
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.DiskWork;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
@@ -32,16 +34,16 @@ final class ReceivedSnapshot implements SnapshotStore.Receiving {
         this.head = head;
         this.length = length;
         this.onWhole = onWhole;
-        this.file = new GrowingFile(folder, SnapshotName.received(head, length), position);
+        this.file = new GrowingFile(folder, SnapshotName.received(head, length), position, DiskWork.SNAPSHOT_RECEIVE);
     }
 
     /** How much of a file that an earlier life left is whole blocks: a power cut may have taken any part, and only checksums tell. */
-    static long wholeBlocks(Path file) throws IOException {
+    static long wholeBlocks(Path file, DiskScheduler scheduler) throws IOException {
         if (!Files.exists(file)) {
             return 0;
         }
         BlockReader blocks = null;
-        try (SnapshotInUse left = new SnapshotInUse(file, () -> {})) {
+        try (SnapshotInUse left = new SnapshotInUse(file, () -> {}).scheduledAs(DiskWork.SNAPSHOT_VERIFY, scheduler)) {
             blocks = left.blocks();
             blocks.readToEnd();
             return blocks.offset();
@@ -106,7 +108,7 @@ final class ReceivedSnapshot implements SnapshotStore.Receiving {
     }
 
     private void requireIntact() throws IOException {
-        try (SnapshotInUse received = new SnapshotInUse(file.path(), () -> {})) {
+        try (SnapshotInUse received = file.readBack()) {
             received.blocksAfter(head).readToEnd();
         }
     }

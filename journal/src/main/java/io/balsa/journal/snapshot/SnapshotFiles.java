@@ -1,9 +1,11 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.disk.GradualDeleter;
 import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.scrub.DirectFile;
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.DiskWork;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -53,16 +55,17 @@ public final class SnapshotFiles implements SnapshotStore {
      * @throws JournalException when a file cannot be read, or was written by a later release; the message names it
      */
     public static SnapshotFiles open(Path directory) {
-        return open(directory, SpareRoom.NONE);
+        return open(directory, FileOperations.REAL);
     }
 
     /**
      * As {@link #open(Path)}.
      *
      * @param spare what a snapshot may take where the disk has no other room
+     * @param deleter of the journal in that directory, whose scheduler the snapshots use too
      */
-    public static SnapshotFiles open(Path directory, SpareRoom spare) {
-        return open(directory, FileOperations.REAL, spare);
+    public static SnapshotFiles open(Path directory, SpareRoom spare, GradualDeleter deleter) {
+        return open(directory, FileOperations.scheduled(deleter), spare);
     }
 
     static SnapshotFiles open(Path directory, FileOperations disk) {
@@ -340,7 +343,7 @@ public final class SnapshotFiles implements SnapshotStore {
         if (file == null) {
             return;
         }
-        try (DirectFile direct = DirectFile.open(file, pace)) {
+        try (DirectFile direct = DirectFile.open(file, pace, folder.disk().scheduler())) {
             BlockReader blocks = SnapshotInUse.afterHead(new BlockReader(file, direct), file, head);
             while (kept.fileOf(head) != null && blocks.next() != SnapshotFormat.END) {
                 continue;
@@ -350,7 +353,7 @@ public final class SnapshotFiles implements SnapshotStore {
 
     @Override
     public Sending send(SnapshotHead head) throws IOException {
-        return kept.open(head);
+        return kept.open(head).scheduledAs(DiskWork.SNAPSHOT_SEND, folder.disk().scheduler());
     }
 
     @Override
@@ -359,7 +362,7 @@ public final class SnapshotFiles implements SnapshotStore {
         long position = endReceiving(file);
         if (position < 0) {
             // Takes as long as reading the file does, so nobody else is to wait for it.
-            position = ReceivedSnapshot.wholeBlocks(file);
+            position = ReceivedSnapshot.wholeBlocks(file, folder.disk().scheduler());
         }
         receiving.lock();
         try {

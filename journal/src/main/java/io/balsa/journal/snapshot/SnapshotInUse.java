@@ -1,5 +1,7 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.journal.disk.DiskScheduler;
+import io.balsa.spi.DiskWork;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
@@ -19,6 +21,9 @@ final class SnapshotInUse implements SnapshotStore.Sending {
     private final long length;
     private final Runnable onClose;
     private final AtomicBoolean isClosed = new AtomicBoolean();
+    private DiskWork kind = DiskWork.SNAPSHOT_VERIFY;
+    /** A replica waits for a snapshot that it restores, so reads are not scheduled unless that is asked for. */
+    private DiskScheduler scheduler = DiskScheduler.NONE;
 
     SnapshotInUse(Path file, Runnable onClose) throws IOException {
         this(file, 0, Long.MAX_VALUE, onClose);
@@ -42,6 +47,13 @@ final class SnapshotInUse implements SnapshotStore.Sending {
         }
     }
 
+    /** Makes its reads background work. Before the first. */
+    SnapshotInUse scheduledAs(DiskWork work, DiskScheduler by) {
+        kind = work;
+        scheduler = by;
+        return this;
+    }
+
     /** Reads the preamble and the head, which must say the same as another in every field. */
     BlockReader blocksAfter(SnapshotHead expected) throws IOException {
         return afterHead(blocks(), file, expected);
@@ -57,7 +69,25 @@ final class SnapshotInUse implements SnapshotStore.Sending {
 
     /** Reads the preamble. */
     BlockReader blocks() throws IOException {
-        return new BlockReader(file, channel, start, maxLength);
+        return new BlockReader(file, new Source(), start, maxLength);
+    }
+
+    private int readAt(ByteBuffer into, long position) throws IOException {
+        int before = into.position();
+        scheduler.read(kind, () -> channel.read(into, position));
+        return into.position() == before ? -1 : into.position() - before;
+    }
+
+    private final class Source implements BlockReader.Source {
+        @Override
+        public int read(ByteBuffer into, long position) throws IOException {
+            return readAt(into, position);
+        }
+
+        @Override
+        public long size() throws IOException {
+            return channel.size();
+        }
     }
 
     @Override
@@ -71,7 +101,7 @@ final class SnapshotInUse implements SnapshotStore.Sending {
         ByteBuffer bytes = ByteBuffer.wrap(buffer, offset, wanted);
         try {
             while (bytes.hasRemaining()) {
-                if (channel.read(bytes, start + position + bytes.position() - offset) < 0) {
+                if (readAt(bytes, start + position + bytes.position() - offset) < 0) {
                     throw new DamagedSnapshot(file, position, "it was truncated while it was read");
                 }
             }

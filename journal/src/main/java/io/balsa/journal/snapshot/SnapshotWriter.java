@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.spi.DiskWork;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
@@ -46,7 +47,7 @@ final class SnapshotWriter implements SnapshotStore.Writing {
         this.folder = folder;
         this.head = head;
         this.onWhole = onWhole;
-        this.file = new GrowingFile(folder, unfinished, 0);
+        this.file = new GrowingFile(folder, unfinished, 0, DiskWork.SNAPSHOT_WRITE);
         try {
             previous = SnapshotFormat.putPreamble(block, SnapshotFormat.VERSION);
             file.write(block.clear().limit(SnapshotFormat.PREAMBLE_LENGTH));
@@ -64,6 +65,16 @@ final class SnapshotWriter implements SnapshotStore.Writing {
     }
 
     @Override
+    public void hurry() {
+        file.hurry();
+    }
+
+    @Override
+    public long waitedNs() {
+        return file.waitedNs();
+    }
+
+    @Override
     public void keepSessions(byte[] sessions) throws IOException {
         writeSection(SnapshotFormat.SESSIONS, sessions);
     }
@@ -76,7 +87,7 @@ final class SnapshotWriter implements SnapshotStore.Writing {
     @Override
     public InputStream readBack() throws IOException {
         writeEnd();
-        SnapshotInUse written = new SnapshotInUse(file.path(), () -> {});
+        SnapshotInUse written = file.readBack();
         try {
             return new StateStream(written, head);
         } catch (IOException | RuntimeException failure) {

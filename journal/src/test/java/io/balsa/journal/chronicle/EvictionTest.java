@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.journal.Durability;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.WriteMode;
+import io.balsa.journal.disk.GradualDeleter;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
@@ -99,7 +100,7 @@ class EvictionTest {
                 .durability(durability)
                 .cacheSize(cacheSize)
                 .build();
-        pool = new FilePool(directory, config.poolSize(), SEGMENT);
+        pool = new FilePool(directory, config.poolSize(), SEGMENT, GradualDeleter.NONE);
         SegmentFiles files = new SegmentFiles(directory, syncs, pool);
         DiskReserve reserve = new DiskReserve(config, pool, syncs);
         ahead = new FilesAhead(files, pool, reserve, Files.createDirectory(files.lifeOf(1)), config, () -> {});

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.journal.Durability;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.WriteMode;
+import io.balsa.journal.disk.GradualDeleter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ class FilesAheadTest {
                 .withSizes(SEGMENT, 4096, 64 * 1024)
                 .withDurability(durability)
                 .withWriteMode(mode);
-        pool = new FilePool(directory, config.poolSize(), SEGMENT);
+        pool = new FilePool(directory, config.poolSize(), SEGMENT, GradualDeleter.NONE);
         Syncs syncs = new Syncs(ForceFile.DATA);
         files = new SegmentFiles(directory, syncs, pool);
         DiskReserve reserve = new DiskReserve(config, pool, syncs);

@@ -3,6 +3,7 @@ package io.balsa.journal.scrub;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.journal.disk.DiskScheduler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -36,7 +37,9 @@ class DirectFileTest {
     }
 
     private DirectFile open(boolean isDirect) throws IOException {
-        return isDirect ? DirectFile.open(file, reads::add) : DirectFile.open(file, UNSUPPORTED, reads::add);
+        return isDirect
+                ? DirectFile.open(file, reads::add, DiskScheduler.NONE)
+                : DirectFile.open(file, UNSUPPORTED, reads::add, DiskScheduler.NONE);
     }
 
     private ByteBuffer expected(int position, int length) {

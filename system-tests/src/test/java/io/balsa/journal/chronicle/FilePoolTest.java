@@ -3,6 +3,7 @@ package io.balsa.journal.chronicle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.harness.TestDisk;
+import io.balsa.journal.disk.GradualDeleter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ class FilePoolTest {
     @Test
     void thePoolTakesNoMoreThanTheDiskHasFreeBesideIt() throws IOException {
         TestDisk disk = TestDisk.inMemory(directory.resolve("disk"), 2);
-        FilePool pool = new FilePool(disk.path(), 100 * FILE, FILE);
+        FilePool pool = new FilePool(disk.path(), 100 * FILE, FILE, GradualDeleter.NONE);
         for (int i = 0; i < 16; i++) {
             Path kept = pool.move(purged(i));
             if (kept != null) {
@@ -61,9 +62,12 @@ class FilePoolTest {
             throw new UncheckedIOException(new IOException("Input/output error"));
         });
 
-        assertThat(new FilePool(directory, FILE, FILE, denied).isEmpty()).isTrue();
-        assertThat(new FilePool(directory, FILE, FILE, damaged).isEmpty()).isTrue();
-        assertThat(new FilePool(directory, FILE, FILE).isEmpty()).isFalse();
+        assertThat(new FilePool(directory, FILE, FILE, GradualDeleter.NONE, denied).isEmpty())
+                .isTrue();
+        assertThat(new FilePool(directory, FILE, FILE, GradualDeleter.NONE, damaged).isEmpty())
+                .isTrue();
+        assertThat(new FilePool(directory, FILE, FILE, GradualDeleter.NONE).isEmpty())
+                .isFalse();
     }
 
     /** A life that ended before its first segment gives its numbers to the next. */
@@ -71,9 +75,10 @@ class FilePoolTest {
     @Test
     void aFileOfTheSameNameReplacesNone() throws IOException {
         TestDisk disk = TestDisk.inMemory(directory.resolve("disk"), 2);
-        FilePool pool = new FilePool(disk.path(), 100 * FILE, FILE);
+        FilePool pool = new FilePool(disk.path(), 100 * FILE, FILE, GradualDeleter.NONE);
         Path first = Objects.requireNonNull(pool.move(purged(4)));
-        Path second = Objects.requireNonNull(new FilePool(disk.path(), 100 * FILE, FILE).move(purged(4)));
+        Path second = Objects.requireNonNull(
+                new FilePool(disk.path(), 100 * FILE, FILE, GradualDeleter.NONE).move(purged(4)));
         assertThat(second).isNotEqualTo(first);
         assertThat(pooled()).isEqualTo(2);
     }

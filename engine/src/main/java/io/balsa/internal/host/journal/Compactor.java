@@ -21,6 +21,8 @@ final class Compactor {
     private static final int SPACE_FACTOR = 3;
     /** Scans grow by this factor while compaction falls behind the writers. */
     private static final int CATCH_UP_FACTOR = 8;
+    /** Compaction is paced until the log exceeds its limit by this fraction. */
+    private static final int URGENT_DIVISOR = 4;
 
     /** On a full disk: the groups that one survey asks for snapshots, and how much shorter than usual their logs may be. */
     private static final int FULL_SNAPSHOTS = 16;
@@ -133,6 +135,14 @@ final class Compactor {
     int scanBytes() {
         boolean isBehind = copies > 0 && size.bytesFrom(purgedBefore) / 2 > limitBytes();
         return isBehind ? CATCH_UP_FACTOR * settings.readBytes() : settings.readBytes();
+    }
+
+    /** Whether copying must not give way to the syncs: the log has outgrown its limit, is damaged, or fills the disk. */
+    boolean isUrgent() {
+        return copies > 0
+                && (plan != null
+                        || isEvacuating()
+                        || size.bytesFrom(purgedBefore) - limitBytes() > limitBytes() / URGENT_DIVISOR);
     }
 
     int reportSnapshotsWanted(SharedJournal.Events events) {

@@ -34,14 +34,18 @@ final class Scanner {
         waiting.add(read);
     }
 
-    /** Starts an underlying read if one is needed and none is in flight, and returns how many it started. */
-    int startScan(long appendedBlock, int maxBytes) {
+    /**
+     * Starts an underlying read if one is needed and none is in flight, and returns how many it started. A scan for which no group waits is
+     * background work.
+     */
+    int startScan(long appendedBlock, int maxBytes, boolean isCompactionUrgent) {
         if (isReading || waiting.isEmpty()) {
             return 0;
         }
         waiting.removeIf(GroupRead::isEnded);
         long fromBlock = Long.MAX_VALUE;
         long toBlock = 0;
+        boolean areAllCopies = true;
         for (int i = 0; i < waiting.size(); i++) {
             GroupRead read = waiting.get(i);
             if (!read.isParked() && read.startBlock() <= appendedBlock) {
@@ -49,6 +53,7 @@ final class Scanner {
                     fromBlock = Math.min(fromBlock, read.startBlock());
                 }
                 toBlock = Math.max(toBlock, read.endBlock());
+                areAllCopies &= read.isCopy();
             }
         }
         if (fromBlock == Long.MAX_VALUE) {
@@ -56,7 +61,12 @@ final class Scanner {
         }
         isReading = true;
         isOldestNext = !isOldestNext;
-        underlying.read(0, fromBlock, Math.min(toBlock, appendedBlock), maxBytes);
+        toBlock = Math.min(toBlock, appendedBlock);
+        if (areAllCopies) {
+            underlying.readToCompact(0, fromBlock, toBlock, maxBytes, isCompactionUrgent);
+        } else {
+            underlying.read(0, fromBlock, toBlock, maxBytes);
+        }
         return 1;
     }
 

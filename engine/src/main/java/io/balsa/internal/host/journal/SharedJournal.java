@@ -373,7 +373,7 @@ public final class SharedJournal implements AutoCloseable {
             quota.endRound();
             isBacklogged = writer.bufferedBytes() >= settings.roundBytes();
             if (!isBacklogged) {
-                work += scanner.startScan(writer.appendedBlock(), compactor.scanBytes());
+                work += scanner.startScan(writer.appendedBlock(), compactor.scanBytes(), compactor.isUrgent());
             }
             return work + signalled.size() + (quota.canAdmitRefused() ? 1 : 0);
         } catch (RuntimeException cause) {

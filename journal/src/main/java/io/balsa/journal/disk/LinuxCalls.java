@@ -1,4 +1,4 @@
-package io.balsa.journal.chronicle;
+package io.balsa.journal.disk;
 
 import java.io.FileDescriptor;
 import java.io.IOException;
@@ -10,17 +10,18 @@ import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
 /** Links the system calls that make the journal faster on Linux. It works without them. */
-final class LinuxCalls {
+public final class LinuxCalls {
     private LinuxCalls() {}
 
     /** As {@link #link}, but null unless native access is granted, as in jvm.args, so that the JVM does not warn. */
-    static @Nullable MethodHandle linkIfGranted(String name, FunctionDescriptor signature, Linker.Option... options) {
+    public static @Nullable MethodHandle linkIfGranted(
+            String name, FunctionDescriptor signature, Linker.Option... options) {
         return LinuxCalls.class.getModule().isNativeAccessEnabled() ? link(name, signature, options) : null;
     }
 
     /** Null on other systems, or if the C library lacks the function. Can take tens of milliseconds. */
     @SuppressWarnings("restricted")
-    static @Nullable MethodHandle link(String name, FunctionDescriptor signature, Linker.Option... options) {
+    public static @Nullable MethodHandle link(String name, FunctionDescriptor signature, Linker.Option... options) {
         if (!System.getProperty("os.name").startsWith("Linux")) {
             return null;
         }
@@ -32,7 +33,7 @@ final class LinuxCalls {
         }
     }
 
-    static int descriptorOf(RandomAccessFile file) throws IOException, ReflectiveOperationException {
+    public static int descriptorOf(RandomAccessFile file) throws IOException, ReflectiveOperationException {
         Field field = FileDescriptor.class.getDeclaredField("fd");
         field.setAccessible(true);
         return field.getInt(file.getFD());

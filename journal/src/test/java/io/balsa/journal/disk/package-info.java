@@ -1,0 +1,4 @@
+@NullMarked
+package io.balsa.journal.disk;
+
+import org.jspecify.annotations.NullMarked;
