@@ -216,6 +216,18 @@ class RaftHostTest {
     }
 
     @Test
+    void aSlowCommitIsLoggedWithItsGroup() {
+        start(1, "balsa.slow-commits { threshold = 1ns, log-interval = 0s }");
+        RaftNode node = create("a");
+        try (CapturedLog log = new CapturedLog("io.balsa.node")) {
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() -> node.submit(ADD).join().isApplied()
+                            && !log.containing("host 1, group 1: a commit took").isEmpty());
+        }
+    }
+
+    @Test
     void oneInstanceIsRefusedForASecondGroupEvenAfterTheFirstIsDeleted() {
         Count shared = new Count();
         stateMachines = group -> shared;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Command;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
+import io.balsa.internal.platform.GcPauses;
 import io.balsa.internal.runtime.RingNetwork;
 import io.balsa.node.Counter;
 import io.balsa.testing.MemoryDisk;
@@ -13,8 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import jdk.jfr.consumer.RecordingStream;
 import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -63,6 +66,37 @@ class VirtualLoopTest {
         assertThat(lines.getFirst().getThrown().getStackTrace())
                 .extracting(StackTraceElement::getMethodName)
                 .contains("waitInTheStateMachine");
+    }
+
+    @Test
+    void aCollectionInASlowCommitIsLoggedAndRecorded() {
+        List<String> events = new CopyOnWriteArrayList<>();
+        try (CapturedLog log = new CapturedLog("io.balsa.node");
+                RecordingStream recording = new RecordingStream();
+                RaftNode node =
+                        start("balsa.slow-commits { threshold = 1ms, log-interval = 0s }", VirtualLoopTest::collect)) {
+            recording.enable("io.balsa.SlowCommit");
+            recording.onEvent("io.balsa.SlowCommit", event -> events.add(event.getString("message")));
+            recording.startAsync();
+
+            assertThat(node.submitAndWait(COMMAND, PATIENCE).isApplied()).isTrue();
+
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(log.containing("node 1: a commit took"))
+                            .anySatisfy(line -> assertThat(line)
+                                    .contains("garbage collection for")
+                                    .isIn(events)));
+        }
+    }
+
+    /** Goes on until the pauses add up to more than the threshold. */
+    private static void collect() {
+        LongSupplier pausedNs = GcPauses.totalNs();
+        long before = pausedNs.getAsLong();
+        while (pausedNs.getAsLong() - before < 3_000_000) {
+            System.gc();
+        }
     }
 
     private static void waitInTheStateMachine(CompletableFuture<Void> released) {

@@ -19,6 +19,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
             new EngineSection<>("balsa.divergence", DivergenceConfig.class),
             new EngineSection<>("balsa.security", SecurityConfig.class),
             new EngineSection<>("balsa.warm-up", WarmUpConfig.class),
+            new EngineSection<>("balsa.slow-commits", SlowCommitConfig.class),
             new EngineSection<>("balsa.admin", AdminConfig.class),
             new EngineSection<>("balsa.host", HostConfig.class));
 
@@ -52,6 +53,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                     case "balsa.divergence" -> divergence(in);
                     case "balsa.security" -> SecurityConfig.read(in);
                     case "balsa.warm-up" -> WarmUpConfig.read(in);
+                    case "balsa.slow-commits" -> SlowCommitConfig.read(in);
                     case "balsa.host" -> host(in);
                     default -> throw new IllegalStateException(path + " is not a section of the engine");
                 });

@@ -70,6 +70,20 @@ public final class FlightEvents {
         private long took;
     }
 
+    @Name("io.balsa.SlowCommit")
+    @Label("Slow Commit")
+    @Category("Balsa")
+    @StackTrace(false)
+    private static final class SlowCommit extends Event {
+        private int node;
+        private String kind = "";
+
+        @Timespan
+        private long took;
+
+        private String message = "";
+    }
+
     @Name("io.balsa.SnapshotInstalled")
     @Label("Snapshot Installed")
     @Category("Balsa")
@@ -119,7 +133,8 @@ public final class FlightEvents {
         }
     }
 
-    private static boolean isRecorded() {
+    /** Whether a recording may be running. */
+    public static boolean isRecorded() {
         return FlightRecorder.isInitialized();
     }
 
@@ -166,6 +181,19 @@ public final class FlightEvents {
             event.took = tookNs;
             event.commit();
         }
+    }
+
+    /** A long wait has just ended; the message says what overlapped it. */
+    public void slowCommit(String kind, long tookNs, String message) {
+        if (!isRecorded()) {
+            return;
+        }
+        SlowCommit event = new SlowCommit();
+        event.node = node;
+        event.kind = kind;
+        event.took = tookNs;
+        event.message = message;
+        event.commit();
     }
 
     /** The state of another member took the place of this node's. */

@@ -35,6 +35,11 @@ public final class StageTimes {
     private long calledNs;
     private boolean hasRoom = true;
 
+    /** The entry whose way to the disk is timed while this member does not lead; 0 for none. */
+    private long storingIndex;
+
+    private long storingSinceNs;
+
     public StageTimes(LoopContext context, NanoClock clock, Latencies latencies) {
         this.context = context;
         this.latencies = latencies;
@@ -104,6 +109,26 @@ public final class StageTimes {
         if (isAwaited(Stage.QUORUM)) {
             reached(Stage.QUORUM, replication.acknowledgedIndex());
         }
+        if (latencies.slowCommits != null) {
+            timeStoring(latencies.slowCommits);
+        }
+    }
+
+    /** A leader sees only that its followers are slow, so each of them reports why. One entry is timed at a time. */
+    private void timeStoring(SlowCommits slow) {
+        long turnNs = context.clock().nowNs();
+        if (storingIndex > raft.lastIndex() || context.isLeader()) {
+            storingIndex = 0;
+            return;
+        }
+        if (storingIndex > 0 && storingIndex <= raft.durableIndex()) {
+            storingIndex = 0;
+            slow.onWait(SlowCommit.Kind.APPEND, raft.envelope().groupId(), storingSinceNs, turnNs, turnNs);
+        }
+        if (storingIndex == 0 && raft.lastIndex() > raft.durableIndex()) {
+            storingIndex = raft.lastIndex();
+            storingSinceNs = turnNs;
+        }
     }
 
     public void afterCommit() {
@@ -142,9 +167,26 @@ public final class StageTimes {
     private void reached(Stage stage, long index) {
         if (isAwaited(stage) && samples[slot(passed[stage.ordinal()])] <= index) {
             long nowNs = clock.nanoTime();
+            if (latencies.slowCommits != null) {
+                onOldest(latencies.slowCommits, stage, samples[slot(passed[stage.ordinal()]) + 1], nowNs);
+            }
             while (isAwaited(stage) && samples[slot(passed[stage.ordinal()])] <= index) {
                 record(stage, nowNs);
             }
+        }
+    }
+
+    /** Of the commands that reach a stage together, the oldest has waited longest. */
+    private void onOldest(SlowCommits slow, Stage stage, long sinceNs, long nowNs) {
+        if (stage == Stage.QUORUM && raft.members().quorum().voters().length > 1) {
+            slow.onQuorum(sinceNs, nowNs);
+        } else if (stage == Stage.ANSWERED) {
+            slow.onWait(
+                    SlowCommit.Kind.COMMIT,
+                    raft.envelope().groupId(),
+                    sinceNs,
+                    nowNs,
+                    context.clock().nowNs());
         }
     }
 

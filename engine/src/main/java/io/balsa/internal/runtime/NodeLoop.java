@@ -16,6 +16,7 @@ import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.StatusBoard;
 import io.balsa.internal.feed.Feed;
 import io.balsa.internal.repair.Repairer;
+import io.balsa.internal.request.Latencies;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.request.SessionExpiry;
 import io.balsa.internal.statemachine.Service;
@@ -51,6 +52,9 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     private final Journal journal;
     private final Transport transport;
     private final LimitsConfig limits;
+    private final Latencies latencies;
+    /** Whether a host runs this loop in its rounds. */
+    private final boolean isHosted;
     /** Null for a group, whose host watches the disk. */
     private final @Nullable SlowDiskLog slowDisks;
 
@@ -76,6 +80,8 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         journal = setup.journal;
         transport = setup.transport;
         limits = setup.limits;
+        latencies = parts.stages.latencies();
+        isHosted = setup.sharesDisk;
         slowDisks = setup.sharesDisk ? null : new SlowDiskLog("node", setup.raft);
         statusBoard = new StatusBoard(this::publishStatus, setup.clocks.monotonic());
         details = StatusDetails.INITIAL;
@@ -92,7 +98,11 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     public int turn() {
         pendingCalls.interrupts().putAside();
         try {
+            boolean wasLively = isLively();
             long nowNs = clock.turn();
+            if (!isHosted) {
+                latencies.beforeTurn(nowNs, wasLively);
+            }
             work = 0;
             upkeep = 0;
             receive(nowNs);
@@ -449,7 +459,9 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         if (work + upkeep == 0) {
             counters.add(Counter.IDLE_TURNS, 1);
         } else {
-            counters.raise(Counter.MAX_TURN_NS, clock.elapsedNs());
+            long tookNs = clock.elapsedNs();
+            counters.raise(Counter.MAX_TURN_NS, tookNs);
+            latencies.afterTurn(nowNs, tookNs);
         }
     }
 

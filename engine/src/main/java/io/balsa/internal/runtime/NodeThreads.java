@@ -46,7 +46,7 @@ public final class NodeThreads {
                 new ShardThreads(LOG, RoleLog.nameOf(setup.identity), config, shard, setup.journal, listener);
         Completer completer = new Completer(completions, setup.limits.backlogs().maxCompleterThreads());
         NodeHandle handle = new NodeHandle(setup.identity, loop, threads.runner(), completer, closeTimeoutNs);
-        loop.parts.stages.latencies().timeSyncs(setup.journal, nodeId);
+        loop.parts.stages.latencies().observe(config, setup.journal, setup.clocks.monotonic(), false);
         listener.onOutOfMemory(completions::ranOutOfMemory);
         logStart(setup, loop);
         StateLog.attach(loop, RoleLog.nameOf(setup.identity), Level.INFO);

@@ -3,7 +3,11 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
+import io.balsa.config.SlowCommitConfig;
+import io.balsa.internal.request.SlowCommits;
 import io.balsa.metrics.Stage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
@@ -28,6 +32,43 @@ class StageTimesTest {
                 .isLessThan(times(leader, Stage.COMMITTED).getMaxValue());
         assertThat(times(leader, Stage.COMMITTED).getMaxValue())
                 .isLessThanOrEqualTo(times(leader, Stage.ANSWERED).getMaxValue());
+    }
+
+    @Test
+    void slowDisksOfTheFollowersAreReportedByThemAndByTheLeader() {
+        TurnedCluster.Node leader = cluster.leader();
+        cluster.openSession(leader);
+        cluster.turns(5);
+        List<String> reports = new ArrayList<>();
+        for (TurnedCluster.Node node : cluster.nodes.values()) {
+            node.journal.holdDurability(node != leader);
+            node.loop
+                    .parts
+                    .stages
+                    .latencies()
+                    .reportTo(new SlowCommits(
+                            new SlowCommitConfig(10_000_000, 0),
+                            0,
+                            new SlowCommits.Source(false, node.id, cluster.clock::nowNs, () -> 0, _ -> 0),
+                            slow -> reports.add(slow.message())));
+        }
+
+        CompletableFuture<Outcome> waiting = leader.add(1);
+        cluster.turns(20);
+        cluster.nodes.values().forEach(node -> node.journal.holdDurability(false));
+        cluster.outcome(waiting);
+        cluster.turns(3);
+
+        assertThat(reports).hasSize(3);
+        assertThat(reports)
+                .filteredOn(line -> line.contains("storing an entry took"))
+                .hasSize(2);
+        assertThat(reports)
+                .filteredOn(line -> line.startsWith("node " + leader.id))
+                .singleElement()
+                .asString()
+                .containsPattern(
+                        "a commit took 2\\d ms, and waited 2\\d ms for the followers. It overlapped no slow sync");
     }
 
     @Test

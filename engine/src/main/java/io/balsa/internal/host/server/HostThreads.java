@@ -67,7 +67,7 @@ public final class HostThreads {
                 Thread::startVirtualThread,
                 true));
         shard.groupListeners = application.groupListeners();
-        shard.latencies.timeSyncs(journal, id);
+        shard.latencies.observe(config, journal, clocks.monotonic(), true);
         threads = new ShardThreads(LOG, name, config, shard, journal, listener);
         shard.onWork(threads.runner()::wake);
         watchdog = new ShardWatchdog(shard, name);

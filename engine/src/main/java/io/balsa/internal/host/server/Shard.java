@@ -195,6 +195,7 @@ public final class Shard implements Loop {
     @Override
     public int turn() {
         long nowNs = nowNs();
+        latencies.beforeTurn(nowNs, isLively());
         hosts.onTime(nowNs);
         int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted(TASKS_PER_ROUND);
         hosts.poll(!isStopping && readmission.isAdmitted(), disk.poll(nowNs, hosts));
@@ -220,6 +221,9 @@ public final class Shard implements Loop {
         balancer.poll(nowNs);
         start.poll(nowNs);
         pollVersion(nowNs);
+        if (work > 0) {
+            latencies.afterTurn(nowNs, setup.clocks().monotonic());
+        }
         return work + queue.size();
     }
 
