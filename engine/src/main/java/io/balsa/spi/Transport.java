@@ -100,6 +100,15 @@ public interface Transport extends Arrivals, AutoCloseable {
         return Map.of();
     }
 
+    /**
+     * For the metrics; all zero if the transport does not count. Loop thread, also after {@link #close}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default DatagramCounts datagramCounts() {
+        return new DatagramCounts();
+    }
+
     /** Flushes the frames sent in this turn. Called once, at the end of every turn. */
     int flush();
 

@@ -47,6 +47,7 @@ public final class Doctor {
                 disk::space,
                 disk::syncs,
                 sockets::buffers,
+                () -> UdpOffload.look(config),
                 sockets::peerPort));
         if (RedisSettings.of(config).isSet()) {
             checks.add(() -> node.state() == OwnNode.State.RUNS_WITHOUT_REDIS

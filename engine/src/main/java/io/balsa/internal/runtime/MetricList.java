@@ -14,6 +14,7 @@ import io.balsa.metrics.Stage;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
 import io.balsa.node.DropReason;
+import io.balsa.spi.DatagramCounts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ final class MetricList {
         commands();
         queues();
         raft();
+        datagrams();
         log();
         status.members().forEach(this::member);
         standby();
@@ -109,6 +111,18 @@ final class MetricList {
             String help = "Frames dropped without being processed.";
             count("balsa.frames.dropped", help, Map.of("reason", name(reason)), counters.get(reason));
         }
+    }
+
+    private void datagrams() {
+        DatagramCounts counts = loop.parts.context.transport().datagramCounts();
+        Map<String, String> sent = Map.of("direction", "sent");
+        Map<String, String> received = Map.of("direction", "received");
+        String datagrams = "UDP datagrams that streams have sent, and that listening sockets have received.";
+        count("balsa.udp.datagrams", datagrams, sent, counts.sent());
+        count("balsa.udp.datagrams", datagrams, received, counts.received());
+        String calls = "System calls that carried those datagrams.";
+        count("balsa.udp.system.calls", calls, sent, counts.sendCalls());
+        count("balsa.udp.system.calls", calls, received, counts.receiveCalls());
     }
 
     private void clocks() {

@@ -6,6 +6,7 @@ import io.balsa.api.Reason;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures.Failure;
 import io.balsa.spi.ClientTransport;
+import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.TransportException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -94,6 +95,7 @@ public final class AeronClientTransport implements ClientTransport {
                         new Rejections(),
                         SharedSockets.ofClient(),
                         null,
+                        new DatagramCounts(),
                         log));
         log.opened();
         return new AeronClientTransport(security);
@@ -159,7 +161,7 @@ public final class AeronClientTransport implements ClientTransport {
         int frames = 0;
         for (int i = 0; i < inbound.size() && frames < limit; i++) {
             Inbound next = inbound.get(i);
-            frames += next.poll(Math.min(config.links().fragmentsPerPoll(), limit - frames));
+            frames += next.poll(limit - frames);
         }
         return work + frames;
     }

@@ -111,6 +111,7 @@ public record AeronConfig(
      * @param receivesPerPoll how often at most an embedded driver reads its sockets in one iteration of the event loop
      * @param openTimeoutNs how long opening waits for the driver
      * @param closeTimeoutNs how long closing waits for the last frames to be sent
+     * @param bytesPerPoll after how many bytes an embedded driver stops reading its sockets in one iteration of the event loop
      */
     public record DriverConfig(
             DriverMode mode,
@@ -120,7 +121,10 @@ public record AeronConfig(
             long conductEveryNs,
             int receivesPerPoll,
             long openTimeoutNs,
-            long closeTimeoutNs) {
+            long closeTimeoutNs,
+            int bytesPerPoll) {
+        private static final int DEFAULT_BYTES_PER_POLL = 1024 * 1024;
+
         public DriverConfig {
             new Rules(PATH)
                     .require(
@@ -129,6 +133,28 @@ public record AeronConfig(
                             "driver.directory",
                             "driver.mode")
                     .enforce();
+        }
+
+        /** With the default of {@code bytesPerPoll}. */
+        public DriverConfig(
+                DriverMode mode,
+                String directory,
+                DriverIdle idle,
+                boolean sparse,
+                long conductEveryNs,
+                int receivesPerPoll,
+                long openTimeoutNs,
+                long closeTimeoutNs) {
+            this(
+                    mode,
+                    directory,
+                    idle,
+                    sparse,
+                    conductEveryNs,
+                    receivesPerPoll,
+                    openTimeoutNs,
+                    closeTimeoutNs,
+                    DEFAULT_BYTES_PER_POLL);
         }
     }
 
@@ -142,6 +168,7 @@ public record AeronConfig(
      * @param receiveBuffer wanted SO_RCVBUF in bytes; less when the operating system allows less
      * @param sendBuffer wanted SO_SNDBUF in bytes; less when the operating system allows less
      * @param congestionControl whether senders to this process are slowed down when their datagrams are lost
+     * @param offload whether the embedded driver sends and receives many datagrams in one system call, on Linux
      */
     public record UdpConfig(
             String bindAddress,
@@ -150,7 +177,8 @@ public record AeronConfig(
             int receiveWindow,
             int receiveBuffer,
             int sendBuffer,
-            boolean congestionControl) {
+            boolean congestionControl,
+            boolean offload) {
         static final int MTU_MIN = 1024;
         static final int MTU_MAX = 65_504;
 
@@ -176,7 +204,19 @@ public record AeronConfig(
                     .enforce();
         }
 
-        /** With congestion control. */
+        /** With offload. */
+        public UdpConfig(
+                String bindAddress,
+                int mtu,
+                int loopbackMtu,
+                int receiveWindow,
+                int receiveBuffer,
+                int sendBuffer,
+                boolean congestionControl) {
+            this(bindAddress, mtu, loopbackMtu, receiveWindow, receiveBuffer, sendBuffer, congestionControl, true);
+        }
+
+        /** With congestion control and offload. */
         public UdpConfig(
                 String bindAddress, int mtu, int loopbackMtu, int receiveWindow, int receiveBuffer, int sendBuffer) {
             this(bindAddress, mtu, loopbackMtu, receiveWindow, receiveBuffer, sendBuffer, true);

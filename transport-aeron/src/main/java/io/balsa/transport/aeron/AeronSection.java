@@ -60,7 +60,8 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
                 in.durationNs("driver.conduct-every", US, 10 * MS),
                 in.integer("driver.receives-per-poll", 1, 64 * KIB),
                 in.durationNs("driver.open-timeout", MS, 5 * MINUTE),
-                in.durationNs("driver.close-timeout", MS, 5 * MINUTE));
+                in.durationNs("driver.close-timeout", MS, 5 * MINUTE),
+                (int) in.bytes("driver.bytes-per-poll", KIB, GIB));
     }
 
     private static UdpConfig udp(SectionReader in) {
@@ -71,7 +72,8 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
                 (int) in.bytes("udp.receive-window", UdpConfig.MTU_MIN, 64 * MIB),
                 (int) in.bytes("udp.receive-buffer", 64 * KIB, GIB),
                 (int) in.bytes("udp.send-buffer", 64 * KIB, GIB),
-                in.flag("udp.congestion-control"));
+                in.flag("udp.congestion-control"),
+                in.flag("udp.offload"));
     }
 
     private static HandshakeConfig handshakes(SectionReader in) {

@@ -10,6 +10,7 @@ import io.balsa.api.NodeStatus;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.security.Credentials;
+import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportException;
@@ -150,7 +151,17 @@ public final class AeronTransport implements Transport {
                 config,
                 log,
                 gate -> new DriverStarter(
-                        name, config, buffers, space, sessions, gate, new Rejections(), shared, admission, log));
+                        name,
+                        config,
+                        buffers,
+                        space,
+                        sessions,
+                        gate,
+                        new Rejections(),
+                        shared,
+                        admission,
+                        new DatagramCounts(),
+                        log));
         try {
             AeronTransport transport =
                     new AeronTransport(identity, self.address(), limits.clientBufferShare(), addresses, security);
@@ -255,9 +266,7 @@ public final class AeronTransport implements Transport {
         int size = memberStreams.size();
         int frames = 0;
         for (int i = 0; i < size && frames < limit; i++) {
-            frames += memberStreams
-                    .get((firstMemberToPoll + i) % size)
-                    .poll(Math.min(config.links().fragmentsPerPoll(), limit - frames));
+            frames += memberStreams.get((firstMemberToPoll + i) % size).poll(limit - frames);
             // The handler may have removed streams.
             size = Math.min(size, memberStreams.size());
         }
@@ -330,6 +339,12 @@ public final class AeronTransport implements Transport {
     @Override
     public Map<String, Object> statusValues() {
         return security.statusValues();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public DatagramCounts datagramCounts() {
+        return media.counts;
     }
 
     private List<Integer> plainTextMembers() {

@@ -86,7 +86,7 @@ final class ClientTable {
         // The handler may remove links.
         for (int i = 0; i < awake.size() && frames < limit; i++) {
             ClientLink link = awake.get((firstToPoll + i) % awake.size());
-            frames += link.pollIfReadable(Math.min(security.config.links().fragmentsPerPoll(), limit - frames));
+            frames += link.pollIfReadable(limit - frames);
             visits++;
         }
         firstToPoll = firstToPoll + 1 < awake.size() ? firstToPoll + 1 : 0;

@@ -9,7 +9,6 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
-import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -27,8 +26,6 @@ final class DirectReceive {
     /** Null where the operating system or the flags of the JVM do not let us. */
     private static final @Nullable MethodHandle RECVFROM = recvfrom();
 
-    private static final @Nullable Method DESCRIPTOR = descriptor();
-
     private final DatagramChannel channel;
     private final int descriptor;
     private final KnownSenders senders = new KnownSenders();
@@ -43,14 +40,8 @@ final class DirectReceive {
 
     /** For that channel, or null where it is not possible. */
     static @Nullable DirectReceive of(DatagramChannel channel) {
-        if (RECVFROM == null || DESCRIPTOR == null) {
-            return null;
-        }
-        try {
-            return new DirectReceive(channel, (int) DESCRIPTOR.invoke(channel));
-        } catch (ReflectiveOperationException | IllegalArgumentException e) {
-            return null;
-        }
+        int descriptor = Descriptors.of(channel);
+        return RECVFROM == null || descriptor == Descriptors.NONE ? null : new DirectReceive(channel, descriptor);
     }
 
     /** Whether it receives from that channel. */
@@ -99,16 +90,6 @@ final class DirectReceive {
             return linker.downcallHandle(
                     linker.defaultLookup().findOrThrow("recvfrom"), signature, Linker.Option.critical(false));
         } catch (RuntimeException e) {
-            return null;
-        }
-    }
-
-    private static @Nullable Method descriptor() {
-        try {
-            Method method = Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal");
-            method.setAccessible(true);
-            return method;
-        } catch (ReflectiveOperationException | RuntimeException e) {
             return null;
         }
     }

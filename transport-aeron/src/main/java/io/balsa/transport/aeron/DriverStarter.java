@@ -4,6 +4,7 @@ import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.reports.LossReportUtil;
+import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.ReplicationThreads;
 import io.balsa.spi.TransportException;
 import java.io.File;
@@ -36,6 +37,7 @@ record DriverStarter(
         Rejections rejections,
         SharedSockets shared,
         @Nullable ClientAdmission admission,
+        DatagramCounts counts,
         ErrorLog log)
         implements Supplier<Driver> {
     /** Longer than any pause. */
@@ -68,7 +70,16 @@ record DriverStarter(
 
     private EndpointFactory endpoints(MediaDriver.Context context) {
         boolean hasThreads = config.driver().mode() == AeronConfig.DriverMode.DEDICATED;
-        return new EndpointFactory(gate, rejections, shared, new FeedbackRouter(context, hasThreads), admission);
+        EndpointFactory factory =
+                new EndpointFactory(gate, rejections, shared, new FeedbackRouter(context, hasThreads), admission);
+        if (!hasThreads) {
+            factory.offload = new Offload(
+                    config.udp().offload(),
+                    counts,
+                    log,
+                    work -> Thread.ofPlatform().daemon().name("balsa-offload").start(work));
+        }
+        return factory;
     }
 
     private Driver own(BiFunction<MediaDriver.Context, DriverDirectory, Driver> starter) {

@@ -20,6 +20,9 @@ final class EndpointFactory {
     /** Null for a driver with threads. */
     @Nullable
     LinkScheduler scheduler;
+    /** Null for a driver with threads. */
+    @Nullable
+    Offload offload;
 
     private final Map<UdpChannel, Long2ObjectHashMap<CongestionWindow>> bySocket = new IdentityHashMap<>();
 

@@ -27,6 +27,7 @@ abstract class FrameAssembler implements FragmentHandler {
 
     private final LinkSecurity security;
     private final int maxFrameLength;
+    private final int fragmentsPerPoll;
     private final UnsafeBuffer collected = new UnsafeBuffer(0, 0);
     private final long sinceNs;
     private int length;
@@ -45,6 +46,7 @@ abstract class FrameAssembler implements FragmentHandler {
         this.image = image;
         this.security = security;
         maxFrameLength = security.config.links().maxFrameLength();
+        fragmentsPerPoll = security.config.links().fragmentsPerPoll();
         sinceNs = security.media.nowNs();
         checkedAtNs = sinceNs;
     }
@@ -90,12 +92,12 @@ abstract class FrameAssembler implements FragmentHandler {
         return hasPlainText && session == null && end == null && !image.isEndOfStream();
     }
 
-    /** Takes up to so many fragments, and delivers up to so many frames. @return how many frames were delivered */
+    /** Takes up to {@code links.fragments-per-poll} fragments, and delivers up to so many frames. @return how many frames were delivered */
     final int poll(int limit) {
         delivered = 0;
         hasGrown = false;
         if (session == null && security.isOff()) {
-            image.poll(this, limit);
+            pollPlainText(limit);
         } else {
             pollOneByOne(limit);
         }
@@ -105,13 +107,25 @@ abstract class FrameAssembler implements FragmentHandler {
         return delivered;
     }
 
+    /** A fragment ends one frame at most, but on Ethernet a frame has dozens. */
+    private void pollPlainText(int limit) {
+        int fragments = 0;
+        int wanted;
+        int read;
+        do {
+            wanted = Math.min(limit - delivered, fragmentsPerPoll - fragments);
+            read = image.poll(this, wanted);
+            fragments += read;
+        } while (read == wanted && delivered < limit && fragments < fragmentsPerPoll);
+    }
+
     /** A fragment may hold many frames, and the next one may belong to another session. */
     private void pollOneByOne(int limit) {
         for (int fragments = 0; end == null; fragments++) {
             if (session != null) {
                 deliver(session, limit);
             }
-            if (delivered >= limit || fragments >= limit || end != null) {
+            if (delivered >= limit || fragments >= fragmentsPerPoll || end != null) {
                 return;
             }
             // The handler runs inside Aeron only for plain text, and its exceptions must reach the caller.

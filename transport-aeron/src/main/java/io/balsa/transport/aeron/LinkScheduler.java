@@ -36,6 +36,7 @@ final class LinkScheduler {
 
     private final ArrayDeque<Link> active = new ArrayDeque<>();
     private final DriverStreams streams;
+    private final Offload offload;
     private final TurnClock clock;
     private final TimerWheel timers;
     private final ErrorLog log;
@@ -43,8 +44,10 @@ final class LinkScheduler {
     private final boolean isNode;
     private long visits;
 
-    LinkScheduler(DriverStreams streams, TurnClock clock, long livenessNs, boolean isNode, ErrorLog log) {
+    LinkScheduler(
+            DriverStreams streams, Offload offload, TurnClock clock, long livenessNs, boolean isNode, ErrorLog log) {
         this.streams = streams;
+        this.offload = offload;
         this.clock = clock;
         this.livenessNs = livenessNs;
         this.isNode = isNode;
@@ -197,7 +200,7 @@ final class LinkScheduler {
             activate();
         }
 
-        /** Sends one datagram of what was published. @return its length */
+        /** Sends what was published, as far as one system call takes it. @return the bytes */
         int transmit() {
             dataAtNs = clock.nanoTime();
             activate();
@@ -210,7 +213,7 @@ final class LinkScheduler {
         }
 
         private int send(long nowNs) {
-            int bytes = pair.send(nowNs);
+            int bytes = pair.send(nowNs) + offload.advanceSenders();
             sentAtNs = bytes > 0 ? nowNs : sentAtNs;
             expectsAnswer |= bytes > 0;
             return bytes;

@@ -1,6 +1,7 @@
 package io.balsa.transport.aeron;
 
 import io.aeron.Aeron;
+import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.TransportException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ final class Media implements AutoCloseable {
 
     final Rejections rejections;
     final SharedSockets shared;
+    final DatagramCounts counts;
     final @Nullable ClientAdmission admission;
 
     private final DriverStarter starter;
@@ -44,6 +46,7 @@ final class Media implements AutoCloseable {
     private Media(DriverStarter starter, AeronConfig config, ErrorLog log) {
         this.rejections = starter.rejections();
         this.shared = starter.shared();
+        this.counts = starter.counts();
         this.admission = starter.admission();
         this.starter = starter;
         this.log = log;

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A listening socket whose NAKs are timed and sized by each stream's {@link CongestionWindow}. Aeron's own delays are the same for all streams of
- * a driver, and its NAKs ask for a whole gap at once. With the embedded driver it also receives without allocating, see {@link DirectReceive}.
+ * a driver, and its NAKs ask for a whole gap at once. With the embedded driver it also receives in runs, see {@link RunReceiver}, or
+ * else at least without allocating, see {@link DirectReceive}.
  * A new stream must pass a node's {@link AddressValidation}, its {@link ClientAdmission} and the {@link StreamGate}.
  */
 final class ReceiveEndpoint extends ReceiveChannelEndpoint {
@@ -29,6 +30,10 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     private final NanoClock clock;
     private final @Nullable AddressValidation validation;
     private int port;
+    private int descriptor;
+    /** Set once the socket receives in runs. */
+    private @Nullable DatagramDispatcher dispatcher;
+
     private volatile boolean wasProbed;
     private final LateBinding direct = new LateBinding(
             work -> Thread.ofPlatform().daemon().name("balsa-receive").start(work));
@@ -140,9 +145,39 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
 
     @Override
     public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
-        if (sockets == null) {
+        Offload offload = factory.offload;
+        if (offload == null) {
             return super.receive(buffer);
         }
+        if (offload.calls() instanceof Offload.Calls calls) {
+            receiveRuns(offload, calls.receiver());
+            return null;
+        }
+        InetSocketAddress sender = offload.isPossible() ? super.receive(buffer) : receiveOne(buffer);
+        if (sender != null) {
+            offload.counts.onReceived(1);
+        }
+        return sender;
+    }
+
+    /** Everything is dispatched here, so that no datagram waits where a selector would not see it. */
+    private void receiveRuns(Offload offload, RunReceiver receiver) {
+        if (!receiveDatagramChannel.isOpen()) {
+            return;
+        }
+        if (dispatcher == null) {
+            dispatcher = new DatagramDispatcher(this, errorHandler);
+            descriptor = Descriptors.of(receiveDatagramChannel);
+            UdpCalls.acceptRuns(descriptor);
+        }
+        int datagrams = receiver.receive(descriptor, dispatcher);
+        if (datagrams > 0) {
+            offload.counts.onReceived(datagrams);
+            offload.onReceived(dispatcher.takeBytes());
+        }
+    }
+
+    private @Nullable InetSocketAddress receiveOne(ByteBuffer buffer) {
         DirectReceive bound = direct.of(receiveDatagramChannel);
         if (bound != null) {
             return bound.receive(buffer);

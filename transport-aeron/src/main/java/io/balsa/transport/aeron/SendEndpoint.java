@@ -15,6 +15,7 @@ import io.aeron.protocol.StatusMessageFlyweight;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.DatagramChannel;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A sending socket that ignores NAKs for data that it retransmitted less than a round trip ago: they left before that data could arrive. It
- * measures the round trip only while NAKs come. Sender thread only.
+ * measures the round trip only while NAKs come. With the embedded driver it sends in runs, see {@link OutgoingRuns}. Sender thread only.
  */
 final class SendEndpoint extends SendChannelEndpoint {
     private static final long PROBE_INTERVAL_NS = 20_000_000;
@@ -45,6 +46,7 @@ final class SendEndpoint extends SendChannelEndpoint {
     private final SharedSockets shared;
     private final FeedbackRouter feedback;
     private final InetSocketAddress destination;
+    private final @Nullable OutgoingRuns runs;
     /** A node's listening socket, if it replies from there. */
     private @Nullable ReceiveEndpoint replySocket;
 
@@ -78,6 +80,9 @@ final class SendEndpoint extends SendChannelEndpoint {
         this.destination = udpChannel.remoteData();
         this.sockets = sockets;
         clock = context.senderCachedNanoClock();
+        runs = factory.offload instanceof Offload offload && offload.isPossible()
+                ? new OutgoingRuns(offload, destination, clock)
+                : null;
         probedAtNs = clock.nanoTime() - PROBE_INTERVAL_NS;
         shortestAtNs = clock.nanoTime() - SHORTEST_LASTS_NS;
         probe.version(HeaderFlyweight.CURRENT_VERSION)
@@ -93,15 +98,46 @@ final class SendEndpoint extends SendChannelEndpoint {
             replySocket = shared.socketToward(destination);
             feedback.add(destination, this);
         }
+        if (runs != null) {
+            runs.add(publication);
+        }
+    }
+
+    @Override
+    public void unregisterForSend(NetworkPublication publication) {
+        super.unregisterForSend(publication);
+        if (runs != null) {
+            runs.remove(publication);
+        }
     }
 
     @Override
     public int send(ByteBuffer frame) {
         ReceiveEndpoint socket = shared.isNode ? replySocket : prepareOnClient(frame);
-        if (socket != null) {
-            return socket.sendTo(frame, destination);
+        if (socket == null && !shared.isNode && isAbandonedSetup(frame)) {
+            return frame.remaining();
         }
-        return !shared.isNode && isAbandonedSetup(frame) ? frame.remaining() : super.send(frame);
+        DatagramChannel from = socket == null ? sendDatagramChannel : socket.receiveDatagramChannel();
+        int sent = runs == null || from == null ? OutgoingRuns.NOT_SENT : runs.send(frame, from);
+        return sent == OutgoingRuns.NOT_SENT ? sendAlone(frame, socket) : sent;
+    }
+
+    private int sendAlone(ByteBuffer frame, @Nullable ReceiveEndpoint socket) {
+        int sent = socket == null ? super.send(frame) : socket.sendTo(frame, destination);
+        if (sent > 0 && factory.offload != null) {
+            factory.offload.counts.onSent(1);
+        }
+        if (sent > 0 && runs != null) {
+            runs.onSentAlone();
+        }
+        return sent;
+    }
+
+    @Override
+    public void resendHook(int sessionId, int streamId, int termId, int termOffset, int length) {
+        if (runs != null) {
+            runs.onRetransmission(sessionId, streamId, termId, termOffset, length);
+        }
     }
 
     /** Aeron repeats it while a closed stream lingers. The node would open a link to a port where nobody listens. */
@@ -136,6 +172,9 @@ final class SendEndpoint extends SendChannelEndpoint {
             DriverConductorProxy conductor) {
         if (factory.findLink(status.sessionId(), status.streamId()) instanceof LinkScheduler.Link link) {
             link.onKeepAlive();
+        }
+        if (runs != null) {
+            runs.onStatusMessage(status);
         }
         super.onStatusMessage(status, buffer, length, source, conductor);
     }

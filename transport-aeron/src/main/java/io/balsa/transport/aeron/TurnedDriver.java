@@ -7,9 +7,11 @@ import io.aeron.driver.media.DataTransportPoller;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -48,6 +50,7 @@ final class TurnedDriver implements Driver {
 
     final Sockets sockets = new Sockets();
     final LinkScheduler scheduler;
+    final Offload offload;
 
     private final TurnClock clock = new TurnClock();
     private final CachedNanoClock senderClock;
@@ -55,6 +58,7 @@ final class TurnedDriver implements Driver {
     private final List<Agent> agents = new ArrayList<>();
     private final long conductEveryNs;
     private final int receivesPerPoll;
+    private final int bytesPerPoll;
     private final MediaDriver driver;
     private final DriverDirectory directory;
     private final AgentInvoker receiver;
@@ -79,19 +83,23 @@ final class TurnedDriver implements Driver {
         this.directory = directory;
         conductEveryNs = config.driver().conductEveryNs();
         receivesPerPoll = config.driver().receivesPerPoll();
+        bytesPerPoll = config.driver().bytesPerPoll();
+        offload = Objects.requireNonNull(endpoints.offload);
         endpoints.install(context, config.udp().congestionControl(), sockets);
         driver = launch(context);
         senderClock = context.senderCachedNanoClock();
         isNode = endpoints.shared.isNode;
         try {
-            conductor = start("driver-conductor", log);
-            sender = start("sender", log);
-            receiver = start("receiver", log);
-            reader = new SteadyInvoker(log, new Reader(context));
-            reader.start();
+            AtomicCounter sent = context.systemCounters().get(SystemCounterDescriptor.BYTES_SENT);
+            AtomicCounter received = context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED);
+            conductor = start(agent("driver-conductor"), log);
+            sender = start(new WithRuns(agent("sender"), offload::advanceSenders, sent), log);
+            receiver = start(new WithRuns(agent("receiver"), offload::takeReceivedBytes, received), log);
+            reader = start(new WithRuns(new Reader(context), offload::takeReceivedBytes, received), log);
             receiverCommands = DriverInternals.receiverCommands(context);
-            DriverStreams streams = new DriverStreams(conductor.agent(), sender.agent(), receiver.agent());
-            scheduler = new LinkScheduler(streams, clock, config.links().livenessNs(), isNode, log);
+            DriverStreams streams = new DriverStreams(conductor.agent(), agent("sender"), agent("receiver"));
+            scheduler =
+                    new LinkScheduler(streams, offload, clock, config.links().livenessNs(), isNode, log);
             endpoints.scheduler = scheduler;
         } catch (RuntimeException e) {
             CloseHelper.quietCloseAll(driver, sockets);
@@ -123,12 +131,16 @@ final class TurnedDriver implements Driver {
         return new NeverStarted(runner);
     }
 
-    private AgentInvoker start(String role, ErrorLog log) {
+    private static AgentInvoker start(Agent agent, ErrorLog log) {
+        AgentInvoker invoker = new SteadyInvoker(log, agent);
+        invoker.start();
+        return invoker;
+    }
+
+    private Agent agent(String role) {
         for (Agent agent : agents) {
             if (agent.roleName().contains(role)) {
-                AgentInvoker invoker = new SteadyInvoker(log, agent);
-                invoker.start();
-                return invoker;
+                return agent;
             }
         }
         throw new IllegalStateException("this release of Aeron has no " + role + " in its driver");
@@ -166,7 +178,7 @@ final class TurnedDriver implements Driver {
             // The receiver takes one of the conductor's commands per turn, and must not fall behind.
             received = (rounds == 0 || !receiverCommands.isEmpty() ? receiver : reader).invoke();
             total += received;
-        } while (received > 0 && !isAlone(total) && ++rounds < receivesPerPoll);
+        } while (received > 0 && !isAlone(total) && total < bytesPerPoll && ++rounds < receivesPerPoll);
         wasSilent = total == 0;
         if (total > 0) {
             busyAtNs = nowNs;
@@ -217,13 +229,18 @@ final class TurnedDriver implements Driver {
 
     @Override
     public int catchUp() {
-        int work = sender.invoke() + receiver.invoke();
+        int work = sender.invoke();
+        int bytes = receiver.invoke();
         // The agents visit every link that is opening or closing. That costs too much for each datagram.
         int rounds = 1;
-        while (rounds++ < receivesPerPoll && receiverCommands.isEmpty() && reader.invoke() > 0) {
-            work++;
+        while (rounds++ < receivesPerPoll && bytes < bytesPerPoll && receiverCommands.isEmpty()) {
+            int received = reader.invoke();
+            if (received == 0) {
+                break;
+            }
+            bytes += received;
         }
-        return work + conductor.invoke();
+        return work + bytes + conductor.invoke();
     }
 
     @Override
@@ -321,6 +338,32 @@ final class TurnedDriver implements Driver {
         @Override
         public String roleName() {
             return "reader";
+        }
+    }
+
+    /** One of Aeron's agents, whose work includes the bytes that went past it in runs. */
+    private record WithRuns(Agent agent, IntSupplier bytesInRuns, AtomicCounter counter) implements Agent {
+        @Override
+        public void onStart() {
+            agent.onStart();
+        }
+
+        @Override
+        public int doWork() throws Exception {
+            int work = agent.doWork();
+            int bytes = bytesInRuns.getAsInt();
+            counter.getAndAddRelease(bytes);
+            return work + bytes;
+        }
+
+        @Override
+        public void onClose() {
+            agent.onClose();
+        }
+
+        @Override
+        public String roleName() {
+            return agent.roleName();
         }
     }
 

@@ -8,6 +8,7 @@ import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.host.FrameInbox;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Principal;
+import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
 import java.util.ArrayDeque;
@@ -193,6 +194,11 @@ final class GroupTransport implements Transport {
     @Override
     public Map<String, Object> statusValues() {
         return shared.statusValues();
+    }
+
+    @Override
+    public DatagramCounts datagramCounts() {
+        return shared.datagramCounts();
     }
 
     @Override

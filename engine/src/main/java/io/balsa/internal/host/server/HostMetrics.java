@@ -18,6 +18,7 @@ public final class HostMetrics {
             "balsa.clock.",
             "balsa.cluster.time.",
             "balsa.tls.",
+            "balsa.udp.",
             "balsa.certificate.",
             "balsa.disk.free",
             "balsa.scrub.");
