@@ -4,6 +4,7 @@ import static io.balsa.server.doctor.Finding.Grade.FAIL;
 import static io.balsa.server.doctor.Finding.Grade.OK;
 import static io.balsa.server.doctor.Finding.Grade.WARN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.RaftNode;
 import io.balsa.config.BalsaConfig;
@@ -15,6 +16,7 @@ import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
 import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronTransport;
+import io.balsa.transport.aeron.OffloadProbe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -59,6 +61,26 @@ class FindingsTest {
         assertThat(findings).hasSizeGreaterThan(8);
         assertThat(findings).extracting(Finding::grade).doesNotContain(FAIL);
         assertThat(folder).as("nothing is left behind").isEmptyDirectory();
+    }
+
+    @Test
+    void offloadIsTriedUnlessItIsNotUsed() throws IOException {
+        assertThat(UdpOffload.look(config("balsa.transport.udp.offload = false"))
+                        .found())
+                .contains("turned off");
+        assertThat(UdpOffload.look(config("balsa.transport.driver.mode = dedicated"))
+                        .found())
+                .contains("embedded");
+        assumeTrue(OffloadProbe.obstacle() == null, "this system has no segmentation offload");
+        assertThat(UdpOffload.look(config("")).found()).startsWith("works");
+    }
+
+    @Test
+    void datagramsThatExceedTheMtuOfTheDevicePreventOffload() {
+        assertThat(UdpOffload.judgeMtu("wg0", 1420, true, 1344)).isNull();
+        assertThat(UdpOffload.judgeMtu("tun0", 1280, false, 1344))
+                .extracting(Finding::grade, Finding::remedy)
+                .containsExactly(WARN, "set balsa.transport.udp.mtu = 1248");
     }
 
     @Test

@@ -50,7 +50,9 @@ final class UdpCalls {
             Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
 
     // These are null where the operating system or the flags of the JVM do not allow them.
-    private static final @Nullable MethodHandle SEND = bind(
+    private static final @Nullable MethodHandle SEND =
+            bind("sendmmsg", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_INT));
+    private static final @Nullable MethodHandle SEND_WITH_ERRNO = bind(
             "sendmmsg",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_INT),
             Linker.Option.captureCallState("errno"));
@@ -98,7 +100,11 @@ final class UdpCalls {
     /** @return how many messages were sent, or the negated error number of the first */
     static int send(MemorySegment callState, int socket, long messages, int count) {
         try {
-            int sent = (int) requireNonNull(SEND).invokeExact(callState, socket, messages, count, 0);
+            int sent = (int) requireNonNull(SEND).invokeExact(socket, messages, count, 0);
+            if (sent < 0) {
+                // Capturing the error number allocates, so only a call that has failed is repeated with it.
+                sent = (int) requireNonNull(SEND_WITH_ERRNO).invokeExact(callState, socket, messages, count, 0);
+            }
             return sent >= 0 ? sent : -callState.get(JAVA_INT, ERRNO_AT);
         } catch (Throwable e) {
             throw new IllegalStateException("sendmmsg", e);

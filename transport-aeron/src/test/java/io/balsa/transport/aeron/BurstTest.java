@@ -11,17 +11,23 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import org.agrona.concurrent.status.CountersReader;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The embedded driver reads most of a burst without whole turns of Aeron's receiver, which otherwise counts the bytes. */
 class BurstTest {
     private static final int LENGTH = 1024;
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aPollReadsAndCountsDatagramsUpToItsLimit(boolean isCatchingUp) throws IOException {
-        AeronConfig config = Configs.fast();
-        int limit = config.driver().receivesPerPoll();
+    @CsvSource({
+        "false, receives-per-poll = 32",
+        "true, receives-per-poll = 32",
+        "false, bytes-per-poll = 32KiB",
+        "true, bytes-per-poll = 32KiB"
+    })
+    void aPollReadsAndCountsDatagramsUpToItsLimit(boolean isCatchingUp, String setting) throws IOException {
+        // With offload, a busy socket would yield several datagrams in one receive.
+        AeronConfig config = AeronConfig.of("balsa.transport { udp.offload = false, driver." + setting + " }");
+        int limit = 32;
         try (AeronFixture fixture = new AeronFixture(config)) {
             Media media = ((AeronTransport) fixture.open(1)).media();
             CountersReader counters = requireNonNull(media.aeron()).countersReader();

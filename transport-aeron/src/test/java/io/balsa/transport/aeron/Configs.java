@@ -20,6 +20,16 @@ final class Configs {
         return with(DriverMode.EMBEDDED, "", MIB, TimeUnit.HOURS.toNanos(1));
     }
 
+    /** Datagrams of the size that Ethernet carries, on links that do not time out. */
+    static AeronConfig ethernet(boolean hasOffload) {
+        return AeronConfig.of("""
+            balsa.transport {
+              udp { loopback-mtu = 1344, offload = %s }
+              links { term-length = 1MiB, liveness-timeout = 1h, resolve-timeout = 0s }
+            }
+            """.formatted(hasOffload));
+    }
+
     static AeronConfig with(DriverMode mode, String directory) {
         return with(mode, directory, MIB, TimeUnit.SECONDS.toNanos(1));
     }

@@ -37,6 +37,13 @@ final class Turns {
         return from.send(new UnsafeBuffer(new byte[8]), 0, 8);
     }
 
+    /** Without waiting until the driver is busy. */
+    static void prepareOffload(Media media) {
+        if (media.driver() instanceof TurnedDriver embedded) {
+            embedded.offload.prepare();
+        }
+    }
+
     static void until(BooleanSupplier condition) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (!condition.getAsBoolean()) {

@@ -1,0 +1,61 @@
+package io.balsa.server.ethernet;
+
+import io.balsa.harness.Program;
+import java.util.List;
+import java.util.UUID;
+
+/** Four machines, each a network namespace with a veth device of MTU 1500, on a bridge in a fifth. Needs root, {@code ip}, {@code nft}, {@code ethtool} and {@code tcpdump}. */
+final class Ethernet implements AutoCloseable {
+    static final int CLIENT = 4;
+
+    private static final String BUILD = """
+        ip netns add $0-switch
+        ip -n $0-switch link add bridge type bridge
+        ip -n $0-switch link set bridge up
+        for id in 1 2 3 4; do
+          ip netns add $0-$id
+          ip -n $0-switch link add port$id mtu 1500 type veth peer name eth0 mtu 1500 netns $0-$id
+          ip -n $0-switch link set port$id master bridge up
+          ip -n $0-$id addr add 192.0.2.$id/24 dev eth0
+          ip -n $0-$id link set eth0 up
+          ip -n $0-$id link set lo up
+        done
+        """;
+
+    private final String name = "balsa-" + UUID.randomUUID();
+
+    static boolean isPossible() {
+        String probe = "ip link add type bridge && nft list ruleset && ethtool --version && tcpdump --version";
+        return Program.of("sh", "-c", "unshare -n sh -c '" + probe + "'")
+                        .started()
+                        .awaitExit()
+                == 0;
+    }
+
+    void build() {
+        run(BUILD);
+    }
+
+    /** With them off, the sender's kernel splits each run before it reaches the device, and the receiver's joins nothing. */
+    void deviceOffloads(boolean areOn) {
+        onEachMachine("ethtool -K eth0 gso %1$s tx-udp-segmentation %1$s gro %1$s".formatted(areOn ? "on" : "off"));
+    }
+
+    void onEachMachine(String command) {
+        run("for id in 1 2 3 4; do ip netns exec $0-$id sh -ec '" + command + "'; done");
+    }
+
+    /** @param machine 1 to 4, or "switch" */
+    Program program(Object machine, List<String> command) {
+        return Program.of("ip", "netns", "exec", name + "-" + machine, command);
+    }
+
+    private void run(String script) {
+        Program.of("sh", "-ec", script, name).run(0);
+    }
+
+    @Override
+    public void close() {
+        run("for space in 1 2 3 4 switch; do ip netns del $0-$space; done");
+    }
+}
