@@ -6,7 +6,6 @@ import io.balsa.api.Reason;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures.Failure;
 import io.balsa.spi.ClientTransport;
-import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.TransportException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -95,7 +94,6 @@ public final class AeronClientTransport implements ClientTransport {
                         new Rejections(),
                         SharedSockets.ofClient(),
                         null,
-                        new DatagramCounts(),
                         log));
         log.opened();
         return new AeronClientTransport(security);

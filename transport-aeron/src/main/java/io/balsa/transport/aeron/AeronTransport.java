@@ -151,17 +151,7 @@ public final class AeronTransport implements Transport {
                 config,
                 log,
                 gate -> new DriverStarter(
-                        name,
-                        config,
-                        buffers,
-                        space,
-                        sessions,
-                        gate,
-                        new Rejections(),
-                        shared,
-                        admission,
-                        new DatagramCounts(),
-                        log));
+                        name, config, buffers, space, sessions, gate, new Rejections(), shared, admission, log));
         try {
             AeronTransport transport =
                     new AeronTransport(identity, self.address(), limits.clientBufferShare(), addresses, security);

@@ -4,7 +4,6 @@ import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.reports.LossReportUtil;
-import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.ReplicationThreads;
 import io.balsa.spi.TransportException;
 import java.io.File;
@@ -37,7 +36,6 @@ record DriverStarter(
         Rejections rejections,
         SharedSockets shared,
         @Nullable ClientAdmission admission,
-        DatagramCounts counts,
         ErrorLog log)
         implements Supplier<Driver> {
     /** Longer than any pause. */
@@ -75,7 +73,7 @@ record DriverStarter(
         if (!hasThreads) {
             factory.offload = new Offload(
                     config.udp().offload(),
-                    counts,
+                    shared.counts,
                     log,
                     work -> Thread.ofPlatform().daemon().name("balsa-offload").start(work));
         }

@@ -46,7 +46,7 @@ final class Media implements AutoCloseable {
     private Media(DriverStarter starter, AeronConfig config, ErrorLog log) {
         this.rejections = starter.rejections();
         this.shared = starter.shared();
-        this.counts = starter.counts();
+        this.counts = shared.counts;
         this.admission = starter.admission();
         this.starter = starter;
         this.log = log;

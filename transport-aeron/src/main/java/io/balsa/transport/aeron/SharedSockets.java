@@ -2,6 +2,7 @@ package io.balsa.transport.aeron;
 
 import io.aeron.Image;
 import io.aeron.protocol.SetupFlyweight;
+import io.balsa.spi.DatagramCounts;
 import java.net.InetSocketAddress;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -23,6 +24,8 @@ final class SharedSockets {
 
     final boolean isNode;
     final int maxSetups;
+    /** Of the embedded driver, which may be replaced. Loop thread only. */
+    final DatagramCounts counts = new DatagramCounts();
 
     /** On a node: the sources of the latest marked setup frames, and the socket that each reached. */
     private final LinkedHashMap<InetSocketAddress, ReceiveEndpoint> clients = new LinkedHashMap<>();
