@@ -26,6 +26,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
     private @Nullable Written written;
     private @Nullable Received received;
     private volatile @Nullable RuntimeException writeFailure;
+    private volatile boolean wasHurried;
     private volatile long freeBytes = Long.MAX_VALUE;
     /** What opening a snapshot throws, by its id. */
     private final Map<Long, IOException> failures = new ConcurrentHashMap<>();
@@ -82,6 +83,11 @@ public final class MemorySnapshotStore implements SnapshotStore {
             throw failure;
         }
         return find(head);
+    }
+
+    /** Whether any snapshot was to be written at full speed. */
+    public boolean wasHurried() {
+        return wasHurried;
     }
 
     /** Something else takes the room, or gives it back. */
@@ -226,6 +232,11 @@ public final class MemorySnapshotStore implements SnapshotStore {
         @Override
         public OutputStream state() {
             return state;
+        }
+
+        @Override
+        public void hurry() {
+            wasHurried = true;
         }
 
         @Override

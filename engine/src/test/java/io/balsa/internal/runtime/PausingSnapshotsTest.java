@@ -99,6 +99,7 @@ class PausingSnapshotsTest {
         assertThat(List.of(cluster.outcome(query), cluster.outcome(command))).allMatch(Outcome::isApplied);
         assertThat(leader.adder.sum()).isEqualTo(111);
         assertThat(leader.count(Counter.SNAPSHOTS)).isOne();
+        assertThat(cluster.store(leader.id).wasHurried()).isTrue();
         assertThat(cluster.nodes.values()).allMatch(node -> node.loop.raft().term() == term);
     }
 

@@ -20,6 +20,8 @@ final class ObservedJournal implements Journal {
     int appends;
     int flushes;
     int reads;
+    int pacedReads;
+    int urgentReads;
     long appendedBytes;
 
     ObservedJournal(MemoryJournal memory) {
@@ -84,6 +86,13 @@ final class ObservedJournal implements Journal {
     public void read(long token, long fromIndex, long toIndex, int maxBytes) {
         reads++;
         memory.read(token, fromIndex, toIndex, maxBytes);
+    }
+
+    @Override
+    public void readToCompact(long token, long fromIndex, long toIndex, int maxBytes, boolean isUrgent) {
+        pacedReads += isUrgent ? 0 : 1;
+        urgentReads += isUrgent ? 1 : 0;
+        read(token, fromIndex, toIndex, maxBytes);
     }
 
     @Override

@@ -313,6 +313,30 @@ class SharedJournalTest {
     }
 
     @Test
+    void compactionThatKeepsUpIsBackgroundWorkAndTheReadsOfGroupsAreNot() {
+        reopen(SMALL);
+        Journal idle = shared.open(1);
+        Journal busy = shared.open(2);
+        append(idle, 1);
+        long index = 0;
+        while (underlying.reads == 0) {
+            append(busy, ++index);
+            busy.purgeBefore(index);
+            round();
+        }
+        settle();
+        assertThat(underlying.pacedReads).isEqualTo(underlying.reads);
+
+        int paced = underlying.pacedReads;
+        Reader reader = new Reader(idle, 1);
+        settle();
+        idle.poll(reader);
+        assertThat(reader.nextIndex).isEqualTo(2);
+        assertThat(underlying.pacedReads).isEqualTo(paced);
+        assertThat(underlying.urgentReads).isZero();
+    }
+
+    @Test
     void compactionKeepsUpWithFullRounds() {
         reopen(SMALL);
         append(shared.open(100), 1);
@@ -329,6 +353,24 @@ class SharedJournalTest {
         }
 
         assertThat(logBytes()).isLessThan(3 * RETAINED);
+    }
+
+    @Test
+    void compactionIsUrgentOnceTheLogOutgrowsItsLimit() {
+        reopen(SMALL);
+        append(shared.open(1), 1);
+        Journal busy = shared.open(2);
+        settle();
+        // Without a poll nothing is known to be durable, so compaction waits while the log grows.
+        for (int index = 1; index <= 2 * RETAINED / PAYLOAD.length(); index++) {
+            append(busy, index);
+            busy.purgeBefore(index);
+            shared.flush();
+        }
+        settle();
+
+        assertThat(underlying.urgentReads).isPositive();
+        assertThat(underlying.pacedReads).isZero();
     }
 
     @Test
