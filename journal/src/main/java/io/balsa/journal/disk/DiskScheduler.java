@@ -54,7 +54,8 @@ public final class DiskScheduler {
     private final Semaphore turn = new Semaphore(1, true);
     private final AtomicLong logBytes = new AtomicLong();
     private final AtomicLong snapshotBytes = new AtomicLong();
-    private volatile long syncSeenNs;
+    private volatile boolean isSyncing;
+    private volatile long syncEndedNs;
     private volatile long lastSyncNs;
     private volatile long fastestSyncNs;
     private volatile long gapEndsNs;
@@ -77,14 +78,13 @@ public final class DiskScheduler {
         this.sleep = sleep;
         this.times = new WorkTimes(clockNs);
         this.gapEndsNs = clockNs.getAsLong();
-        this.syncSeenNs = gapEndsNs - IDLE_AFTER_NS;
+        this.syncEndedNs = gapEndsNs - IDLE_AFTER_NS;
     }
 
     /** The journal begins a sync. @return what to pass to {@link #onSyncEnded} */
     public long onSyncBegins() {
-        long nowNs = clockNs.getAsLong();
-        syncSeenNs = nowNs;
-        return nowNs;
+        isSyncing = true;
+        return clockNs.getAsLong();
     }
 
     /** One thread at a time. */
@@ -92,7 +92,8 @@ public final class DiskScheduler {
         long nowNs = clockNs.getAsLong();
         long tookNs = nowNs - beganNs;
         long fastest = fastestSyncNs;
-        syncSeenNs = nowNs;
+        syncEndedNs = nowNs;
+        isSyncing = false;
         lastSyncNs = tookNs;
         fastestSyncNs = fastest == 0 ? tookNs : Math.min(tookNs, fastest + fastest / FASTEST_SYNC_DECAY + 1);
     }
@@ -122,7 +123,7 @@ public final class DiskScheduler {
     }
 
     boolean isPacing() {
-        return clockNs.getAsLong() - syncSeenNs < IDLE_AFTER_NS && !mustNotDelay();
+        return (isSyncing || clockNs.getAsLong() - syncEndedNs < IDLE_AFTER_NS) && !mustNotDelay();
     }
 
     /** Whether so many unsynced bytes of a snapshot make a piece. */

@@ -50,6 +50,22 @@ class DiskSchedulerTest {
     }
 
     @Test
+    void aJournalThatWaitsForASlowSyncIsNotIdle() throws IOException {
+        sync(MS);
+        long beganNs = scheduler.onSyncBegins();
+        nowNs += 2 * DiskScheduler.IDLE_AFTER_NS;
+        assertThat(scheduler.isWritePiece(MIN_WRITE_BYTES)).isTrue();
+        run(DiskWork.SNAPSHOT_WRITE, MS);
+        run(DiskWork.SNAPSHOT_WRITE, MS);
+        assertThat(sleeps).containsExactly(MS);
+
+        scheduler.onSyncEnded(beganNs);
+        nowNs += DiskScheduler.IDLE_AFTER_NS;
+        sleeps.clear();
+        assertFullSpeed();
+    }
+
+    @Test
     void pacingEndsWhenSpaceIsShort() throws IOException {
         sync(MS);
         isShort = true;
