@@ -197,7 +197,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.integer("cpu-percent", 1, 100),
                 in.durationNs("max-pause-wait", 0, YEAR),
                 in.bytes("max-catch-up-log", 0, Long.MAX_VALUE / 2),
-                in.durationNs("catch-up-window", SECOND, YEAR));
+                in.durationNs("catch-up-window", SECOND, YEAR),
+                in.bytes("transfer-window", 0, SnapshotConfig.MAX_TRANSFER_WINDOW_BYTES));
     }
 
     private static SessionConfig sessions(SectionReader in) {

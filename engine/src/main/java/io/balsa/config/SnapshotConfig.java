@@ -13,6 +13,7 @@ package io.balsa.config;
  * @param maxPauseWaitNs how long a snapshot that pauses applying waits for the pauses of other members
  * @param maxCatchUpLogBytes bytes by which the log may grow beyond its retained size for members that catch up from a snapshot
  * @param catchUpWindowNs that log is released if a member's lag has not shrunk in this time, or in the time that its snapshot took if that is longer
+ * @param transferWindowBytes bytes of snapshots and repaired entries that a node or host may have asked for and not yet stored, beyond one piece of each transfer
  */
 public record SnapshotConfig(
         long minLogBytes,
@@ -24,7 +25,13 @@ public record SnapshotConfig(
         int cpuPercent,
         long maxPauseWaitNs,
         long maxCatchUpLogBytes,
-        long catchUpWindowNs) {
+        long catchUpWindowNs,
+        long transferWindowBytes) {
+    /** @hidden Internal, not part of the API. */
+    public static final long DEFAULT_TRANSFER_WINDOW_BYTES = 32L << 20;
+
+    static final long MAX_TRANSFER_WINDOW_BYTES = 1L << 30;
+
     private static final int DEFAULT_CPU_PERCENT = 50;
     private static final long DEFAULT_PAUSE_WAIT_NS = 120_000_000_000L;
     private static final long DEFAULT_CURSOR_LAG_BYTES = 4L << 30;
@@ -49,7 +56,37 @@ public record SnapshotConfig(
                 .require(maxPauseWaitNs >= 0, "must not be negative", "max-pause-wait")
                 .require(maxCatchUpLogBytes >= 0, "must not be negative", "max-catch-up-log")
                 .require(catchUpWindowNs > 0, "must be positive", "catch-up-window")
+                .require(
+                        transferWindowBytes >= 0 && transferWindowBytes <= MAX_TRANSFER_WINDOW_BYTES,
+                        "must be from 0 B to 1GiB",
+                        "transfer-window")
                 .enforce();
+    }
+
+    /** With the default window for transfers. */
+    public SnapshotConfig(
+            long minLogBytes,
+            int logToStatePercent,
+            long intervalNs,
+            long transferRate,
+            long minFreeBytes,
+            long maxCursorLagBytes,
+            int cpuPercent,
+            long maxPauseWaitNs,
+            long maxCatchUpLogBytes,
+            long catchUpWindowNs) {
+        this(
+                minLogBytes,
+                logToStatePercent,
+                intervalNs,
+                transferRate,
+                minFreeBytes,
+                maxCursorLagBytes,
+                cpuPercent,
+                maxPauseWaitNs,
+                maxCatchUpLogBytes,
+                catchUpWindowNs,
+                DEFAULT_TRANSFER_WINDOW_BYTES);
     }
 
     /** With the default limits on the log that is kept for a member. */
@@ -117,7 +154,8 @@ public record SnapshotConfig(
                 cpuPercent,
                 maxPauseWaitNs,
                 maxLogBytes,
-                windowNs);
+                windowNs,
+                transferWindowBytes);
     }
 
     /** Whether the next snapshot is due, given the log since the newest one and that one's size and age. */

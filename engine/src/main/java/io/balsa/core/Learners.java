@@ -23,13 +23,15 @@ final class Learners {
     private static final class Learner {
         private final int id;
         private final boolean isNew;
+        private final CatchUpDeadline deadline;
         private long roundEnd;
         private long roundSinceNs;
         private boolean hasCaughtUp;
         /** The last time at which it had not caught up, or was not yet sent the commit of {@code roundEnd}. */
         private long waitedAtNs;
 
-        private Learner(int id, boolean isNew) {
+        private Learner(int id, boolean isNew, CatchUpDeadline deadline) {
+            this.deadline = deadline;
             this.id = id;
             this.isNew = isNew;
         }
@@ -46,12 +48,23 @@ final class Learners {
         learners.clear();
         sinceNs = state.nowNs();
         for (Member member : members) {
-            Learner learner = new Learner(member.id(), isNew(member));
+            Learner learner = new Learner(
+                    member.id(),
+                    isNew(member),
+                    new CatchUpDeadline(state.config.changes().learnerTimeoutNs(), sinceNs));
             beginRound(learner);
             learners.add(learner);
         }
         state.learners(members.stream().filter(this::isNew).toList());
         progress.follow(state.membership(), state.log.lastIndex(), state.nowNs());
+    }
+
+    void onSnapshotProgress(int member, long snapshotIndex, long position) {
+        for (Learner learner : learners) {
+            if (learner.id == member) {
+                learner.deadline.onSnapshotProgress(snapshotIndex, position, state.nowNs());
+            }
+        }
     }
 
     /** Whether this member catches up, and no other. */
@@ -142,7 +155,9 @@ final class Learners {
     @Nullable
     ClusterRefusal failure() {
         long nowNs = state.nowNs();
+        boolean isOverdue = nowNs - sinceNs > state.config.changes().learnerTimeoutNs();
         for (Learner learner : learners) {
+            isOverdue &= learner.deadline.hasPassed(nowNs);
             Progress peer = progress.find(learner.id);
             if (peer != null && nowNs - peer.heardAtNs() > patienceNs(peer)) {
                 return ClusterRefusal.SILENT_MEMBER;
@@ -151,6 +166,6 @@ final class Learners {
                 return ClusterRefusal.EARLIER_RELEASE;
             }
         }
-        return nowNs - sinceNs > state.config.changes().learnerTimeoutNs() ? ClusterRefusal.NOT_CAUGHT_UP : null;
+        return isOverdue ? ClusterRefusal.NOT_CAUGHT_UP : null;
     }
 }

@@ -94,6 +94,11 @@ public final class Members implements RaftView.Configuration {
         return roles.leader.reconfiguration().readmitEvenIfJoining(id);
     }
 
+    /** A member has this node's snapshot at that index up to that position. Progress gives it more time to catch up. */
+    public void onSnapshotProgress(int member, long snapshotIndex, long position) {
+        roles.leader.reconfiguration().onSnapshotProgress(member, snapshotIndex, position);
+    }
+
     /** A whole {@code Readmission} or {@code ReadmissionReply}, from whatever life of whatever other node. */
     public void onReadmission(ReceivedFrame received, DirectBuffer frame) {
         int from = received.sender();

@@ -26,7 +26,9 @@ final class Readmission {
     /** Of the configuration; 0 before it is appended. */
     private long index;
 
-    private long sinceNs;
+    /** Null until one begins. */
+    private @Nullable CatchUpDeadline deadline;
+
     private long heardAtNs;
     private long askAtNs;
     private @Nullable ChangeState end;
@@ -51,10 +53,16 @@ final class Readmission {
         quorumCheck.reset();
         member = id;
         attempt++;
-        sinceNs = state.nowNs();
-        heardAtNs = sinceNs;
-        askAtNs = sinceNs;
+        deadline = new CatchUpDeadline(state.config.changes().learnerTimeoutNs(), state.nowNs());
+        heardAtNs = state.nowNs();
+        askAtNs = state.nowNs();
         return null;
+    }
+
+    void onSnapshotProgress(int fetcher, long snapshotIndex, long position) {
+        if (fetcher == member && deadline != null) {
+            deadline.onSnapshotProgress(snapshotIndex, position, state.nowNs());
+        }
     }
 
     /** Another change begins: nobody asks any more what became of this one. */
@@ -124,7 +132,7 @@ final class Readmission {
         RaftConfig.Changes limits = state.config.changes();
         long patienceNs = Math.max(
                 life == 0 ? limits.learnerStartNs() : limits.learnerSilenceNs(), 2 * state.config.electionTimeoutNs());
-        if (nowNs - heardAtNs > patienceNs || nowNs - sinceNs > limits.learnerTimeoutNs()) {
+        if (nowNs - heardAtNs > patienceNs || (deadline != null && deadline.hasPassed(nowNs))) {
             giveUp(ClusterRefusal.SILENT_MEMBER);
         } else if (index == 0 && !isMajorityWithout(member)) {
             giveUp(ClusterRefusal.NO_MAJORITY);

@@ -108,6 +108,11 @@ final class Reconfiguration {
         return readmission;
     }
 
+    void onSnapshotProgress(int member, long snapshotIndex, long position) {
+        learners.onSnapshotProgress(member, snapshotIndex, position);
+        readmission.onSnapshotProgress(member, snapshotIndex, position);
+    }
+
     boolean isUnderWay() {
         return wanted != null || state.configurations.membership().isJoint() || isEnding();
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One repair, from the damage to its end. It rebuilds a log up to its floor, and fills the holes of a running journal. Both ask all
- * members what they have, and fetch one run of entries at a time from any that has it.
+ * members what they have, and fetch one run of entries at a time from any that has it. That member sends the next runs {@linkplain ReadAhead ahead}.
  */
 final class Repair {
     private static final System.Logger LOG = new CarrierSafeLogger(Repair.class.getName());
@@ -51,6 +51,9 @@ final class Repair {
     private final EntryFrame entry = new EntryFrame();
     private final Checksum checksum = new Checksum();
     private @Nullable Fetch fetch;
+    /** Null unless a member is sending entries. */
+    private @Nullable ReadAhead ahead;
+
     private @Nullable Shortage shortage;
     private boolean isDue = true;
     /** Whether a fetch has failed since the last progress, so that starting another one promises nothing. */
@@ -99,6 +102,9 @@ final class Repair {
         if (nowNs - roundAtNs >= setup.config().heartbeatIntervalNs()) {
             startRound();
         }
+        if (ahead != null) {
+            ahead.renew(nowNs);
+        }
         if (!isDue || fetch != null) {
             return;
         }
@@ -106,8 +112,27 @@ final class Repair {
         if (raft.writtenIndex() == raft.lastIndex() || !log.mayRestore()) {
             isDue = false;
             step();
+            useReplyAhead();
         } else if (raft.diskSpace().isFull() && hasPassed(STALLED, progressAtNs)) {
             report(List.of(), List.of(), Set.of());
+        }
+    }
+
+    private void useReplyAhead() {
+        Fetch open = fetch;
+        ReadAhead source = ahead;
+        if (open == null) {
+            close();
+        } else if (source != null && source.member() == open.member() && source.take() instanceof Reply reply) {
+            onReply(open.member(), reply);
+        }
+    }
+
+    /** Gives up the replies that came ahead, and their memory. */
+    void close() {
+        if (ahead != null) {
+            ahead.close();
+            ahead = null;
         }
     }
 
@@ -119,6 +144,7 @@ final class Repair {
         if (open != null && open.member() != 0 && hasPassed(1, open.sentAtNs())) {
             known.forget(open.member());
             fetch = null;
+            close();
         }
     }
 
@@ -276,15 +302,27 @@ final class Repair {
         if (isLocal) {
             journal.read(wanted, setup.maxBytes(), frames -> onFetched(begun, frames));
         } else {
-            messages.ask(member, wanted, setup.maxBytes());
+            messages.ask(member, wanted, aheadFrom(member).advanceTo(wanted.first(), wanted.term(), nowNs));
         }
         return true;
+    }
+
+    private ReadAhead aheadFrom(int member) {
+        if (ahead == null || ahead.member() != member) {
+            close();
+            ahead = new ReadAhead(setup.windows(), member, setup.maxBytes(), nowNs);
+        }
+        return ahead;
     }
 
     void onReply(int member, Reply reply) {
         LogEnd leaderEnd = reply.leaderEnd();
         if (leaderEnd != null && log.onLeaderEnd(leaderEnd)) {
             journal.lowerFloor(leaderEnd);
+        }
+        // Its inventory begins at its own index, and would hide the entries before.
+        if (ahead != null && ahead.offer(member, reply)) {
+            return;
         }
         known.put(member, reply.term(), reply.inventory());
         isDue = true;
@@ -295,6 +333,9 @@ final class Repair {
                 && open.wanted().term() == reply.term()
                 && (reply.frames().capacity() > 0 || !reply.inventory().has(reply.index()));
         if (open != null && isAnswer) {
+            if (ahead != null) {
+                ahead.onAnswered(reply.frames().capacity(), nowNs);
+            }
             onFetched(open, reply.frames());
         }
     }

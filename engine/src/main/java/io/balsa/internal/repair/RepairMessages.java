@@ -14,17 +14,23 @@ import io.balsa.spi.JournalRepair.Range;
 import io.balsa.spi.JournalRepair.TermStart;
 import io.balsa.spi.LogEnd;
 import io.balsa.spi.Plausible;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Asks other members for entries, and answers them. Any member answers, whatever its role, and also while it is damaged itself. */
+/**
+ * Asks other members for entries, and answers them. Any member answers, whatever its role, and also while it is damaged itself.
+ *
+ * <p>A request for more bytes than one reply carries gets consecutive replies. A request for the first index of one of those acknowledges the ones
+ * before it, and moves the window. Any other request starts over. Releases up to 0.6.0 send one reply for each request.
+ */
 final class RepairMessages {
     /** Ranges in one reply. The last one stands for all that follow. */
     private static final int MOST_RANGES = 32;
@@ -40,8 +46,8 @@ final class RepairMessages {
     private final Links links;
     private final JournalRepair journal;
     private final LongSupplier snapshotIndex;
-    /** Members for which a read is under way. */
-    private final Set<Integer> reading = new TreeSet<>();
+    /** By member. */
+    private final Map<Integer, Stream> streams = new TreeMap<>();
 
     /**
      * An answer. Its frames are valid as long as the message is, and not verified.
@@ -56,6 +62,47 @@ final class RepairMessages {
             DirectBuffer frames) {}
 
     private record Request(int member, long incarnation, long index, long term) {}
+
+    private record Sent(long index, int bytes) {}
+
+    /** The replies to one member. */
+    private static final class Stream {
+        private final ArrayDeque<Sent> unacknowledged = new ArrayDeque<>();
+        private Request request;
+        private long unacknowledgedBytes;
+        private long nextIndex;
+        private long lastIndex;
+        private int windowBytes;
+        private int pieceBytes;
+        private boolean isReading;
+
+        private Stream(Request request) {
+            this.request = request;
+            this.nextIndex = request.index();
+        }
+
+        private void moveTo(Request next) {
+            boolean continues = next.incarnation() == request.incarnation()
+                    && next.term() == request.term()
+                    && next.index() > request.index();
+            while (!unacknowledged.isEmpty() && unacknowledged.getFirst().index() < next.index()) {
+                unacknowledgedBytes -= unacknowledged.removeFirst().bytes();
+            }
+            if (!continues
+                    || unacknowledged.isEmpty()
+                    || unacknowledged.getFirst().index() != next.index()) {
+                unacknowledged.clear();
+                unacknowledgedBytes = 0;
+                nextIndex = next.index();
+            }
+            request = next;
+        }
+
+        private boolean hasRoom() {
+            return nextIndex <= lastIndex
+                    && (unacknowledged.isEmpty() || unacknowledgedBytes + pieceBytes <= windowBytes);
+        }
+    }
 
     RepairMessages(Raft raft, Links links, JournalRepair journal, LongSupplier snapshotIndex) {
         this.raft = raft;
@@ -88,15 +135,50 @@ final class RepairMessages {
         int maxBytes = Math.min(message.maxBytes(), Math.min(mostBytes, room));
         if (maxBytes <= 0 || message.lastIndex() < request.index() || !journal.has(request.index(), request.term())) {
             reply(request, NOTHING);
-        } else if (reading.add(member)) {
-            journal.read(new Range(request.index(), message.lastIndex(), request.term()), maxBytes, frames -> {
-                reading.remove(member);
-                reply(request, frames);
-            });
+            return;
+        }
+        Stream stream = streams.computeIfAbsent(member, _ -> new Stream(request));
+        stream.moveTo(request);
+        stream.lastIndex = message.lastIndex();
+        stream.windowBytes = message.maxBytes();
+        stream.pieceBytes = maxBytes;
+        read(stream);
+    }
+
+    private void read(Stream stream) {
+        Request asked = stream.request;
+        if (stream.isReading || !stream.hasRoom()) {
+            return;
+        }
+        Request part = new Request(asked.member(), asked.incarnation(), stream.nextIndex, asked.term());
+        if (part.equals(asked) || journal.has(part.index(), part.term())) {
+            stream.isReading = true;
+            Range range = new Range(part.index(), stream.lastIndex, part.term());
+            journal.read(range, stream.pieceBytes, frames -> onRead(stream, part, frames));
         }
     }
 
-    private void reply(Request request, DirectBuffer frames) {
+    /** After a failed read or a full link, the member's next request makes the stream go on. */
+    private void onRead(Stream stream, Request part, DirectBuffer frames) {
+        stream.isReading = false;
+        Request asked = stream.request;
+        if (part.incarnation() != asked.incarnation()
+                || part.term() != asked.term()
+                || part.index() != stream.nextIndex) {
+            read(stream);
+        } else if (frames.capacity() == 0) {
+            if (part.equals(asked)) {
+                reply(part, frames);
+            }
+        } else if (reply(part, frames)) {
+            stream.unacknowledged.add(new Sent(part.index(), frames.capacity()));
+            stream.unacknowledgedBytes += frames.capacity();
+            stream.nextIndex = Range.of(frames, 0, frames.capacity()).last() + 1;
+            read(stream);
+        }
+    }
+
+    private boolean reply(Request request, DirectBuffer frames) {
         Link link = links.to(request.member());
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
         TermStart start = journal.startOf(request.term());
@@ -117,9 +199,7 @@ final class RepairMessages {
                 .lastIndex(raft.lastIndex())
                 .putHeld(held, 0, held.length)
                 .putFrames(frames, 0, frames.capacity());
-        if (reply.limit() <= link.maxFrameLength()) {
-            link.send(frame, 0, reply.limit());
-        }
+        return reply.limit() <= link.maxFrameLength() && link.send(frame, 0, reply.limit());
     }
 
     private static byte[] encode(List<Range> ranges, int most) {

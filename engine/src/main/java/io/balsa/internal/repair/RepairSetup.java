@@ -3,6 +3,7 @@ package io.balsa.internal.repair;
 import io.balsa.config.RaftConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.peer.Links;
+import io.balsa.internal.peer.TransferWindows;
 import io.balsa.node.LoopCounters;
 import io.balsa.spi.Journal;
 import java.util.function.IntUnaryOperator;
@@ -22,6 +23,7 @@ public record RepairSetup(
         Raft raft,
         Journal journal,
         Links links,
+        TransferWindows windows,
         RaftConfig config,
         LoopCounters counters,
         IntUnaryOperator versions,

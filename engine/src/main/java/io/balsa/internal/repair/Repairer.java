@@ -29,6 +29,9 @@ public final class Repairer implements LoopPart {
             return;
         }
         if (journal.found() == journal.repaired()) {
+            if (repair != null) {
+                repair.close();
+            }
             repair = null;
         } else if (repair == null) {
             repair = new Repair(setup, journal, messages, nowNs);

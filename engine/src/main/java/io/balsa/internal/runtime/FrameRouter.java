@@ -106,7 +106,7 @@ final class FrameRouter implements FrameReceiver {
         this.snapshots = parts.snapshots;
         this.feed = parts.feed;
         this.divergence = parts.applier.divergence;
-        this.longFrames = new LongFrames(raft);
+        this.longFrames = new LongFrames(raft, snapshots);
         this.removed = new RemovedMembers(raft);
         this.authorizer = parts.context.authorizer();
         this.repairer = parts.repairer;

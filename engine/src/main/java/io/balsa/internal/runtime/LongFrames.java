@@ -7,6 +7,7 @@ import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.wire.ReceivedFrame;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A link delivers in order, so on a slow one heartbeats and their replies wait behind long frames. This decides which long frames, whole or still
@@ -17,16 +18,18 @@ public final class LongFrames {
     public static final int MIN_LENGTH = 1024;
     /**
      * A chunk does not say whether its sender still leads. A leader's next heartbeat is at most a piece of a snapshot away, or two where one was
-     * asked for twice. More chunks than that do not count, so a former leader cannot delay an election for a whole transfer.
+     * asked for twice, and the window beyond that. More chunks than that do not count, so a former leader cannot delay an election for a whole transfer.
      */
     static final int MAX_CHUNK_BYTES = 512 * 1024;
 
     private final AppendEntriesDecoder append = new AppendEntriesDecoder();
     private final RepliesDecoder replies = new RepliesDecoder();
     private final Raft raft;
+    private final @Nullable NodeSnapshots snapshots;
     private long chunkBytes;
 
-    LongFrames(Raft raft) {
+    LongFrames(Raft raft, @Nullable NodeSnapshots snapshots) {
+        this.snapshots = snapshots;
         this.raft = raft;
     }
 
@@ -60,7 +63,8 @@ public final class LongFrames {
                 append.wrap(frame, body, block, received.version()).term() == raft.term();
             case RepliesDecoder.TEMPLATE_ID ->
                 replies.wrap(frame, body, block, received.version()).leaderId() == received.sender();
-            case SnapshotChunkDecoder.TEMPLATE_ID -> chunkBytes < MAX_CHUNK_BYTES;
+            case SnapshotChunkDecoder.TEMPLATE_ID ->
+                chunkBytes < MAX_CHUNK_BYTES + (snapshots == null ? 0 : snapshots.mostBytesAhead());
             default -> false;
         };
     }

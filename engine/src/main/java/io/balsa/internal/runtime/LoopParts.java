@@ -15,6 +15,7 @@ import io.balsa.internal.peer.CatchUp;
 import io.balsa.internal.peer.FailureDetector;
 import io.balsa.internal.peer.Introductions;
 import io.balsa.internal.peer.Links;
+import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.repair.RepairSetup;
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Answers;
@@ -118,7 +119,7 @@ final class LoopParts {
         snapshots = addSnapshots(setup, names);
         connectCore(events);
         feed = addFeed();
-        repairer = addRepairer(loop);
+        repairer = addRepairer(loop, setup.transferWindows());
         router = new FrameRouter(this, new StatusAnswers(loop, context, events.refusals(), setup.snapshots));
     }
 
@@ -203,7 +204,14 @@ final class LoopParts {
             return null;
         }
         return add(new NodeSnapshots(
-                context, setup.snapshots, service, applier, names, admission.versions(), setup.sharesDisk));
+                context,
+                setup.snapshots,
+                service,
+                applier,
+                names,
+                admission.versions(),
+                setup.transferWindows(),
+                setup.sharesDisk));
     }
 
     private Feed addFeed() {
@@ -218,7 +226,7 @@ final class LoopParts {
                 () -> applier.divergence.state() == NodeStatus.Divergence.State.DISPUTED));
     }
 
-    private @Nullable Repairer addRepairer(NodeLoop loop) {
+    private @Nullable Repairer addRepairer(NodeLoop loop, TransferWindows windows) {
         JournalRepair port = journal.repair();
         if (port == null) {
             return null;
@@ -231,6 +239,7 @@ final class LoopParts {
                 raft,
                 journal,
                 context.links(),
+                windows,
                 context.raftConfig(),
                 counters,
                 member -> admission.versions().of(member, raft),

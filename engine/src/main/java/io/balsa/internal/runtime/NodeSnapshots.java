@@ -14,6 +14,7 @@ import io.balsa.internal.feed.CursorRetention;
 import io.balsa.internal.feed.FeedSnapshots;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.MembershipCodec;
+import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.snapshot.DivergedSnapshots;
@@ -49,10 +50,7 @@ import org.jspecify.annotations.Nullable;
 /** Snapshots in the turn of a node: when one is taken, what of the log may go, and who needs one or gives one. Loop thread. */
 final class NodeSnapshots
         implements SnapshotFetch.Target, SnapshotTaker.Owner, SnapshotOffers.Permission, Snapshots, LoopPart {
-    /** Election timeouts after which a member that sends a snapshot and falls silent is given up for another. */
-    private static final int PATIENCE = 20;
-
-    /** The same for a member that fetches one, and has the whole log. While it works on a piece, it reports once in each election timeout. */
+    /** Election timeouts after which a member that fetches a snapshot, has the whole log and falls silent is given up. While it works on a piece, it reports once in each election timeout. */
     private static final int FETCHER_PATIENCE = 4;
     /** A leader waits for so much more log than is due. */
     private static final int LEADER_PERCENT = 130;
@@ -105,6 +103,7 @@ final class NodeSnapshots
             Applier applier,
             LongSupplier ids,
             MemberVersions versions,
+            TransferWindows windows,
             boolean sharesDisk) {
         this.sharesDisk = sharesDisk;
         this.context = context;
@@ -128,8 +127,7 @@ final class NodeSnapshots
         backfills = new Backfills(context, applier, cursors, versions);
         disk = new DiskReport(context, store, sharesDisk);
         readers = new FeedSnapshots(store, tasks, usable::onFailure);
-        long patienceNs = PATIENCE * electionNs;
-        fetch = new SnapshotFetch(store, service, tasks, context.links(), usable, this, heartbeatNs, patienceNs);
+        fetch = new SnapshotFetch(store, service, tasks, context.links(), windows, usable, this, context.raftConfig());
         applier.divergence.repairWith(this);
         if (service.isDiscarded()) {
             onStateLost();
@@ -566,6 +564,10 @@ final class NodeSnapshots
         } else if (!service.isFenced()) {
             source.onRequest(member, request, context.clock().nowNs());
         }
+    }
+
+    int mostBytesAhead() {
+        return fetch.mostBytesAhead();
     }
 
     void onChunk(int member, SnapshotChunkDecoder chunk) {

@@ -8,6 +8,7 @@ import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
@@ -48,6 +49,8 @@ public final class ReplicaAssembly {
     private @Nullable DivergenceConfig divergence;
     private @Nullable HashBudget hashBudget;
     private @Nullable Latencies sharedLatencies;
+    private @Nullable TransferWindows windows;
+    private long transferWindowBytes = SnapshotConfig.DEFAULT_TRANSFER_WINDOW_BYTES;
     private ClientMemory.@Nullable Budget clientBudget;
 
     /** @param initialMembers in force while the journal holds no configuration */
@@ -100,6 +103,17 @@ public final class ReplicaAssembly {
         return this;
     }
 
+    /** Shares the memory for incoming snapshots and repairs with the other replicas on its thread. */
+    public ReplicaAssembly transferWindows(TransferWindows shared) {
+        windows = shared;
+        return this;
+    }
+
+    TransferWindows transferWindows() {
+        windows = windows == null ? new TransferWindows(transferWindowBytes) : windows;
+        return windows;
+    }
+
     ClientMemory clientMemory() {
         return new ClientMemory(clientBudget == null ? new ClientMemory.Budget(limits) : clientBudget);
     }
@@ -123,6 +137,7 @@ public final class ReplicaAssembly {
      * @throws IllegalStateException if an undamaged snapshot cannot be read
      */
     public ReplicaAssembly restoreFrom(@Nullable SnapshotStore store, SnapshotConfig config, Executor background) {
+        transferWindowBytes = config.transferWindowBytes();
         if (store != null) {
             SnapshotHead head =
                     SnapshotRestore.newest(store, journal.recovered().firstIndex(), service);

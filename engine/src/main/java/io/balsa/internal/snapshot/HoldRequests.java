@@ -70,6 +70,8 @@ public final class HoldRequests {
         if (nowNs - checkedAtNs >= intervalNs) {
             if (fetch.takeProgress() || commitIndex != checkedCommitIndex) {
                 ask(Math.max(commitIndex, fetch.installedIndex()));
+            } else {
+                fetch.onStalled(nowNs);
             }
             checkedAtNs = nowNs;
             checkedCommitIndex = commitIndex;

@@ -3,10 +3,12 @@ package io.balsa.internal.snapshot;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestEncoder;
+import io.balsa.config.RaftConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
+import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.StoredSchemas.IncompatibleException;
@@ -17,30 +19,31 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Objects;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a snapshot that a leader offered, from the member that has it: piece after piece, each on the disk before the next is asked for, so
- * that any interruption costs one piece. The state machine serves its old state until the new one is whole, unless both do not fit: then
+ * Fetches a snapshot that a leader offered, from the member that has it. {@link IncomingPieces} keeps a window in flight, and whole
+ * pieces go to the disk in order, so an interruption costs at most that window. The state machine serves its old state until the new one is whole, unless both do not fit: then
  * it discards the old one once the snapshot is durable and verified, and serves nothing until it has read it. Loop thread.
  */
 public final class SnapshotFetch {
     private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.SnapshotFetch");
 
-    /** The wait for a chunk grows to so many times its first length. */
-    private static final int MAX_WAIT_FACTOR = 16;
+    /** Election timeouts after which a member that sends a snapshot and falls silent is given up for another. */
+    private static final int PATIENCE = 20;
 
     /** Offers count as stale for this fraction of the time for which a silent sender is awaited. */
     private static final int STALE_OFFER_SHARE = 10;
 
-    private static final byte[] NO_PIECE = new byte[0];
     private static final String LOG_WAS_FASTER = "the log was faster";
 
     private enum State {
         /** Nothing is fetched. */
         IDLE,
-        /** A piece is on its way. */
+        /** Pieces are on their way, or are being written. */
         ASKING,
         /** The disk, or the state machine, has to do something first. */
         BUSY,
@@ -57,24 +60,22 @@ public final class SnapshotFetch {
     private final Service service;
     private final BackgroundTasks tasks;
     private final Links links;
+    private final TransferWindows windows;
     private final UsableSnapshots usable;
     private final Target target;
     private final long retryNs;
     private final long patienceNs;
     private State state = State.IDLE;
     private @Nullable Fetched fetched;
-    /** Empty while nothing is fetched. */
-    private byte[] piece = NO_PIECE;
+    /** Null unless the state is {@code ASKING}. */
+    private @Nullable IncomingPieces pieces;
 
-    private int filled;
-    private boolean hasAsked;
-    private boolean hasAskedAgain;
-    /** Of the last request, or of the last chunk since. */
-    private long askedAtNs;
-    /** Follows how long chunks take: a request that is repeated too early has the rest of the piece sent twice, over a link that is slow already. */
-    private long waitNs;
+    /** The file is being opened or written, so the transfer cannot be given up. */
+    private boolean awaitsDisk;
+    /** Whether that wait has counted as progress. It does only once, because the disk may hang. */
+    private boolean isWaitCounted;
 
-    private long longestWaitNs;
+    private long awaitsDiskSinceNs;
     private long heardAtNs;
     private long turnedAtNs;
     private long failedAtNs;
@@ -131,27 +132,26 @@ public final class SnapshotFetch {
     }
 
     /**
-     * @param retryNs    after which a piece that did not come is asked for again, at the earliest
-     * @param patienceNs after which a member that does not answer is given up for another offer
+     * @param config after its heartbeat interval, bytes that did not come are asked for again, at the earliest
      */
     public SnapshotFetch(
             SnapshotStore store,
             Service service,
             BackgroundTasks tasks,
             Links links,
+            TransferWindows windows,
             UsableSnapshots usable,
             Target target,
-            long retryNs,
-            long patienceNs) {
+            RaftConfig config) {
         this.store = store;
         this.service = service;
         this.tasks = tasks;
         this.links = links;
         this.usable = usable;
         this.target = target;
-        this.retryNs = retryNs;
-        this.waitNs = retryNs;
-        this.patienceNs = patienceNs;
+        this.windows = windows;
+        this.retryNs = config.heartbeatIntervalNs();
+        this.patienceNs = PATIENCE * config.electionTimeoutNs();
     }
 
     /** A member, usually the leader, has a snapshot, and this node needs one. Returns whether the offer is taken. */
@@ -159,7 +159,7 @@ public final class SnapshotFetch {
         long index = offer.index();
         Fetched present = fetched;
         boolean isUseful = index > target.appliedIndex();
-        boolean isFree = state == State.IDLE || state == State.ASKING && nowNs - heardAtNs >= patienceNs;
+        boolean isFree = state == State.IDLE || awaitsChunks() && nowNs - heardAtNs >= patienceNs;
         boolean isPaused = pauseNs > 0 && nowNs - failedAtNs < pauseNs;
         if (!isUseful || !isFree || isPaused) {
             return false;
@@ -167,6 +167,9 @@ public final class SnapshotFetch {
         if (present != null && present.head().id() == offer.snapshotId()) {
             // Whoever fetched the same snapshot has the same bytes.
             fetched = new Fetched(present.head(), present.length(), leader, present.file());
+            if (pieces != null && leader != present.source()) {
+                pieces.continueWith(windows.open(leader, nowNs));
+            }
             return true;
         }
         abandon("its sender is silent");
@@ -186,16 +189,28 @@ public final class SnapshotFetch {
         return true;
     }
 
+    private boolean awaitsChunks() {
+        return state == State.ASKING && !awaitsDisk;
+    }
+
+    private void awaitDisk() {
+        awaitsDisk = true;
+        isWaitCounted = false;
+        awaitsDiskSinceNs = target.nowNs();
+    }
+
     private void begin(SnapshotHead head, long length, int source) {
         furthest = begun != null && begun.isSame(head) ? furthest : 0;
         begun = head;
         beganAtNs = heardAtNs;
         log("begins to fetch", head, " from node " + source + ": " + length + " bytes");
+        awaitDisk();
         tasks.submit(
                 () -> new Fetched(head, length, source, store.receive(head, length)),
                 opened -> {
                     fetched = opened;
-                    piece = new byte[SnapshotSource.PIECE_BYTES];
+                    pieces = new IncomingPieces(
+                            opened.file().position(), length, windows.open(source, target.nowNs()), this::ask, retryNs);
                     goOn(opened);
                 },
                 this::failed);
@@ -220,6 +235,11 @@ public final class SnapshotFetch {
         return isIdle() ? null : begun;
     }
 
+    /** The most that the present transfer has had in flight beyond one piece. */
+    public int mostBytesAhead() {
+        return pieces == null ? 0 : pieces.mostBytesAhead();
+    }
+
     /** Of the last snapshot that was installed; 0 for none. */
     long installedIndex() {
         return installedIndex;
@@ -230,16 +250,25 @@ public final class SnapshotFetch {
         return installedIndex > 0 && target.nowNs() - installedAtNs < patienceNs / STALE_OFFER_SHARE;
     }
 
-    /** Whether new bytes have arrived since the last call, or the disk or the state machine is at work on the snapshot. */
+    /** Whether new bytes have arrived or gone to the disk since the last call, or the snapshot is being verified or restored. */
     boolean takeProgress() {
-        boolean isProgress = hasAdvanced || state == State.BUSY || state == State.VERIFIED;
+        boolean isAtWork = awaitsDisk ? !isWaitCounted : state == State.BUSY || state == State.VERIFIED;
+        boolean isProgress = hasAdvanced || isAtWork;
         hasAdvanced = false;
+        isWaitCounted = true;
         return isProgress;
+    }
+
+    /** After an election timeout without progress. A host closes a silent transfer sooner than a slow disk may take for a write. */
+    void onStalled(long nowNs) {
+        if (pieces != null && awaitsDisk && nowNs - awaitsDiskSinceNs < LogHolds.IDLE_NS - LogHolds.IDLE_NS / 10) {
+            pieces.keepSourceOpen();
+        }
     }
 
     /** Gives up a transfer that waits for its next piece. A snapshot that is complete is still installed, because it is in the store. */
     public void cancel() {
-        if (state == State.ASKING) {
+        if (awaitsChunks()) {
             abandon("a dispute has been or is being resolved");
         }
     }
@@ -247,62 +276,60 @@ public final class SnapshotFetch {
     /** Bytes came from a member. */
     public void onChunk(int member, SnapshotChunkDecoder chunk, long nowNs) {
         Fetched present = fetched;
+        IncomingPieces incoming = pieces;
         if (present == null
-                || state != State.ASKING
+                || incoming == null
                 || member != present.source()
                 || chunk.snapshotId() != present.head().id()) {
             return;
         }
-        int length = chunk.bytesLength();
-        if (length == 0) {
-            failed(new IOException("node " + member + " does not have it any more"));
+        if (chunk.bytesLength() == 0) {
+            // During a write, the answer to a later request ends the transfer.
+            if (!awaitsDisk) {
+                failed(new IOException("node " + member + " does not have it any more"));
+            }
             return;
         }
         heardAtNs = nowNs;
-        // A duplicate counts too: what was asked for waits behind it.
-        longestWaitNs = Math.max(longestWaitNs, nowNs - askedAtNs);
-        askedAtNs = nowNs;
-        long expected = present.file().position() + filled;
-        if (chunk.position() != expected || length > piece.length - filled || expected + length > present.length()) {
+        long before = incoming.received();
+        incoming.onChunk(chunk, nowNs);
+        if (incoming.received() > Math.max(before, furthest)) {
+            hasAdvanced = true;
+            furthest = incoming.received();
+        }
+        write(present, incoming);
+    }
+
+    private void write(Fetched present, IncomingPieces incoming) {
+        if (awaitsDisk || !incoming.hasWholePieces()) {
             return;
         }
-        chunk.getBytes(piece, filled, length);
-        filled += length;
-        hasAdvanced |= expected + length > furthest;
-        furthest = Math.max(furthest, expected + length);
-        if (filled == wanted(present)) {
-            if (!hasAskedAgain) {
-                waitNs = Math.clamp(2 * longestWaitNs, retryNs, MAX_WAIT_FACTOR * retryNs);
-            }
-            keep(present);
-        }
-    }
-
-    private int wanted(Fetched present) {
-        return (int) Math.min(piece.length, present.length() - present.file().position());
-    }
-
-    private void keep(Fetched present) {
-        state = State.BUSY;
-        int count = filled;
-        byte[] bytes = piece;
+        awaitDisk();
+        List<byte[]> whole = incoming.takeWholePieces();
         tasks.submit(
                 () -> {
-                    present.file().write(bytes, 0, count);
+                    SnapshotStore.Receiving file = present.file();
+                    for (byte[] piece : whole) {
+                        file.write(piece, 0, (int) Math.min(piece.length, present.length() - file.position()));
+                    }
                     return present;
                 },
-                this::goOn,
+                written -> {
+                    incoming.onWritten(whole);
+                    goOn(written);
+                },
                 this::failed);
     }
 
-    /** The next piece, or the end. */
+    /** The next pieces, or the end. */
     private void goOn(Fetched present) {
-        filled = 0;
+        awaitsDisk = false;
         if (present.file().position() < present.length()) {
             state = State.ASKING;
-            hasAsked = false;
             return;
         }
+        state = State.BUSY;
+        closePieces();
         if (!service.isOutdated() && service.canRestoreBeside(present.length())) {
             restoreBeside(present);
         } else {
@@ -437,7 +464,7 @@ public final class SnapshotFetch {
     public void poll(long nowNs) {
         turnedAtNs = nowNs;
         Fetched present = fetched;
-        if (present != null && state == State.ASKING && present.head().index() <= target.appliedIndex()) {
+        if (present != null && awaitsChunks() && present.head().index() <= target.appliedIndex()) {
             abandon(LOG_WAS_FASTER);
         }
         if (unrestored != null && state == State.IDLE && target.appliedIndex() > appliedAtFailure) {
@@ -452,22 +479,29 @@ public final class SnapshotFetch {
                 && (service.isBetweenEntries() || service.isDiscarded())) {
             skipTo(present.head());
         }
-        if (present == null || state != State.ASKING || (hasAsked && nowNs - askedAtNs < waitNs)) {
-            return;
+        IncomingPieces incoming = pieces;
+        if (present != null && incoming != null) {
+            write(present, incoming);
+            incoming.poll(nowNs);
         }
+    }
+
+    private boolean ask(long position, int count) {
+        Fetched present = Objects.requireNonNull(fetched);
         Link link = links.to(present.source());
         link.envelope(frame, SnapshotRequestEncoder.TEMPLATE_ID, SnapshotRequestEncoder.BLOCK_LENGTH);
         request.wrap(frame, Envelope.LENGTH)
                 .snapshotId(present.head().id())
                 .index(present.head().index())
-                .position(present.file().position() + filled)
-                .count(wanted(present) - filled);
-        if (link.send(frame, 0, request.limit())) {
-            waitNs = hasAsked ? Math.min(2 * waitNs, MAX_WAIT_FACTOR * retryNs) : waitNs;
-            hasAskedAgain = hasAsked;
-            hasAsked = true;
-            longestWaitNs = 0;
-            askedAtNs = nowNs;
+                .position(position)
+                .count(count);
+        return link.send(frame, 0, request.limit());
+    }
+
+    private void closePieces() {
+        if (pieces != null) {
+            pieces.close();
+            pieces = null;
         }
     }
 
@@ -488,8 +522,8 @@ public final class SnapshotFetch {
     private void giveUp() {
         Fetched present = fetched;
         fetched = null;
-        filled = 0;
-        piece = NO_PIECE;
+        awaitsDisk = false;
+        closePieces();
         state = State.IDLE;
         if (present != null) {
             Warnings.closeOrWarn(LOG, tasks, present.file());

@@ -1,5 +1,7 @@
 package io.balsa.internal.snapshot;
 
+import static io.balsa.internal.snapshot.IncomingPieces.PIECE_BYTES;
+
 import io.balsa.codec.SnapshotChunkEncoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.core.Raft;
@@ -21,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the bytes of snapshots to members that ask for them: read elsewhere, a piece at a time, and at a bounded rate, so that this
- * node's clients do not notice. Loop thread.
+ * node's clients do not notice.
+ *
+ * <p>A request names the position up to which the member has everything, and the bytes that it has room for from there. Sending goes on where it
+ * is, unless the member asks for at most a piece, and has not completed one since its last request: then it has lost something. Loop thread.
  */
 public final class SnapshotSource {
     private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.SnapshotSource");
-
-    /** Most that one request is given, and that is held for a member. */
-    static final int PIECE_BYTES = 256 * 1024;
 
     private static final int CHUNK_HEADER =
             Envelope.LENGTH + SnapshotChunkEncoder.BLOCK_LENGTH + SnapshotChunkEncoder.bytesHeaderLength();
@@ -63,13 +65,26 @@ public final class SnapshotSource {
         /** Stays when newer ones take its place in the store, for as long as the member asks for it. */
         private @Nullable SnapshotHead head;
 
+        private long fileId;
+        /** Of the snapshot that is being sent. */
         private long id;
+        /** Of that snapshot; {@link Long#MAX_VALUE} until a read has shown it. */
+        private long totalLength = Long.MAX_VALUE;
+
+        // The part of it that the buffer holds.
         private long position;
         private int length;
-        private int sent;
+
+        // The position in the last request, that of the next byte to send, and the end of the member's window.
+        private long askedFrom;
+        private long next;
+        private long end;
+
         private boolean isReading;
-        /** Nothing follows what was read. */
-        private boolean isLast;
+        /** The snapshot is gone or cannot be read. */
+        private boolean isGone;
+
+        private boolean isGoneReported;
 
         /** When the member last got on. One that only asks again must not keep the log for ever. */
         private long gotOnAtNs;
@@ -97,6 +112,38 @@ public final class SnapshotSource {
                 buffers = new Buffers();
             }
             return buffers;
+        }
+
+        private boolean hasMoreToSend() {
+            return isGone ? !isGoneReported : next < end;
+        }
+
+        /** The bytes of the window that the buffer holds, from {@link #next} on. */
+        private int readyBytes() {
+            return isReading || isGone || next < position
+                    ? 0
+                    : Math.clamp(Math.min(end, position + length) - next, 0, length);
+        }
+
+        private void moveWindow(SnapshotRequestDecoder request) {
+            long from = request.position();
+            boolean isSame = request.snapshotId() == id && !isGone;
+            if (isSame && request.count() > PIECE_BYTES && from < askedFrom) {
+                // A later request has overtaken it.
+                return;
+            }
+            if (isSame && (request.count() > PIECE_BYTES || from - askedFrom >= PIECE_BYTES)) {
+                next = Math.max(next, from);
+            } else {
+                next = from;
+                length = 0;
+                totalLength = isSame ? totalLength : Long.MAX_VALUE;
+            }
+            id = request.snapshotId();
+            askedFrom = from;
+            end = from + request.count();
+            isGone = head == null || from < 0 || end <= from;
+            isGoneReported = false;
         }
 
         /** Unless the member has begun another one. */
@@ -158,7 +205,7 @@ public final class SnapshotSource {
         return null;
     }
 
-    /** A member asks for bytes. What it asked for before is of no use to it any more. */
+    /** A member asks for bytes. */
     public void onRequest(int member, SnapshotRequestDecoder request, long nowNs) {
         Piece piece = pieceOf(member);
         if (piece == null) {
@@ -166,13 +213,17 @@ public final class SnapshotSource {
             pieces.add(piece);
         }
         boolean isProgress = piece.asked(request, nowNs);
-        if (!piece.isReading) {
+        if (!piece.isReading || request.snapshotId() == piece.id) {
             checkIfRefused(piece, request);
-            read(member, piece, request.snapshotId(), request.position(), Math.min(request.count(), PIECE_BYTES));
+            SnapshotHead begun = piece.head;
+            piece.head = begun != null && begun.id() == request.snapshotId() ? begun : find(request.snapshotId());
+            piece.moveWindow(request);
+            readIfDue(piece);
         }
         SnapshotHead head = piece.head;
         if (head != null && head.id() == request.snapshotId() && (isProgress || piece.announced != head)) {
             holds.renew(member, head.index(), true, nowNs);
+            raft.members().onSnapshotProgress(member, head.index(), request.position());
             announce(piece, head, nowNs);
         }
     }
@@ -221,7 +272,6 @@ public final class SnapshotSource {
     private void checkIfRefused(Piece piece, SnapshotRequestDecoder request) {
         SnapshotHead head = piece.head;
         if (hadAll(piece) && head != null && request.snapshotId() == piece.id && request.position() == 0) {
-            piece.isLast = false;
             piece.isRefused = true;
             tasks.submit(
                     () -> check(head),
@@ -258,36 +308,45 @@ public final class SnapshotSource {
     }
 
     private static boolean hadAll(Piece piece) {
-        return piece.isLast && piece.sent == piece.length;
+        return !piece.isReading && piece.next >= piece.totalLength;
     }
 
-    private void read(int member, Piece piece, long id, long position, int count) {
-        SnapshotHead begun = piece.head;
-        SnapshotHead head = begun != null && begun.id() == id ? begun : find(id);
-        piece.head = head;
-        if (head == null || position < 0 || count <= 0) {
-            answer(piece, id, position, 0);
+    /** Reads a whole piece even if the window ends before that, because the window moves on. */
+    private void readIfDue(Piece piece) {
+        SnapshotHead head = piece.head;
+        if (piece.isReading || piece.isGone || piece.next >= piece.end || piece.readyBytes() > 0) {
             return;
         }
+        if (head == null) {
+            piece.isGone = true;
+            return;
+        }
+        long position = piece.next;
+        int asked = (int) Math.min(PIECE_BYTES, piece.end - position);
         piece.buffers();
         piece.isReading = true;
-        raft.onSnapshotRead(member, true);
-        tasks.submit(
-                () -> readHere(piece, head, position, count),
-                length -> {
-                    raft.onSnapshotRead(member, false);
-                    answer(piece, id, position, length);
-                },
-                e -> {
-                    raft.onSnapshotRead(member, false);
-                    failed(piece, head, e);
-                    answer(piece, id, position, 0);
-                });
+        raft.onSnapshotRead(piece.member, true);
+        tasks.submit(() -> readHere(piece, head, position, asked), length -> onRead(piece, position, length), e -> {
+            failed(piece, head, e);
+            onRead(piece, position, 0);
+        });
+    }
+
+    private void onRead(Piece piece, long position, int length) {
+        raft.onSnapshotRead(piece.member, false);
+        piece.isReading = false;
+        piece.position = position;
+        piece.length = length;
+        piece.isGone |= length == 0;
+        SnapshotStore.Sending file = piece.file;
+        if (file != null && length > 0) {
+            piece.totalLength = file.length();
+        }
     }
 
     private int readHere(Piece piece, SnapshotHead head, long position, int count) throws IOException {
         try {
-            int length = readFile(piece, head, position, count);
+            int length = readFile(piece, head, position);
             if (length < count) {
                 // A member asks for no more than was offered, so the file may have been cut since.
                 SnapshotRestore.verify(store, head);
@@ -299,27 +358,18 @@ public final class SnapshotSource {
         }
     }
 
-    private int readFile(Piece piece, SnapshotHead head, long position, int count) throws IOException {
+    private int readFile(Piece piece, SnapshotHead head, long position) throws IOException {
         SnapshotStore.Sending file = piece.file;
-        if (file == null || piece.id != head.id()) {
+        if (file == null || piece.fileId != head.id()) {
             if (file != null) {
                 piece.file = null;
                 file.close();
             }
             file = store.send(head);
             piece.file = file;
+            piece.fileId = head.id();
         }
-        int length = file.read(position, piece.buffers().bytes, 0, count);
-        piece.isLast = position + length == file.length();
-        return length;
-    }
-
-    private static void answer(Piece piece, long id, long position, int length) {
-        piece.isReading = false;
-        piece.id = id;
-        piece.position = position;
-        piece.length = length;
-        piece.sent = length == 0 ? -1 : 0;
+        return file.read(position, piece.buffers().bytes, 0, PIECE_BYTES);
     }
 
     private @Nullable SnapshotHead find(long id) {
@@ -347,7 +397,10 @@ public final class SnapshotSource {
             logIfSent(piece, nowNs);
             if (isOver(piece, nowNs)) {
                 pieces.remove(i);
-            } else if (allowance < allowed) {
+                continue;
+            }
+            readIfDue(piece);
+            if (allowance < allowed) {
                 piece.sentAtNs = nowNs;
                 pieces.add(pieces.remove(i));
             } else {
@@ -358,7 +411,7 @@ public final class SnapshotSource {
 
     private void logIfSent(Piece piece, long nowNs) {
         SnapshotHead head = piece.head;
-        if (head != null && !piece.isEndLogged && !piece.isReading && hadAll(piece)) {
+        if (head != null && !piece.isEndLogged && hadAll(piece)) {
             piece.isEndLogged = true;
             log(piece, head, "has sent", ", in " + (nowNs - piece.beganAtNs) / 1_000_000 + " ms");
         }
@@ -375,23 +428,24 @@ public final class SnapshotSource {
             return;
         }
         for (Piece piece : pieces) {
-            if (!piece.isReading && piece.sent == piece.length) {
+            if (!piece.isReading && !piece.hasMoreToSend()) {
                 piece.buffers = null;
+                piece.length = 0;
             }
         }
     }
 
     private void send(Piece piece, Link link) {
-        if (piece.sent < 0 && sendChunk(piece, link, 0, 0)) {
-            piece.sent = piece.length;
+        if (piece.isGone && !piece.isGoneReported && !piece.isReading) {
+            piece.isGoneReported = sendChunk(piece, link, 0, 0);
         }
         int most = Math.min(Envelope.USUAL_FRAME_LENGTH, link.maxFrameLength()) - CHUNK_HEADER;
-        while (!piece.isReading && piece.sent >= 0 && piece.sent < piece.length && allowance > 0) {
-            int count = Math.min(most, piece.length - piece.sent);
-            if (!sendChunk(piece, link, piece.sent, count)) {
+        while (piece.readyBytes() > 0 && allowance > 0) {
+            int count = Math.min(most, piece.readyBytes());
+            if (!sendChunk(piece, link, (int) (piece.next - piece.position), count)) {
                 return;
             }
-            piece.sent += count;
+            piece.next += count;
             allowance -= count;
         }
     }
@@ -402,7 +456,7 @@ public final class SnapshotSource {
         link.envelope(frame, SnapshotChunkEncoder.TEMPLATE_ID, SnapshotChunkEncoder.BLOCK_LENGTH);
         chunk.wrap(frame, Envelope.LENGTH)
                 .snapshotId(piece.id)
-                .position(piece.position + from)
+                .position(piece.next)
                 .putBytes(piece.buffers().bytes, from, count);
         return link.send(frame, 0, chunk.limit());
     }
@@ -412,7 +466,7 @@ public final class SnapshotSource {
      * log may still need one, for example if it is fenced. Only the open file keeps its snapshot once newer ones are taken.
      *
      * @param hasCaughtUp with the log
-     * @param silenceNs after which such a member counts as having given up an unfinished transfer
+     * @param silenceNs after which such a member counts as having finished or given up. The last chunks may be lost, so sending them ends nothing
      */
     public void endTransfers(IntPredicate hasCaughtUp, long nowNs, long silenceNs) {
         pieces.removeIf(
@@ -421,7 +475,7 @@ public final class SnapshotSource {
 
     private static boolean wantsNoMore(Piece piece, long nowNs, long silenceNs) {
         boolean isSilent = Math.min(nowNs - piece.sentAtNs, nowNs - piece.gotOnAtNs) >= silenceNs;
-        return piece.sent == piece.length && (piece.isLast || piece.length == 0 || isSilent);
+        return !piece.hasMoreToSend() && (piece.isGone || isSilent);
     }
 
     private boolean isOver(Piece piece, long nowNs) {

@@ -21,6 +21,7 @@ import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.membership.OfflineLog;
+import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.restore.KeptLog;
@@ -93,6 +94,7 @@ final class TurnedCluster {
     private final LimitsConfig limits;
     private final BufferPool pool;
     private final Latencies latencies = new Latencies();
+    private final TransferWindows windows = new TransferWindows(SnapshotConfig.DEFAULT_TRANSFER_WINDOW_BYTES);
     private final int size;
     private int lives;
     private int firstVersion;
@@ -136,7 +138,10 @@ final class TurnedCluster {
                 assembly.restoreFrom(store(id), snapshots, background);
             }
             if (pool.isElastic()) {
-                assembly.bufferPool(pool).sharedDisk().sharedLatencies(latencies);
+                assembly.bufferPool(pool)
+                        .sharedDisk()
+                        .sharedLatencies(latencies)
+                        .transferWindows(windows);
             }
             this.loop = assembly.listener(listeners.apply(id)).assemble();
             if (firstVersion > 0) {

@@ -232,6 +232,7 @@ public final class Replica extends RunQueue.Item {
                 .bufferPool(shard.pool)
                 .sharedDisk()
                 .clientBudget(shard.clientBudget)
+                .transferWindows(shard.transferWindows)
                 .sharedLatencies(shard.latencies)
                 .divergenceChecks(config.section(DivergenceConfig.class), shard.hashBudget)
                 .restoreFrom(store, config.snapshots(), shard.setup.background());

@@ -15,6 +15,7 @@ import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
@@ -65,6 +66,7 @@ public final class Shard implements Loop {
     final BufferPool pool;
     final ClientMemory.Budget clientBudget;
     final HashBudget hashBudget;
+    final TransferWindows transferWindows;
     final BackgroundTasks tasks;
     final RunQueue<Replica> queue;
     final HostLoad load;
@@ -132,6 +134,7 @@ public final class Shard implements Loop {
         groupConfig = ofGroups(setup.config().raft());
         pool = new BufferPool(hostConfig.maxIdleBufferBytes());
         clientBudget = new ClientMemory.Budget(setup.config().limits());
+        transferWindows = new TransferWindows(setup.config().snapshots().transferWindowBytes());
         hashBudget = new HashBudget(setup.config().section(DivergenceConfig.class));
         tasks = new BackgroundTasks(setup.background());
         long nowNs = nowNs();
