@@ -18,6 +18,7 @@ package io.balsa.config;
  * @param feedLeaderTimeoutNs how long a feed waits without a leader before it fails
  * @param maxFeedEventBytes bytes of timer firings and session events that are kept for feeds
  * @param maxClientBufferBytes heap for the buffers of all remote clients; 0 for a quarter of the heap
+ * @param feedWindowBytes bytes of pages that a remote reader of the feed is sent before it asks for them
  */
 public record LimitsConfig(
         int maxCommandLength,
@@ -34,7 +35,8 @@ public record LimitsConfig(
         Backlogs backlogs,
         long feedLeaderTimeoutNs,
         int maxFeedEventBytes,
-        long maxClientBufferBytes) {
+        long maxClientBufferBytes,
+        int feedWindowBytes) {
     /**
      * The limits of the node's internal queues.
      *
@@ -63,6 +65,7 @@ public record LimitsConfig(
     private static final int MIB = 1 << 20;
     private static final long DEFAULT_FEED_LEADER_TIMEOUT_NS = 60_000 * MS;
     private static final int DEFAULT_FEED_EVENT_BYTES = 16 * MIB;
+    private static final int DEFAULT_FEED_WINDOW_BYTES = 8 * MIB;
 
     /** The queue holds at least so many of the longest commands. */
     private static final int RING_MESSAGES = 8;
@@ -93,6 +96,7 @@ public record LimitsConfig(
                 .require(feedLeaderTimeoutNs > 0, "must be positive", "feed-leader-timeout")
                 .require(maxFeedEventBytes >= 0, "must not be negative", "max-feed-event-bytes")
                 .require(maxClientBufferBytes >= 0, "must not be negative", "max-client-buffer-bytes")
+                .require(feedWindowBytes >= 0, "must not be negative", "feed-window-bytes")
                 .require(backlogs.maxHeldBytes() > 0, "must be positive", "max-held-bytes")
                 .require(
                         backlogs.maxPendingReadBytes() >= maxCommandLength + (long) OVERHEAD,
@@ -109,6 +113,11 @@ public record LimitsConfig(
                 .require(backlogs.maxCompleterThreads() >= 0, "must not be negative", "max-completer-threads")
                 .enforce();
     }
+
+    /** With the default window of feeds. */
+    public LimitsConfig(int maxCommandLength, int maxResultLength, int submitRingBytes, int maxPendingCalls, int maxPendingReads, int maxClients, int framesPerTurn, int commandsPerTurn, int appliesPerTurn, long submitTimeoutNs, long closeTimeoutNs, Backlogs backlogs, long feedLeaderTimeoutNs, int maxFeedEventBytes, long maxClientBufferBytes) {
+ this(maxCommandLength, maxResultLength, submitRingBytes, maxPendingCalls, maxPendingReads, maxClients, framesPerTurn, commandsPerTurn, appliesPerTurn, submitTimeoutNs, closeTimeoutNs, backlogs, feedLeaderTimeoutNs, maxFeedEventBytes, maxClientBufferBytes, DEFAULT_FEED_WINDOW_BYTES);
+}
 
     /** With the default limit for the buffers of clients. */
     public LimitsConfig(
@@ -237,6 +246,7 @@ public record LimitsConfig(
                 .feedLeaderTimeoutNs(feedLeaderTimeoutNs)
                 .maxFeedEventBytes(maxFeedEventBytes)
                 .maxClientBufferBytes(maxClientBufferBytes)
+                .feedWindowBytes(feedWindowBytes)
                 .backlogs(backlogs);
     }
 
@@ -256,6 +266,7 @@ public record LimitsConfig(
         private long feedLeaderTimeoutNs = DEFAULT_FEED_LEADER_TIMEOUT_NS;
         private int maxFeedEventBytes = DEFAULT_FEED_EVENT_BYTES;
         private long maxClientBufferBytes;
+        private int feedWindowBytes = DEFAULT_FEED_WINDOW_BYTES;
         private int maxHeldBytes = 16 * MIB;
         private int maxPendingReadBytes = 16 * MIB;
         private int maxReplyBacklogBytes = 2 * MIB;
@@ -335,6 +346,11 @@ public record LimitsConfig(
             return this;
         }
 
+        public Builder feedWindowBytes(int value) {
+            feedWindowBytes = value;
+            return this;
+        }
+
         /** Sets every component of {@link Backlogs}. */
         public Builder backlogs(Backlogs value) {
             return maxHeldBytes(value.maxHeldBytes())
@@ -398,7 +414,7 @@ public record LimitsConfig(
                             maxCompleterThreads),
                     feedLeaderTimeoutNs,
                     maxFeedEventBytes,
-                    maxClientBufferBytes);
+                    maxClientBufferBytes, feedWindowBytes);
         }
     }
 }

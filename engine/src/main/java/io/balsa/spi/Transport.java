@@ -49,6 +49,15 @@ public interface Transport extends Arrivals, AutoCloseable {
     /** Sends one frame to a client over the link its frames came from. The result is as for {@code send}. */
     boolean reply(long clientLink, DirectBuffer frame, int offset, int length);
 
+    /**
+     * Whether a frame for that client would be queued, because the link's window is full. Bulk data then waits, so that replies can overtake it.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default boolean hasBacklog(long clientLink) {
+        return false;
+    }
+
     /** Closes a client's link. */
     void disconnect(long clientLink);
 

@@ -62,7 +62,8 @@ class DefaultsTest {
                        max-pending-reads = 4, max-clients = 5, frames-per-turn = 6, commands-per-turn = 7, applies-per-turn = 8
                        submit-timeout = 9s, close-timeout = 10s, max-held-bytes = 71KiB, max-pending-read-bytes = 72KiB
                        max-reply-backlog-bytes = 73KiB, max-read-rounds = 16, max-listener-events = 17
-                       max-completer-threads = 18, feed-leader-timeout = 19s, max-feed-event-bytes = 20 }
+                       max-completer-threads = 18, feed-leader-timeout = 19s, max-feed-event-bytes = 20
+                       feed-window-bytes = 21 }
               loop { profile = low-latency, idle-spins = 1, idle-yields = 2, park-min = 3us, park-max = 4us, park-idle = 5us
                      cpu = 6 }
             }
@@ -71,6 +72,7 @@ class DefaultsTest {
         assertThat(other.limits().toBuilder().build()).isEqualTo(other.limits());
         assertThat(other.limits().feedLeaderTimeoutNs()).isEqualTo(19_000 * MS);
         assertThat(other.limits().maxFeedEventBytes()).isEqualTo(20);
+        assertThat(other.limits().feedWindowBytes()).isEqualTo(21);
         assertThat(other.loop().toBuilder().build()).isEqualTo(other.loop());
     }
 

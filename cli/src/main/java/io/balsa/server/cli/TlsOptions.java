@@ -48,10 +48,19 @@ final class TlsOptions {
     Supplier<ClientTransport> transport(BalsaConfig node) {
         SecurityConfig security = security(node);
         load(security);
-        AeronConfig defaults = AeronConfig.defaults();
+        AeronConfig defaults = withReceiveWindowOf(node);
         AeronConfig config =
                 new AeronConfig(defaults.driver(), defaults.udp(), defaults.links(), defaults.handshakes(), security);
         return () -> AeronClientTransport.open(config);
+    }
+
+    /** The defaults, with the window of the file if that is larger: it limits a backup over a distance. */
+    static AeronConfig withReceiveWindowOf(BalsaConfig node) {
+        AeronConfig.UdpConfig usual = AeronConfig.defaults().udp();
+        AeronConfig.UdpConfig wanted = node.section(AeronConfig.class).udp();
+        return AeronConfig.of("balsa.transport.udp { receive-window = "
+                + Math.max(usual.receiveWindow(), wanted.receiveWindow()) + ", receive-buffer = "
+                + Math.max(usual.receiveBuffer(), wanted.receiveBuffer()) + " }");
     }
 
     private Credentials.View load(SecurityConfig security) {

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the requests of feed readers from memory, from the journal, or through another member. A reader has at most one request here and gets
- * one page for it, so one that stalls costs nothing. A turn copies and sends a bounded amount for all readers together, and one read from the
+ * one page for it. For a client that is behind, the server makes the following requests itself, as far as its {@link PageWindow} admits. So
+ * it holds one page for a reader, and one that stalls costs nothing. A turn copies and sends a bounded amount for all readers together, and one read from the
  * journal is in flight at a time. Loop thread.
  */
 final class FeedServer {
@@ -78,11 +79,19 @@ final class FeedServer {
 
         FeedSnapshots.@Nullable Transfer transfer;
 
+        /** Null unless it is a client that reads ahead. */
+        @Nullable
+        PageWindow window;
+
         Reader(int kind, long source, long id, FeedFetch fetch) {
             this.kind = kind;
             this.source = source;
             this.id = id;
             this.fetch = fetch;
+        }
+
+        boolean isInTransfer() {
+            return transfer != null || (window != null && window.isInUse());
         }
     }
 
@@ -166,19 +175,49 @@ final class FeedServer {
     }
 
     private void onRemoteRequest(int kind, long source) {
-        Reader reader = find(kind, source, request.reader());
+        long id = request.reader() & ~FeedFetch.READS_AHEAD;
+        boolean readsAhead = kind == Requester.CLIENT && id != request.reader();
+        Reader reader = find(kind, source, id);
         if (reader == null) {
             if (readers.size() >= context.limits().maxClients() && !makeRoom()) {
                 refuse(kind, source, FeedStatus.BUSY);
                 return;
             }
-            reader = new Reader(kind, source, request.reader(), new FeedFetch(() -> {}));
+            reader = new Reader(kind, source, id, new FeedFetch(() -> {}));
             readers.add(reader);
         }
-        if (reader.state != State.ANSWERED && reader.fetch.isSameRequest(request)) {
+        if (readsAhead && reader.window == null) {
+            reader.window = new PageWindow(context.limits().feedWindowBytes());
+        }
+        takeRequest(reader, reader.fetch, reader.window);
+        if (!readsAhead && reader.window != null) {
+            reader.window.close();
+        }
+    }
+
+    private void takeRequest(Reader reader, FeedFetch fetch, @Nullable PageWindow window) {
+        boolean isForeseen = window != null
+                && fetch.isOfSameContent(request)
+                && fetch.owner == request.owner()
+                && window.acknowledge(request.fromIndex());
+        if (isForeseen || (reader.state != State.ANSWERED && fetch.isSameRequest(request))) {
             reader.heardNs = context.clock().nowNs();
-        } else {
-            reader.fetch.readRequest(request);
+            return;
+        }
+        if (window != null) {
+            window.onRequest(fetch.hasSuccessor() && fetch.next == request.fromIndex());
+        }
+        fetch.readRequest(request);
+        begin(reader);
+    }
+
+    private void readAhead(Reader reader) {
+        FeedFetch fetch = reader.fetch;
+        PageWindow window = reader.window;
+        // An answer is gone if its memory was needed.
+        if (reader.state == State.ANSWERED && window != null && window.admitsNextPage() && fetch.hasSuccessor()) {
+            fetch.follow(fetch);
+            window.add(fetch.from);
             begin(reader);
         }
     }
@@ -236,6 +275,7 @@ final class FeedServer {
 
     /** A request waits for memory while others have pages. Members never wait for clients, or two that relay would block each other. */
     private boolean serveWithinLimit(Reader reader) {
+        readAhead(reader);
         boolean needsPage = reader.kind != Requester.LOCAL && reader.state == State.WAITING;
         boolean isMember = reader.kind == Requester.MEMBER;
         if (needsPage
@@ -540,6 +580,11 @@ final class FeedServer {
         reader.fetch.history = raft.envelope().history().id();
         reader.heardNs = context.clock().nowNs();
         reader.sent = 0;
+        if (reader.window != null) {
+            FeedFetch page = reader.fetch;
+            boolean isAtEnd = status == FeedStatus.COMMANDS && (page.from == CommandFeed.END || page.next > appliedIndex);
+            reader.window.onAnswered(page.length(), page.hasSuccessor() && !isAtEnd);
+        }
         if (reader.kind == Requester.LOCAL) {
             reader.state = State.ANSWERED;
             reader.fetch.complete();
@@ -554,7 +599,9 @@ final class FeedServer {
         boolean hasSent = false;
         do {
             int count = Math.min(most, reader.fetch.length() - reader.sent);
-            if (!sendPart(reader, count)) {
+            // A reply to the client would have to wait behind whatever its link has queued.
+            boolean mustWait = reader.kind == Requester.CLIENT && context.transport().hasBacklog(reader.source);
+            if (mustWait || !sendPart(reader, count)) {
                 return hasSent;
             }
             hasSent = true;
@@ -579,7 +626,7 @@ final class FeedServer {
         for (int i = 0; i < readers.size(); i++) {
             Reader reader = readers.get(i);
             boolean waitsForCommands = reader.state == State.WAITING && reader.fetch.from > appliedIndex;
-            if (reader.transfer != null || reader.state != State.ANSWERED && !waitsForCommands) {
+            if (reader.isInTransfer() || reader.state != State.ANSWERED && !waitsForCommands) {
                 return false;
             }
         }
@@ -588,7 +635,7 @@ final class FeedServer {
 
     /** @return whether nothing is left that has to be remembered */
     boolean releaseBuffers() {
-        readers.removeIf(FeedServer::isForgettable);
+        readers.removeIf(reader -> isForgettable(reader) && !reader.isInTransfer());
         for (int i = 0; i < readers.size(); i++) {
             if (readers.get(i).state == State.WAITING) {
                 readers.get(i).fetch.releaseBuffers();

@@ -291,6 +291,13 @@ public final class AeronTransport implements Transport {
         return clients.reply(clientLink, frame, offset, length);
     }
 
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public boolean hasBacklog(long clientLink) {
+        ClientLink link = clients.find(clientLink);
+        return link != null && link.outbound.hasBacklog();
+    }
+
     @Override
     public @Nullable Identity identityOf(long clientLink) {
         ClientLink link = clients.find(clientLink);

@@ -42,6 +42,7 @@ final class Outbound {
     private long askedFor = NOT_ASKED;
     private long life;
     private int sentCounter;
+    private int limitCounter;
     private boolean queued;
 
     private @Nullable UnsafeBuffer longFrame;
@@ -171,6 +172,8 @@ final class Outbound {
             media.rejections.watch(made.sessionId(), streamId, rejection);
             sentCounter = aeron.countersReader()
                     .findByTypeIdAndRegistrationId(AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID, made.registrationId());
+            limitCounter = aeron.countersReader()
+                    .findByTypeIdAndRegistrationId(AeronCounters.DRIVER_SENDER_LIMIT_TYPE_ID, made.registrationId());
             backoff.succeeded();
         } catch (AeronException e) {
             askedFor = NOT_ASKED;
@@ -232,6 +235,26 @@ final class Outbound {
             media.isLimited();
         }
         return hasRoom;
+    }
+
+    /** Whether the frames accepted so far fill the receiver's window. */
+    boolean hasBacklog() {
+        ExclusivePublication to = publication;
+        if (to == null || life != media.life() || !to.isConnected() || limitCounter == CountersReader.NULL_COUNTER_ID) {
+            return false;
+        }
+        boolean isFull = to.position() + (session == null ? 0 : session.backlog()) >= counter(limitCounter);
+        if (isFull) {
+            media.isLimited();
+        }
+        return isFull;
+    }
+
+    private long counter(int id) {
+        Aeron aeron = media.aeron();
+        return aeron == null || id == CountersReader.NULL_COUNTER_ID
+                ? 0
+                : aeron.countersReader().getCounterValue(id);
     }
 
     /** @return false when there is no room or no connection; nothing was sent */

@@ -7,6 +7,7 @@ import io.balsa.codec.FeedPageEncoder;
 import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.codec.FeedStatus;
+import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.Plausible;
 import java.util.Arrays;
@@ -29,6 +30,9 @@ public final class FeedFetch {
 
     /** In place of {@link #wantedSnapshot}. */
     public static final long NEWEST_SNAPSHOT = -1;
+
+    /** A bit of {@code reader} on the wire: the client takes pages that it has not asked for yet. Releases before 0.7.0 only echo it. */
+    public static final long READS_AHEAD = 1L << 62;
 
     /** In a relayed request for a snapshot, which has no {@link #previousTerm}, that field carries {@link #isWithoutPages}. */
     private static final long WITHOUT_PAGES = -1;
@@ -104,6 +108,64 @@ public final class FeedFetch {
         length = 0;
         announcedLength = -1;
         isDone = false;
+    }
+
+    /** Whether the answer is a page, and no refusal. */
+    boolean hasContent() {
+        return status == FeedStatus.COMMANDS || status == FeedStatus.SNAPSHOT;
+    }
+
+    /** Whether the reader's next request follows from this answer. */
+    public boolean hasSuccessor() {
+        return status == FeedStatus.COMMANDS || (status == FeedStatus.SNAPSHOT && length > 0);
+    }
+
+    /** Becomes the request that a reader makes after an answer that {@link #hasSuccessor}, which may be this one's own. */
+    public void follow(FeedFetch answer) {
+        boolean isForCommands = answer.status == FeedStatus.COMMANDS;
+        reader = answer.reader;
+        mode = answer.mode;
+        from = answer.next;
+        previousIndex = from - 1;
+        previousTerm = isForCommands ? answer.term : 0;
+        previousTimeMs = isForCommands ? answer.timeMs : 0;
+        owner = answer.owner;
+        ownerSince = answer.ownerSince;
+        knownHistory = isForCommands && HistoryId.isCommitted(answer.history) ? answer.history : answer.knownHistory;
+        wantedSnapshot = isForCommands ? COMMANDS : answer.snapshotIndex;
+        wantedSnapshotId = isForCommands ? 0 : answer.snapshotId;
+        isWithoutPages = answer.isWithoutPages;
+        clear();
+    }
+
+    boolean isSameRequest(FeedFetch other) {
+        return from == other.from
+                && mode == other.mode
+                && previousIndex == other.previousIndex
+                && previousTerm == other.previousTerm
+                && previousTimeMs == other.previousTimeMs
+                && owner == other.owner
+                && knownHistory == other.knownHistory
+                && wantedSnapshot == other.wantedSnapshot
+                && wantedSnapshotId == other.wantedSnapshotId;
+    }
+
+    /** Takes as much of the answer as the other has received. The two swap the memory of their pages. */
+    void takeAnswer(FeedFetch other) {
+        status = other.status;
+        next = other.next;
+        term = other.term;
+        timeMs = other.timeMs;
+        history = other.history;
+        snapshotIndex = other.snapshotIndex;
+        snapshotId = other.snapshotId;
+        isDisputed = other.isDisputed;
+        length = other.length;
+        announcedLength = other.announcedLength;
+        byte[] own = page.byteArray();
+        page.wrap(other.page.byteArray());
+        other.page.wrap(own);
+        other.clear();
     }
 
     /** The lowest schema version of a member that can answer this request. */
@@ -202,8 +264,12 @@ public final class FeedFetch {
     }
 
     public boolean isSameRequest(FeedRequestDecoder request) {
-        return from == request.fromIndex()
-                && mode == modeOf(request.modeRaw())
+        return from == request.fromIndex() && isOfSameContent(request);
+    }
+
+    /** Whether that asks for the same log or snapshot in the same form, at whatever position. */
+    public boolean isOfSameContent(FeedRequestDecoder request) {
+        return mode == modeOf(request.modeRaw())
                 && wantedSnapshot == request.snapshotIndex()
                 && wantedSnapshotId == request.snapshotId()
                 && isWithoutPages == isWithoutPages(request);

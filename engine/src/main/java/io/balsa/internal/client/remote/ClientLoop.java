@@ -83,10 +83,11 @@ public final class ClientLoop implements Loop {
         addresses = new NodeAddresses(settings.addresses());
         own = new OwnSession(pendingCalls);
         sender = new Sender(pendingCalls, own, envelope, session, settings.limits());
-        search = new LeaderSearch(addresses, transport instanceof SharedLinks shared ? shared : SharedLinks.NONE);
+        SharedLinks shared = transport instanceof SharedLinks links ? links : SharedLinks.NONE;
+        search = new LeaderSearch(addresses, shared);
         greeting = new Greeting(envelope, session, messages, new SeenLog(settings.losses()));
         connection = new NodeConnection(transport, settings.times(), search, greeting, sender, own);
-        fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope);
+        fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope, shared.feedBudget(settings.limits()));
         incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);
         taker = this::take;
         followerReads = settings.readsFromFollowers() ? new FollowerReads(pendingCalls, own) : null;
@@ -157,7 +158,7 @@ public final class ClientLoop implements Loop {
         usedAtNs = fetches.isIdle() ? usedAtNs : nowNs;
         connection.restIf(mayRest(nowNs), nowNs);
         work += send(nowNs);
-        work += fetches.send(sink, search.nodeId(), connection.version(), nowNs);
+        work += fetches.send(sink, search.nodeId(), connection.version(), connection.roundTripNs(), nowNs);
         work += transport.flush();
         Reason refusal = connection.isAtLeader() ? null : transport.refusal();
         if (refusal != null) {
@@ -324,6 +325,7 @@ public final class ClientLoop implements Loop {
         }
         pendingCalls.end(ending, clock.nanoTime());
         ending.step("close the transport", transport::close);
+        ending.step("drop the pages of feeds", fetches::close);
         ending.step("release the buffers", this::releaseBuffers);
         pendingCalls.interrupts().giveBack();
         ending.done();

@@ -65,6 +65,7 @@ final class NodeConnection implements Sender.Listener {
     private long heardNs;
     private long drivenNs;
     private long helloNs;
+    private long roundTripNs;
     private long pausedUntilNs;
     private long incarnation;
     private int version;
@@ -200,6 +201,11 @@ final class NodeConnection implements Sender.Listener {
         return Math.min(ns, times.keepAliveNs() / 2);
     }
 
+    /** How long the node took to answer the first hello, which is at least a round trip. */
+    long roundTripNs() {
+        return roundTripNs;
+    }
+
     /** Whether requests may be sent now. */
     boolean takesRequests() {
         return isAtLeader() && !isMoving && !isUnsure;
@@ -311,6 +317,7 @@ final class NodeConnection implements Sender.Listener {
         heardNs = nowNs;
         if (state == State.GREETING) {
             state = State.OPEN;
+            roundTripNs = nowNs - sinceNs;
         }
         isWelcomed = true;
         isHelloAnswered = true;

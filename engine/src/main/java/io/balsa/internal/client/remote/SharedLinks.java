@@ -1,5 +1,8 @@
 package io.balsa.internal.client.remote;
 
+import io.balsa.config.LimitsConfig;
+import io.balsa.internal.client.feed.PagesAhead;
+
 /** What a client knows from the clients of other groups that use the same links. Loop thread. */
 public interface SharedLinks {
     /** For a client with a link of its own. */
@@ -16,6 +19,11 @@ public interface SharedLinks {
     /** Whether this client gets turns only when a frame arrives. It sends no keep-alives then, because each answer would cause the next. */
     default boolean isDormant() {
         return false;
+    }
+
+    /** The memory for pages of feeds that arrive before they are asked for. */
+    default PagesAhead.Budget feedBudget(LimitsConfig limits) {
+        return new PagesAhead.Budget(limits);
     }
 
     /** How many clients are looking for their leaders. */

@@ -4,6 +4,7 @@ import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostReportDecoder;
 import io.balsa.codec.LogEndsReplyDecoder;
 import io.balsa.codec.StatusReplyDecoder;
+import io.balsa.internal.client.feed.PagesAhead;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.ClosingSteps;
@@ -55,6 +56,7 @@ public final class ClientShard implements Loop {
     final Executor completers;
     final boolean hasThreads;
     final BufferPool pool;
+    final PagesAhead.Budget feedBudget;
     final RunQueue<GroupClient> queue;
 
     /** The groups that get turns and have not found their leader. */
@@ -96,6 +98,7 @@ public final class ClientShard implements Loop {
         workedAtNs = clock.nanoTime();
         tidiedAtNs = workedAtNs;
         pool = new BufferPool(settings.limits().submitRingBytes());
+        feedBudget = new PagesAhead.Budget(settings.limits());
         queue = new RunQueue<>(1, workedAtNs);
         envelope = new Envelope(new NodeIdentity(settings.clusterName(), Catalogue.GROUP_ID, 0), 0);
         links = new ClientLinks(transports, settings.times(), this::onFrame);

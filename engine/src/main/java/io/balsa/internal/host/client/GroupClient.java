@@ -1,11 +1,13 @@
 package io.balsa.internal.host.client;
 
 import io.balsa.api.Reason;
+import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.Completer;
 import io.balsa.internal.client.MessageThread;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.SessionTerms;
+import io.balsa.internal.client.feed.PagesAhead;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
@@ -248,6 +250,11 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         @Override
         public boolean isDormant() {
             return !mustStop && loop.isIdle() && !staysConnected(shard.clock.nanoTime());
+        }
+
+        @Override
+        public PagesAhead.Budget feedBudget(LimitsConfig limits) {
+            return shard.feedBudget;
         }
 
         @Override

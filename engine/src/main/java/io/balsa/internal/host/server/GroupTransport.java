@@ -167,6 +167,11 @@ final class GroupTransport implements Transport {
         return !isClosed && shared.reply(clientLink, frame, offset, length);
     }
 
+    @Override
+    public boolean hasBacklog(long clientLink) {
+        return shared.hasBacklog(clientLink);
+    }
+
     /** The link stays, because the client uses it for other groups too. */
     @Override
     public void disconnect(long clientLink) {}
