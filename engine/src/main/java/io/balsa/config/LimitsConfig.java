@@ -115,9 +115,40 @@ public record LimitsConfig(
     }
 
     /** With the default window of feeds. */
-    public LimitsConfig(int maxCommandLength, int maxResultLength, int submitRingBytes, int maxPendingCalls, int maxPendingReads, int maxClients, int framesPerTurn, int commandsPerTurn, int appliesPerTurn, long submitTimeoutNs, long closeTimeoutNs, Backlogs backlogs, long feedLeaderTimeoutNs, int maxFeedEventBytes, long maxClientBufferBytes) {
- this(maxCommandLength, maxResultLength, submitRingBytes, maxPendingCalls, maxPendingReads, maxClients, framesPerTurn, commandsPerTurn, appliesPerTurn, submitTimeoutNs, closeTimeoutNs, backlogs, feedLeaderTimeoutNs, maxFeedEventBytes, maxClientBufferBytes, DEFAULT_FEED_WINDOW_BYTES);
-}
+    public LimitsConfig(
+            int maxCommandLength,
+            int maxResultLength,
+            int submitRingBytes,
+            int maxPendingCalls,
+            int maxPendingReads,
+            int maxClients,
+            int framesPerTurn,
+            int commandsPerTurn,
+            int appliesPerTurn,
+            long submitTimeoutNs,
+            long closeTimeoutNs,
+            Backlogs backlogs,
+            long feedLeaderTimeoutNs,
+            int maxFeedEventBytes,
+            long maxClientBufferBytes) {
+        this(
+                maxCommandLength,
+                maxResultLength,
+                submitRingBytes,
+                maxPendingCalls,
+                maxPendingReads,
+                maxClients,
+                framesPerTurn,
+                commandsPerTurn,
+                appliesPerTurn,
+                submitTimeoutNs,
+                closeTimeoutNs,
+                backlogs,
+                feedLeaderTimeoutNs,
+                maxFeedEventBytes,
+                maxClientBufferBytes,
+                DEFAULT_FEED_WINDOW_BYTES);
+    }
 
     /** With the default limit for the buffers of clients. */
     public LimitsConfig(
@@ -414,7 +445,8 @@ public record LimitsConfig(
                             maxCompleterThreads),
                     feedLeaderTimeoutNs,
                     maxFeedEventBytes,
-                    maxClientBufferBytes, feedWindowBytes);
+                    maxClientBufferBytes,
+                    feedWindowBytes);
         }
     }
 }

@@ -182,6 +182,17 @@ final class Progress {
         return state == PeerState.PROBE || window.takes(length);
     }
 
+    /** Why no further append of that length leaves. */
+    AppendLimit limit(int appendBytes) {
+        if (window.hasAllMessages()) {
+            return AppendLimit.WINDOW_MESSAGES;
+        }
+        if (!window.takes(appendBytes)) {
+            return AppendLimit.WINDOW_BYTES;
+        }
+        return cold.isAwaiting(nextIndex) ? AppendLimit.JOURNAL : AppendLimit.NONE;
+    }
+
     long matchIndex() {
         return matchIndex;
     }

@@ -6,6 +6,12 @@ import io.balsa.internal.wire.Features;
 
 /** How far a leader's entries got, and how fast; -1 on any other node, unless noted. Called as {@link Raft} is. */
 public final class Replication {
+    @FunctionalInterface
+    public interface LagHandler {
+        /** @param entries that are committed, and that the member has not acknowledged */
+        void onLagging(int member, long entries, AppendLimit limit);
+    }
+
     private final RaftState state;
     private final Roles roles;
 
@@ -44,6 +50,35 @@ public final class Replication {
         return peer == null || peer.state() != PeerState.REPLICATE || peer.version < Features.OPTIONAL_SNAPSHOTS
                 ? 0
                 : peer.cold().estimateBytes(Math.max(0, index + 1 - peer.nextIndex()));
+    }
+
+    /** Reports the members that answer and take entries, but have not even been sent all that is committed. */
+    public void findLagging(LagHandler handler) {
+        if (!isLeader()) {
+            return;
+        }
+        long committed = state.commitIndex();
+        for (Progress peer : roles.leader.progress().all()) {
+            if (isLagging(peer)) {
+                handler.onLagging(peer.id, committed - peer.matchIndex(), peer.limit(state.config.maxAppendBytes()));
+            }
+        }
+    }
+
+    /** Whether {@link #findLagging} would report any. */
+    public boolean isAnyLagging() {
+        if (isLeader()) {
+            for (Progress peer : roles.leader.progress().all()) {
+                if (isLagging(peer)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean isLagging(Progress peer) {
+        return peer.nextIndex() <= state.commitIndex() && peer.state() == PeerState.REPLICATE && !peer.isPaused;
     }
 
     private boolean isLeader() {

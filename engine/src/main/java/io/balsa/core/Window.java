@@ -26,6 +26,10 @@ final class Window {
         return count < maxMessages && bytes < maxBytes;
     }
 
+    boolean hasAllMessages() {
+        return count >= maxMessages;
+    }
+
     boolean takes(int length) {
         return count == 0 || count < maxMessages && bytes + length <= maxBytes;
     }

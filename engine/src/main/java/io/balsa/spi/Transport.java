@@ -50,12 +50,23 @@ public interface Transport extends Arrivals, AutoCloseable {
     boolean reply(long clientLink, DirectBuffer frame, int offset, int length);
 
     /**
-     * Whether a frame for that client would be queued, because the link's window is full. Bulk data then waits, so that replies can overtake it.
+     * How many bytes of bulk data that client's link takes now, so that later replies still leave at once. 0 or less for none.
      *
      * @hidden Internal, not part of the API.
      */
-    default boolean hasBacklog(long clientLink) {
-        return false;
+    default long bulkRoom(long clientLink) {
+        return Long.MAX_VALUE;
+    }
+
+    /**
+     * The limit for which frames to that member are queued at this moment, in words that follow "is held back by". The same limit has the
+     * same words. May allocate.
+     *
+     * @return null if frames leave at once, or the transport cannot tell
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable String sendLimit(int nodeId) {
+        return null;
     }
 
     /** Closes a client's link. */

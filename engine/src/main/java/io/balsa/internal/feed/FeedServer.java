@@ -31,6 +31,7 @@ final class FeedServer {
     private static final int TURN_BYTES = 256 * 1024;
 
     private static final int READ_BYTES = 512 * 1024;
+    private static final int SHORTEST_PART = 1024;
     private static final int PART_OVERHEAD =
             Envelope.LENGTH + FeedPageEncoder.BLOCK_LENGTH + FeedPageEncoder.bytesHeaderLength();
 
@@ -582,7 +583,8 @@ final class FeedServer {
         reader.sent = 0;
         if (reader.window != null) {
             FeedFetch page = reader.fetch;
-            boolean isAtEnd = status == FeedStatus.COMMANDS && (page.from == CommandFeed.END || page.next > appliedIndex);
+            boolean isAtEnd =
+                    status == FeedStatus.COMMANDS && (page.from == CommandFeed.END || page.next > appliedIndex);
             reader.window.onAnswered(page.length(), page.hasSuccessor() && !isAtEnd);
         }
         if (reader.kind == Requester.LOCAL) {
@@ -598,10 +600,11 @@ final class FeedServer {
         int most = Math.min(Envelope.USUAL_FRAME_LENGTH, context.transport().maxFrameLength()) - PART_OVERHEAD;
         boolean hasSent = false;
         do {
-            int count = Math.min(most, reader.fetch.length() - reader.sent);
             // A reply to the client would have to wait behind whatever its link has queued.
-            boolean mustWait = reader.kind == Requester.CLIENT && context.transport().hasBacklog(reader.source);
-            if (mustWait || !sendPart(reader, count)) {
+            long room = reader.kind == Requester.CLIENT ? context.transport().bulkRoom(reader.source) : most;
+            int count =
+                    Math.min((int) Math.min(most, Math.max(room, SHORTEST_PART)), reader.fetch.length() - reader.sent);
+            if (room <= 0 || !sendPart(reader, count)) {
                 return hasSent;
             }
             hasSent = true;

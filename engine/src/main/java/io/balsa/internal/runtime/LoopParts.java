@@ -81,6 +81,8 @@ final class LoopParts {
     final FrameRouter router;
 
     private LoopPart[] all = {};
+    /** Null until a member lags, because a host has very many loops. */
+    private @Nullable LagLimits lagLimits;
 
     LoopParts(ReplicaAssembly setup, NodeLoop loop) {
         journal = setup.journal;
@@ -123,6 +125,15 @@ final class LoopParts {
         router = new FrameRouter(this, new StatusAnswers(loop, context, events.refusals(), setup.snapshots));
     }
 
+    void watchLag(long nowNs) {
+        if (lagLimits == null && raft.members().replication().isAnyLagging()) {
+            lagLimits = new LagLimits(context);
+        }
+        if (lagLimits != null) {
+            lagLimits.poll(nowNs);
+        }
+    }
+
     boolean areIdle() {
         for (LoopPart part : all) {
             if (!part.isIdle()) {
@@ -142,6 +153,9 @@ final class LoopParts {
     }
 
     void releaseBuffers() {
+        if (lagLimits != null && !raft.members().replication().isAnyLagging()) {
+            lagLimits = null;
+        }
         for (LoopPart part : all) {
             part.releaseBuffers();
         }

@@ -201,6 +201,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         upkeep += pendingCalls.sweep(nowNs, raft.leaderId() != 0);
         flushReplies();
         upkeep += transport.flush();
+        parts.watchLag(nowNs);
         upkeep += parts.feed.poll(Math.min(parts.applier.wholeIndex(), parts.applier.reportedIndex()));
         endTurn(nowNs);
     }

@@ -54,7 +54,7 @@ class FeedWindowTest {
     /** How often the next part of a page arrives. */
     private IntSupplier copies = () -> 1;
 
-    private boolean hasBacklog;
+    private long room = Long.MAX_VALUE;
     private long sentBytes;
 
     FeedWindowTest() {
@@ -66,8 +66,8 @@ class FeedWindowTest {
             }
 
             @Override
-            public boolean hasBacklog(long link) {
-                return hasBacklog;
+            public long bulkRoom(long link) {
+                return room;
             }
 
             @Override
@@ -169,7 +169,8 @@ class FeedWindowTest {
 
         assertThat(restore.get()).isEqualTo(node.loop.snapshotIndex());
         try (InputStream stored = cluster.store(1).read(cluster.store(1).list().getFirst())) {
-            assertThat(Arrays.equals(state.toByteArray(), stored.readAllBytes())).isTrue();
+            assertThat(Arrays.equals(state.toByteArray(), stored.readAllBytes()))
+                    .isTrue();
         }
         assertThat(ahead).isBetween(WINDOW / 2L, WINDOW + 2L * MIB);
     }
@@ -218,7 +219,7 @@ class FeedWindowTest {
         CommandFeed feed = feedOfLongLog();
         ClientLoop client = client(100);
         read(client, feed, COMMANDS / 4);
-        hasBacklog = true;
+        room = 0;
         long before = sentBytes;
 
         var sum = calls.forms().call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0);
@@ -226,7 +227,7 @@ class FeedWindowTest {
 
         assertThat(sum).isCompletedWithValueMatching(Outcome::isApplied);
         assertThat(sentBytes).isEqualTo(before);
-        hasBacklog = false;
+        room = 5_000;
         read(client, feed, COMMANDS);
         assertAllRead();
     }

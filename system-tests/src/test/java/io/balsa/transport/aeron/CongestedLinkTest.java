@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Real datagrams through a {@link SlowLink} that delays and drops them. */
@@ -151,6 +152,52 @@ class CongestedLinkTest {
             Turns.until(() -> turn.getAsBoolean() && pair.frames.size() == 2);
             assertThat(pair.nodeProgress).isPositive();
             assertThat(pair.frames).containsExactly(frame, frame);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "udp.receive-window = 64KiB, false, udp.receive-window",
+        "links.term-length = 64KiB, false, links.term-length",
+        "udp.receive-window = 64KiB, true, congestion:"
+    })
+    void aSenderNamesTheLimitThatItWaitsFor(String setting, boolean isLossy, String expected) throws IOException {
+        AeronConfig config = AeronConfig.of(
+                "balsa.transport { %s, udp.loopback-mtu = %d, links.liveness-timeout = 30s }".formatted(setting, MTU));
+        try (Pair pair = new Pair(config, SlowLink.Path.DISTANT)) {
+            pair.transfer(List.of(random(100)));
+            assertThat(pair.one.sendLimit(2)).isNull();
+            pair.relay.lose(number -> isLossy && number % 20 == 0);
+            UnsafeBuffer frame = new UnsafeBuffer(random(4_000));
+            Turns.until(() -> {
+                var _ = pair.one.send(2, frame, 0, frame.capacity());
+                return pair.turn() && String.valueOf(pair.one.sendLimit(2)).contains(expected);
+            });
+        }
+    }
+
+    @Test
+    void bulkDataForAClientEndsBeforeRepliesDo() throws IOException {
+        try (Pair pair = new Pair(config(DriverMode.EMBEDDED, ""), SlowLink.Path.DISTANT)) {
+            ClientTransport client = pair.fixture.openClient();
+            client.connect(pair.relay.address());
+            UnsafeBuffer frame = new UnsafeBuffer(random(4_000));
+            BooleanSupplier turn = () -> client.poll(pair, 64) + client.flush() >= 0 && pair.turn();
+            Turns.until(() -> turn.getAsBoolean() && client.send(frame, 0, 100));
+            Turns.until(() -> turn.getAsBoolean() && pair.two.reply(pair.clientLink, frame, 0, 100));
+
+            Turns.until(() -> turn.getAsBoolean() && pair.frames.size() == 2);
+
+            // The client takes no turn, so its window stays where it is.
+            int fitting = 0;
+            while (pair.two.bulkRoom(pair.clientLink) > 0) {
+                fitting += pair.two.reply(pair.clientLink, frame, 0, 1_000) ? 1 : 0;
+                pair.turn();
+            }
+
+            assertThat(fitting).isBetween(30, 128);
+            Turns.until(() -> pair.turn() && pair.two.reply(pair.clientLink, frame, 0, 100));
+            Turns.until(() -> turn.getAsBoolean() && pair.two.bulkRoom(pair.clientLink) > 0);
         }
     }
 

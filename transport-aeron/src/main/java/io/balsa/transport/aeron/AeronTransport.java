@@ -293,9 +293,16 @@ public final class AeronTransport implements Transport {
 
     /** @hidden Internal, not part of the API. */
     @Override
-    public boolean hasBacklog(long clientLink) {
+    public long bulkRoom(long clientLink) {
         ClientLink link = clients.find(clientLink);
-        return link != null && link.outbound.hasBacklog();
+        return link == null ? 0 : link.outbound.bulkRoom();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public @Nullable String sendLimit(int nodeId) {
+        MemberLink link = membersById.get(nodeId);
+        return link == null ? null : link.outbound.limit();
     }
 
     @Override

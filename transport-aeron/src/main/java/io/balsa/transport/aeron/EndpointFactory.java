@@ -2,6 +2,7 @@ package io.balsa.transport.aeron;
 
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.UnicastFlowControl;
 import io.aeron.driver.media.UdpChannel;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -49,6 +50,10 @@ final class EndpointFactory {
                         (channel, status, of) -> new SendEndpoint(channel, status, of, this, sockets))
                 .receiveChannelEndpointSupplier((channel, dispatcher, status, of) ->
                         new ReceiveEndpoint(channel, dispatcher, status, of, this, sockets));
+        context.unicastFlowControlSupplier(
+                (_, streamId, _) -> streamId == Channels.PEER_STREAM || streamId == Channels.REPLY_STREAM
+                        ? new AdvertisedWindow()
+                        : new UnicastFlowControl());
         if (sockets == null) {
             context.senderDutyCycleTracker(feedback);
         }

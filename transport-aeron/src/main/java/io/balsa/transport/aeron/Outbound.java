@@ -8,6 +8,7 @@ import io.aeron.Publication;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,7 +43,11 @@ final class Outbound {
     private long askedFor = NOT_ASKED;
     private long life;
     private int sentCounter;
+    /** The two counters are looked for on first use, because that reads those of all links. */
+    private boolean hasFoundWindow;
+
     private int limitCounter;
+    private int windowCounter;
     private boolean queued;
 
     private @Nullable UnsafeBuffer longFrame;
@@ -172,8 +177,7 @@ final class Outbound {
             media.rejections.watch(made.sessionId(), streamId, rejection);
             sentCounter = aeron.countersReader()
                     .findByTypeIdAndRegistrationId(AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID, made.registrationId());
-            limitCounter = aeron.countersReader()
-                    .findByTypeIdAndRegistrationId(AeronCounters.DRIVER_SENDER_LIMIT_TYPE_ID, made.registrationId());
+            hasFoundWindow = false;
             backoff.succeeded();
         } catch (AeronException e) {
             askedFor = NOT_ASKED;
@@ -237,17 +241,49 @@ final class Outbound {
         return hasRoom;
     }
 
-    /** Whether the frames accepted so far fill the receiver's window. */
-    boolean hasBacklog() {
+    /** What is left of the receiver's window, without its {@linkplain AdvertisedWindow#reserve reserve}. */
+    long bulkRoom() {
         ExclusivePublication to = publication;
-        if (to == null || life != media.life() || !to.isConnected() || limitCounter == CountersReader.NULL_COUNTER_ID) {
-            return false;
+        Aeron aeron = media.aeron();
+        if (to == null || aeron == null || life != media.life() || !to.isConnected()) {
+            return 0;
         }
-        boolean isFull = to.position() + (session == null ? 0 : session.backlog()) >= counter(limitCounter);
-        if (isFull) {
+        if (!hasFoundWindow) {
+            hasFoundWindow = true;
+            CountersReader all = aeron.countersReader();
+            limitCounter =
+                    all.findByTypeIdAndRegistrationId(AeronCounters.DRIVER_SENDER_LIMIT_TYPE_ID, to.registrationId());
+            windowCounter = all.findByTypeIdAndRegistrationId(AdvertisedWindow.COUNTER_TYPE_ID, to.registrationId());
+        }
+        if (limitCounter == CountersReader.NULL_COUNTER_ID) {
+            return Long.MAX_VALUE;
+        }
+        long accepted = to.position() + (session == null ? 0 : session.backlog());
+        long room = counter(limitCounter) - accepted - AdvertisedWindow.reserve(counter(windowCounter));
+        if (room <= 0) {
             media.isLimited();
         }
-        return isFull;
+        return room;
+    }
+
+    /** As {@link io.balsa.spi.Transport#sendLimit}. */
+    @Nullable
+    String limit() {
+        ExclusivePublication to = publication;
+        if (to == null || life != media.life() || !to.isConnected()) {
+            return null;
+        }
+        long sent = counter(sentCounter);
+        long unsent = to.position() - sent;
+        // A datagram leaves only if the window has room for all of it.
+        if (bulkRoom() <= 0
+                && unsent > 0
+                && counter(limitCounter) - sent <= to.maxPayloadLength() + DataHeaderFlyweight.HEADER_LENGTH) {
+            return AdvertisedWindow.describe(counter(windowCounter), to.termBufferLength());
+        }
+        return unsent >= to.termBufferLength() / 4
+                ? "the bandwidth of the network, or balsa.transport.udp.send-buffer of this node"
+                : null;
     }
 
     private long counter(int id) {

@@ -1,7 +1,6 @@
 package io.balsa.internal.client.feed;
 
 import io.balsa.codec.FeedPageDecoder;
-import io.balsa.config.LimitsConfig;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +19,9 @@ public final class PagesAhead {
         private final long limit;
         private long used;
 
-        public Budget(LimitsConfig limits) {
-            limit = Math.min(MAX_BYTES, limits.clientBufferShare());
+        /** @param heapBytes that buffers may take at most */
+        public Budget(long heapBytes) {
+            limit = Math.min(MAX_BYTES, heapBytes);
         }
 
         /** Whether to ask for more. The other half is for the pages that are in flight by then. */

@@ -126,7 +126,8 @@ final class RemoteFetches {
                 fetch.complete();
             } else if (nodeId == 0) {
                 entry.nodeId = 0;
-            } else if ((entry.nodeId != nodeId || nowNs - entry.atNs >= repeatNs) && request(open, fetch, sink, nodeId)) {
+            } else if ((entry.nodeId != nodeId || nowNs - entry.atNs >= repeatNs)
+                    && request(open, fetch, sink, nodeId)) {
                 entry.nodeId = nodeId;
                 entry.atNs = nowNs;
             }

@@ -168,8 +168,13 @@ final class GroupTransport implements Transport {
     }
 
     @Override
-    public boolean hasBacklog(long clientLink) {
-        return shared.hasBacklog(clientLink);
+    public long bulkRoom(long clientLink) {
+        return shared.bulkRoom(clientLink);
+    }
+
+    @Override
+    public @Nullable String sendLimit(int nodeId) {
+        return shared.sendLimit(nodeId);
     }
 
     /** The link stays, because the client uses it for other groups too. */
