@@ -6,7 +6,7 @@ package io.balsa.core;
  * grows to the most that were under way at once.
  */
 final class Window {
-    private static final int FIRST_SLOTS = 2;
+    private static final int FIRST_SLOTS = 1;
 
     private final int maxMessages;
     private final int maxBytes;
