@@ -19,6 +19,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
             new EngineSection<>("balsa.divergence", DivergenceConfig.class),
             new EngineSection<>("balsa.security", SecurityConfig.class),
             new EngineSection<>("balsa.warm-up", WarmUpConfig.class),
+            new EngineSection<>("balsa.slow-commits", SlowCommitConfig.class),
             new EngineSection<>("balsa.admin", AdminConfig.class),
             new EngineSection<>("balsa.host", HostConfig.class));
 
@@ -52,6 +53,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                     case "balsa.divergence" -> divergence(in);
                     case "balsa.security" -> SecurityConfig.read(in);
                     case "balsa.warm-up" -> WarmUpConfig.read(in);
+                    case "balsa.slow-commits" -> SlowCommitConfig.read(in);
                     case "balsa.host" -> host(in);
                     default -> throw new IllegalStateException(path + " is not a section of the engine");
                 });
@@ -161,7 +163,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 backlogs(in),
                 in.durationNs("feed-leader-timeout", MS, 365 * DAY),
                 (int) in.bytes("max-feed-event-bytes", 0, 256L << 20),
-                in.bytes("max-client-buffer-bytes", 0, 1024L * GIB));
+                in.bytes("max-client-buffer-bytes", 0, 1024L * GIB),
+                (int) in.bytes("feed-window-bytes", 0, 32 * MIB));
     }
 
     private static LimitsConfig.Backlogs backlogs(SectionReader in) {
@@ -196,7 +199,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.integer("cpu-percent", 1, 100),
                 in.durationNs("max-pause-wait", 0, YEAR),
                 in.bytes("max-catch-up-log", 0, Long.MAX_VALUE / 2),
-                in.durationNs("catch-up-window", SECOND, YEAR));
+                in.durationNs("catch-up-window", SECOND, YEAR),
+                in.bytes("transfer-window", 0, SnapshotConfig.MAX_TRANSFER_WINDOW_BYTES));
     }
 
     private static SessionConfig sessions(SectionReader in) {

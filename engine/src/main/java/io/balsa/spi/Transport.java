@@ -68,6 +68,26 @@ public interface Transport extends Arrivals, AutoCloseable {
     /** Sends one frame to a client over the link its frames came from. The result is as for {@code send}. */
     boolean reply(long clientLink, DirectBuffer frame, int offset, int length);
 
+    /**
+     * How many bytes of bulk data that client's link takes now, so that later replies still leave at once. 0 or less for none.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default long bulkRoom(long clientLink) {
+        return Long.MAX_VALUE;
+    }
+
+    /**
+     * The limit for which frames to that member are queued at this moment, in words that follow "is held back by". The same limit has the
+     * same words. May allocate.
+     *
+     * @return null if frames leave at once, or the transport cannot tell
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable String sendLimit(int nodeId) {
+        return null;
+    }
+
     /** Closes a client's link. */
     void disconnect(long clientLink);
 
@@ -117,6 +137,15 @@ public interface Transport extends Arrivals, AutoCloseable {
      */
     default Map<String, Object> statusValues() {
         return Map.of();
+    }
+
+    /**
+     * For the metrics; all zero if the transport does not count. Loop thread, also after {@link #close}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default DatagramCounts datagramCounts() {
+        return new DatagramCounts();
     }
 
     /** Flushes the frames sent in this turn. Called once, at the end of every turn. */

@@ -109,7 +109,7 @@ final class FrameRouter implements FrameReceiver {
         this.feed = parts.feed;
         this.divergence = parts.applier.divergence;
         this.histories = new HistoryNotices(parts.context, parts.journal, admission.versions());
-        this.longFrames = new LongFrames(raft);
+        this.longFrames = new LongFrames(raft, snapshots);
         this.removed = new RemovedMembers(raft);
         this.authorizer = parts.context.authorizer();
         this.repairer = parts.repairer;

@@ -15,6 +15,7 @@ import io.balsa.internal.peer.CatchUp;
 import io.balsa.internal.peer.FailureDetector;
 import io.balsa.internal.peer.Introductions;
 import io.balsa.internal.peer.Links;
+import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.repair.RepairSetup;
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Answers;
@@ -80,6 +81,8 @@ final class LoopParts {
     final FrameRouter router;
 
     private LoopPart[] all = {};
+    /** Null until a member lags, because a host has very many loops. */
+    private @Nullable LagLimits lagLimits;
 
     LoopParts(ReplicaAssembly setup, NodeLoop loop) {
         journal = setup.journal;
@@ -118,8 +121,17 @@ final class LoopParts {
         snapshots = addSnapshots(setup, names);
         connectCore(events);
         feed = addFeed();
-        repairer = addRepairer(loop);
+        repairer = addRepairer(loop, setup.transferWindows());
         router = new FrameRouter(this, new StatusAnswers(loop, context, events.refusals(), setup.snapshots));
+    }
+
+    void watchLag(long nowNs) {
+        if (lagLimits == null && raft.members().replication().isAnyLagging()) {
+            lagLimits = new LagLimits(context);
+        }
+        if (lagLimits != null) {
+            lagLimits.poll(nowNs);
+        }
     }
 
     boolean areIdle() {
@@ -141,6 +153,9 @@ final class LoopParts {
     }
 
     void releaseBuffers() {
+        if (lagLimits != null && !raft.members().replication().isAnyLagging()) {
+            lagLimits = null;
+        }
         for (LoopPart part : all) {
             part.releaseBuffers();
         }
@@ -203,7 +218,14 @@ final class LoopParts {
             return null;
         }
         return add(new NodeSnapshots(
-                context, setup.snapshots, service, applier, names, admission.versions(), setup.sharesDisk));
+                context,
+                setup.snapshots,
+                service,
+                applier,
+                names,
+                admission.versions(),
+                setup.transferWindows(),
+                setup.sharesDisk));
     }
 
     private Feed addFeed() {
@@ -218,7 +240,7 @@ final class LoopParts {
                 () -> applier.divergence.state() == NodeStatus.Divergence.State.DISPUTED));
     }
 
-    private @Nullable Repairer addRepairer(NodeLoop loop) {
+    private @Nullable Repairer addRepairer(NodeLoop loop, TransferWindows windows) {
         JournalRepair port = journal.repair();
         if (port == null) {
             return null;
@@ -231,6 +253,7 @@ final class LoopParts {
                 raft,
                 journal,
                 context.links(),
+                windows,
                 context.raftConfig(),
                 counters,
                 member -> admission.versions().of(member, raft),

@@ -159,7 +159,7 @@ public final class AeronClientTransport implements ClientTransport {
         int frames = 0;
         for (int i = 0; i < inbound.size() && frames < limit; i++) {
             Inbound next = inbound.get(i);
-            frames += next.poll(Math.min(config.links().fragmentsPerPoll(), limit - frames));
+            frames += next.poll(limit - frames);
         }
         return work + frames;
     }

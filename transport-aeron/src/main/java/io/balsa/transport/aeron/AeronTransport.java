@@ -10,6 +10,7 @@ import io.balsa.api.NodeStatus;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.security.Credentials;
+import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportException;
@@ -255,9 +256,7 @@ public final class AeronTransport implements Transport {
         int size = memberStreams.size();
         int frames = 0;
         for (int i = 0; i < size && frames < limit; i++) {
-            frames += memberStreams
-                    .get((firstMemberToPoll + i) % size)
-                    .poll(Math.min(config.links().fragmentsPerPoll(), limit - frames));
+            frames += memberStreams.get((firstMemberToPoll + i) % size).poll(limit - frames);
             // The handler may have removed streams.
             size = Math.min(size, memberStreams.size());
         }
@@ -290,6 +289,20 @@ public final class AeronTransport implements Transport {
     @Override
     public boolean reply(long clientLink, DirectBuffer frame, int offset, int length) {
         return clients.reply(clientLink, frame, offset, length);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public long bulkRoom(long clientLink) {
+        ClientLink link = clients.find(clientLink);
+        return link == null ? 0 : link.outbound.bulkRoom();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public @Nullable String sendLimit(int nodeId) {
+        MemberLink link = membersById.get(nodeId);
+        return link == null ? null : link.outbound.limit();
     }
 
     @Override
@@ -330,6 +343,12 @@ public final class AeronTransport implements Transport {
     @Override
     public Map<String, Object> statusValues() {
         return security.statusValues();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public DatagramCounts datagramCounts() {
+        return media.counts;
     }
 
     private List<Integer> plainTextMembers() {

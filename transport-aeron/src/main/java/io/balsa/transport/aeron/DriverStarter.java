@@ -68,7 +68,16 @@ record DriverStarter(
 
     private EndpointFactory endpoints(MediaDriver.Context context) {
         boolean hasThreads = config.driver().mode() == AeronConfig.DriverMode.DEDICATED;
-        return new EndpointFactory(gate, rejections, shared, new FeedbackRouter(context, hasThreads), admission);
+        EndpointFactory factory =
+                new EndpointFactory(gate, rejections, shared, new FeedbackRouter(context, hasThreads), admission);
+        if (!hasThreads) {
+            factory.offload = new Offload(
+                    config.udp().offload(),
+                    shared.counts,
+                    log,
+                    work -> Thread.ofPlatform().daemon().name("balsa-offload").start(work));
+        }
+        return factory;
     }
 
     private Driver own(BiFunction<MediaDriver.Context, DriverDirectory, Driver> starter) {

@@ -66,6 +66,7 @@ final class NodeConnection implements Sender.Listener {
     private long heardNs;
     private long drivenNs;
     private long helloNs;
+    private long roundTripNs;
     private long pausedUntilNs;
     private long incarnation;
     private int version;
@@ -207,6 +208,11 @@ final class NodeConnection implements Sender.Listener {
         return Math.min(ns, times.keepAliveNs() / 2);
     }
 
+    /** How long the node took to answer the first hello, which is at least a round trip. */
+    long roundTripNs() {
+        return roundTripNs;
+    }
+
     /** Whether requests may be sent now. */
     boolean takesRequests() {
         return isAtLeader() && !isMoving && !isUnsure;
@@ -328,6 +334,7 @@ final class NodeConnection implements Sender.Listener {
         heardNs = nowNs;
         if (state == State.GREETING) {
             state = State.OPEN;
+            roundTripNs = nowNs - sinceNs;
         }
         isWelcomed = true;
         isHelloAnswered = true;
@@ -461,7 +468,7 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private int connect(long nowNs) {
-        return connect(search.aim(nowNs), nowNs);
+        return connect(search.aim(needsLeader, nowNs), nowNs);
     }
 
     private int connect(String address, long nowNs) {
@@ -483,7 +490,9 @@ final class NodeConnection implements Sender.Listener {
             sinceNs = nowNs;
             return sayHello(nowNs);
         }
-        long timeoutNs = times.connectNs() * (transport.isHandshaking() ? ClientSettings.Times.HANDSHAKE_FACTOR : 1);
+        long timeoutNs = transport.isHandshaking()
+                ? times.connectNs() * ClientSettings.Times.HANDSHAKE_FACTOR
+                : search.firstAnswerNs(times.connectNs());
         return nowNs - sinceNs >= timeoutNs ? timeOut(nowNs) : 0;
     }
 

@@ -9,6 +9,7 @@ import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.host.FrameInbox;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Principal;
+import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;
 import java.util.ArrayDeque;
@@ -173,6 +174,16 @@ final class GroupTransport implements Transport {
         return !isClosed && shared.reply(clientLink, frame, offset, length);
     }
 
+    @Override
+    public long bulkRoom(long clientLink) {
+        return shared.bulkRoom(clientLink);
+    }
+
+    @Override
+    public @Nullable String sendLimit(int nodeId) {
+        return shared.sendLimit(nodeId);
+    }
+
     /** The link stays, because the client uses it for other groups too. */
     @Override
     public void disconnect(long clientLink) {}
@@ -200,6 +211,11 @@ final class GroupTransport implements Transport {
     @Override
     public Map<String, Object> statusValues() {
         return shared.statusValues();
+    }
+
+    @Override
+    public DatagramCounts datagramCounts() {
+        return shared.datagramCounts();
     }
 
     @Override

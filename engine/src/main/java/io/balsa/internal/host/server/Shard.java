@@ -16,6 +16,7 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.membership.StopNote;
+import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
@@ -66,6 +67,7 @@ public final class Shard implements Loop {
     final BufferPool pool;
     final ClientMemory.Budget clientBudget;
     final HashBudget hashBudget;
+    final TransferWindows transferWindows;
     final BackgroundTasks tasks;
     final RunQueue<Replica> queue;
     final HostLoad load;
@@ -133,6 +135,7 @@ public final class Shard implements Loop {
         groupConfig = ofGroups(setup.config().raft());
         pool = new BufferPool(hostConfig.maxIdleBufferBytes());
         clientBudget = new ClientMemory.Budget(setup.config().limits());
+        transferWindows = new TransferWindows(setup.config().snapshots().transferWindowBytes());
         hashBudget = new HashBudget(setup.config().section(DivergenceConfig.class));
         tasks = new BackgroundTasks(setup.background());
         long nowNs = nowNs();
@@ -198,6 +201,7 @@ public final class Shard implements Loop {
     @Override
     public int turn() {
         long nowNs = nowNs();
+        latencies.beforeTurn(nowNs, isLively());
         hosts.onTime(nowNs);
         int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted(TASKS_PER_ROUND);
         hosts.poll(!isStopping && readmission.isAdmitted(), disk.poll(nowNs, hosts));
@@ -224,6 +228,9 @@ public final class Shard implements Loop {
         balancer.poll(nowNs);
         start.poll(nowNs);
         pollVersion(nowNs);
+        if (work > 0) {
+            latencies.afterTurn(nowNs, setup.clocks().monotonic());
+        }
         return work + queue.size();
     }
 
