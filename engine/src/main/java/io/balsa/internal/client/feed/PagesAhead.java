@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PagesAhead {
     /** After so long the node has forgotten the reader, which may never come back. */
-    private static final long KEEP_NS = 30_000_000_000L;
+    public static final long KEEP_NS = 30_000_000_000L;
 
     /** The memory for such pages that all readers of a client share. */
     public static final class Budget {

@@ -204,6 +204,7 @@ public final class ClientLoop implements Loop {
     }
 
     private int refuseAll(long nowNs) {
+        fetches.close();
         pendingCalls.forms().feeds().source().onDeleted();
         pendingCalls.forms().session().fail("the group has been deleted");
         return pendingCalls.refuseAll(Reason.GROUP_DELETED, nowNs);
@@ -217,6 +218,11 @@ public final class ClientLoop implements Loop {
     /** Whether it needs turns even while it {@linkplain #isIdle is idle}, to keep its session alive or to receive messages. */
     public boolean needsConnection() {
         return !isGroupDeleted() && (own.isKeptAlive() || messages.session() != 0);
+    }
+
+    /** Whether it keeps pages for a feed's reader. A turn drops them once they have been unused for {@code PagesAhead.KEEP_NS}. */
+    public boolean holdsFeedPages() {
+        return fetches.holdsPages();
     }
 
     /** Whether it has no node yet that serves its calls. */

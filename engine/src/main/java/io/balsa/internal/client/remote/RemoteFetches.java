@@ -185,6 +185,10 @@ final class RemoteFetches {
         return open == null || open.sent.isEmpty();
     }
 
+    boolean holdsPages() {
+        return open != null && !open.ahead.isEmpty();
+    }
+
     /** Between turns: gives up memory that is not in use. */
     void releaseBuffers() {
         if (open != null && !open.ahead.isEmpty()) {
@@ -194,7 +198,7 @@ final class RemoteFetches {
         }
     }
 
-    /** The loop has ended. The clients of other groups may go on using the budget. */
+    /** The loop has ended, or its group is deleted. The clients of other groups may go on using the budget. */
     void close() {
         if (open != null) {
             open.ahead.forEach(PagesAhead::clear);

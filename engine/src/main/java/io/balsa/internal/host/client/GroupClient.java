@@ -126,6 +126,9 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         } else {
             countSearch(false);
             shard.queue.cancelTimer(this);
+            if (loop.holdsFeedPages()) {
+                shard.queue.addAt(this, nowNs + PagesAhead.KEEP_NS);
+            }
         }
     }
 
