@@ -45,10 +45,14 @@ record FormerCluster(BalsaConfig config, SurvivingLog log, Survivors survivors, 
         }
     }
 
-    /** @throws UserError if the cluster still serves */
-    Intent ask(TlsOptions tls) {
+    /**
+     * @param silent members that have just been asked, and have not answered
+     * @throws UserError if the cluster still serves
+     */
+    Intent ask(TlsOptions tls, List<Member> silent) {
         List<Member> others = log.knownAddresses().stream()
                 .filter(member -> !survivors.includes(member))
+                .filter(member -> silent.stream().noneMatch(one -> one.address().equals(member.address())))
                 .toList();
         if (others.isEmpty()) {
             return ofSilentCluster();
@@ -71,11 +75,16 @@ record FormerCluster(BalsaConfig config, SurvivingLog log, Survivors survivors, 
     }
 
     /** A copy may just be unable to reach the original, so silence proves less for it. */
-    Intent ofSilentCluster() {
+    private Intent ofSilentCluster() {
+        int id = log.survivor().id();
+        // A survivor that is behind need not know that it has joined.
+        if (survivors.best().id() == id && log.logged().find(id) == null) {
+            return unconfirmed("node " + id + " is not a member according to its log");
+        }
         String former = log.formerAddress();
         return former == null
                 ? Intent.REPLACE
-                : unconfirmed("the log has node " + log.survivor().id() + " at " + former + ", so this may be a copy");
+                : unconfirmed("the log has node " + id + " at " + former + ", so this may be a copy");
     }
 
     private Intent unconfirmed(String reason) {

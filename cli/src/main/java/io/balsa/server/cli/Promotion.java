@@ -80,7 +80,7 @@ record Promotion(BalsaConfig config, SurvivingLog log) {
         }
     }
 
-    private List<Member> voters() {
+    List<Member> voters() {
         return log.members().all().stream()
                 .filter(member -> !Quorum.nonVoters(log.members()).contains(member))
                 .toList();

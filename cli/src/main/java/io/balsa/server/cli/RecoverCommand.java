@@ -218,8 +218,8 @@ final class RecoverCommand implements Callable<Integer> {
             return Intent.REPLACE;
         }
         try (StillBusy busy = busy("asking the other members")) {
-            // A promotion has asked the voters already.
-            return isStandby ? former.ofSilentCluster() : former.ask(tls);
+            // A promotion has asked the voters already, but a learner that is left out may have become one since.
+            return former.ask(tls, isStandby ? new Promotion(node.config(), log).voters() : List.of());
         }
     }
 

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
+import io.balsa.server.survey.NodeInfo;
+import io.balsa.server.survey.RaftPorts;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -104,6 +106,40 @@ class DrillTest {
         assertThat(run(0, VOTER, "recover", "--resume", "--yes")).contains("node 1 may start again");
         start(VOTER);
         awaitStatus(0, VOTER);
+    }
+
+    @Test
+    void aLearnerThatHasMissedASwitchIsNotPromotedWhileTheNewVotersServe() throws IOException {
+        writeFile("third", 3, ports.get(2), 1, ports.get(0));
+        RunningNode learner = start(LEARNER);
+        start("third");
+        run(0, VOTER, "member", "add", "--learner", "3=127.0.0.1:" + ports.get(2));
+        try (RaftPorts asked = new RaftPorts(
+                new TlsOptions().transport(StoppedNode.of(file(LEARNER)).config()), "test", 0)) {
+            await().atMost(PATIENCE).until(() -> {
+                NodeInfo info = asked.identify(List.of("127.0.0.1:" + ports.get(1)))
+                        .getFirst()
+                        .info();
+                return info != null && info.text("learners").contains("3");
+            });
+        }
+        stop(learner);
+        run(0, VOTER, "member", "switch", "3");
+        stop(running.getFirst());
+        String token = run(0, LEARNER, "recover", "--standby").replaceAll("(?s).*this learner is (\\S+).*", "$1");
+
+        assertThat(run(2, LEARNER, "recover", "--standby", "--yes", "--survivors", token))
+                .contains("the cluster still serves: 3=");
+    }
+
+    @Test
+    void aRemovedMemberThatCannotReachTheClusterDoesNotStopItLater() throws IOException {
+        start(LEARNER);
+        run(0, VOTER, "member", "promote", "2");
+        run(0, VOTER, "member", "remove", "1");
+        stopAll();
+
+        assertThat(run(0, VOTER, "recover", "--yes")).contains("node 1 is not a member", "will not stop them");
     }
 
     @Test
