@@ -189,7 +189,8 @@ public final class MembershipCodec {
                 case LEARNER -> learners;
                 default -> voters;
             };
-            part.add(new Member(id, member.address(), priority));
+            // All groups of a host name the same few addresses.
+            part.add(new Member(id, member.address().intern(), priority));
         }
         return new Membership(voters, outgoing, learners);
     }
