@@ -131,7 +131,7 @@ class SlowTransferTest {
         heldTasks.clear();
     }
 
-    /** The member has asked for a short snapshot, and its disk and state machine then stand still. */
+    /** The member has written a short snapshot, and its restore then stands still. A write that hangs would not keep the log. */
     private Node stalledAfterTransfer() {
         Node back = returning(0);
         cluster.network.link(back.id, leader().id).dropWhere(frame -> {
@@ -140,8 +140,9 @@ class SlowTransferTest {
                     && received.template() == SnapshotRequestDecoder.TEMPLATE_ID;
             return false;
         });
-        writeUntil("a request", () -> holdsTasks);
+        writeUntil("the write of the only piece", () -> !heldTasks.isEmpty());
         cluster.network.heal();
+        heldTasks.removeFirst().run();
         return back;
     }
 

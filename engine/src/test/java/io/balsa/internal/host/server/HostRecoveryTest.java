@@ -165,6 +165,7 @@ class HostRecoveryTest {
 
     @Test
     void lostHostsDoNotCountAsDown() throws IOException {
+        create("group", 3, 1, 2);
         killAll();
         recover(1);
         hosts.pass(20_000);
