@@ -50,6 +50,8 @@ final class RemovedStayOut extends Checker {
         if (node != null && raft != null && raft.members().configurationIndex() <= raft.commitIndex()) {
             long index = raft.members().configurationIndex();
             knownBefore.put(view.id(), new Known(index, known.last(view, index, node.monotonicNs())));
+        } else if (raft != null && raft.members().configurationIndex() > newestIndex && removed.contains(view.id())) {
+            cluster.judgements.reach("a removed member has an uncommitted configuration beyond its removal");
         }
     }
 
@@ -58,9 +60,6 @@ final class RemovedStayOut extends Checker {
         Node node = view.node();
         Raft raft = node == null ? null : node.raft();
         long index = raft == null ? 0 : raft.members().configurationIndex();
-        if (raft != null && index > Math.max(newestIndex, raft.commitIndex()) && removed.contains(view.id())) {
-            cluster.judgements.reach("a removed member has an uncommitted configuration beyond its removal");
-        }
         if (node == null || raft == null || index == 0 || index > raft.commitIndex()) {
             return;
         }

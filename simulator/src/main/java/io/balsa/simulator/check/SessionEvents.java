@@ -4,7 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.collections.Long2LongHashMap;
@@ -22,7 +22,7 @@ final class SessionEvents extends Checker {
     private final Long2LongHashMap holders = new Long2LongHashMap(0);
 
     /** Of the entries that ask for a session. */
-    private final Map<Position, Long> tokens = new HashMap<>();
+    private final Map<Position, Long> tokens = new LinkedHashMap<>();
 
     private final Long2LongHashMap sessionsByToken = new Long2LongHashMap(0);
 

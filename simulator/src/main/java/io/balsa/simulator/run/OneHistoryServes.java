@@ -6,7 +6,7 @@ import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.Violation;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -19,7 +19,7 @@ final class OneHistoryServes implements NodeObserver {
 
     private final Simulation simulation;
     private final List<Node> original;
-    private final Set<Node> stopped = new HashSet<>();
+    private final Set<Node> stopped = new LinkedHashSet<>();
     private boolean isReplaced;
 
     /** From then on the original must acknowledge no new command. */
