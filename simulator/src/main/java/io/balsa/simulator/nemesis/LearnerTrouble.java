@@ -48,7 +48,9 @@ final class LearnerTrouble {
             live(id);
             learners.add(id);
         }
-        if (chance.below(2) == 0) {
+        // A readmitted node stays down after the healing, which leaves no majority once only two voters are left.
+        boolean sparesOne = plan.actions().stream().anyMatch(timed -> timed.action() instanceof MemberAction.Readmit);
+        if (chance.below(2) == 0 && !sparesOne) {
             switchSites(learners);
         }
         return actions;
