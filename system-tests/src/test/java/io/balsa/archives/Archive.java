@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** An unpacked archive. It records which files were asked for, so that no answer, backup or data directory goes unchecked. */
 final class Archive {
     private static final String SUFFIX = ".tgz";
-    private static final String DESCRIPTIONS = "README|.*\\.(conf|schema)";
+    private static final String DESCRIPTIONS = "README|.*\\.(conf|schema|java)";
 
     private final Path root;
     private final List<Path> files;

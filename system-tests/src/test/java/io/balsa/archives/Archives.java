@@ -55,6 +55,8 @@ final class Archives {
                 List.of(new AuctionData(archive, Dataset.Kind.NODE), new AuctionData(archive, Dataset.Kind.HOST));
             case "data-d0ed655" -> List.of(new StockData(archive));
             case "data-3c59609" -> List.of(new JobsData(archive));
+            case "data-4959cbd" ->
+                List.of(new PromotedSiteData(archive), new LearnerData(archive), new RaisedData(archive));
             default ->
                 throw new IOException("this archive is unknown; write a Dataset from its README, and add it to "
                         + Archives.class.getName());

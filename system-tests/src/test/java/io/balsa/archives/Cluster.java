@@ -12,57 +12,105 @@ import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronTransport;
 import io.balsa.typed.Protocol;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
+import org.jspecify.annotations.Nullable;
 
-/** The three members of a {@link Dataset} in this process, with the archive's configuration but on free ports. */
+/** The members of a {@link Dataset} in this process, with the archive's configuration but on free ports. */
 final class Cluster implements AutoCloseable {
+    /** The members in most archives. */
     static final List<Integer> IDS = List.of(1, 2, 3);
+
     static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final String LOOPBACK = "127.0.0.1";
 
     private final Dataset data;
     private final String name;
-    private final List<String> addresses;
+    private final IntFunction<Path> directories;
+    private final Map<Integer, Integer> ports = new TreeMap<>();
     private final Map<Integer, AutoCloseable> members = new ConcurrentHashMap<>();
+    /** A promoted site sends to its lost voters, so no other process may get their ports. */
+    private final Map<Integer, DatagramSocket> lostPorts = new TreeMap<>();
 
-    /** Writes the configuration files, and starts nothing. The data directories are {@code name-1} and so on. */
-    Cluster(Dataset data, String name) throws IOException {
+    /** Writes the configuration files, and starts nothing. */
+    private Cluster(Dataset data, String name, IntFunction<Path> directories, List<Integer> lostVoters)
+            throws IOException {
         this.data = data;
         this.name = name;
-        addresses = FreePorts.udp(IDS.size()).stream()
-                .map(port -> "127.0.0.1:" + port)
-                .toList();
-        String list = IDS.stream()
-                .map(id -> "{ id = %d, address = \"%s\" }".formatted(id, addresses.get(id - 1)))
-                .collect(Collectors.joining(", "));
-        for (int id : IDS) {
-            List<Integer> ports = FreePorts.tcp(2);
-            Files.writeString(file(id), """
-                include required("%s%d.conf")
-                balsa.cluster.members = [ %s ]
-                balsa.journal.directory = "%s"
-                balsa.transport.driver.directory = "drivers"
-                balsa.transport.handshakes.timeout = 30s
-                balsa.limits.submit-timeout = 60s
-                balsa.server.port = %d
-                balsa.admin.port = %d
-                """.formatted(
-                            data.kind.prefix(), id, list, directory(id), ports.getFirst(), ports.getLast()));
+        this.directories = directories;
+        for (int id : data.ids()) {
+            ports.put(id, FreePorts.udp(1).getFirst());
         }
+        for (int id : lostVoters) {
+            ports.put(id, FreePorts.udp(1).getFirst());
+            hold(id);
+        }
+        for (int id : data.ids()) {
+            writeFile(id, data.configuration(id));
+        }
+    }
+
+    static Cluster ofArchive(Dataset data) throws IOException {
+        return new Cluster(data, data.name(), data::directory, data.lostVoters());
+    }
+
+    /** Its data directories are {@code name-ID}, and do not exist yet. */
+    static Cluster empty(Dataset data, String name) throws IOException {
+        return new Cluster(data, name, id -> data.folder.resolve(name + "-" + id), List.of());
+    }
+
+    /** The file names the lost voters too, which moves them away from the addresses in the log. */
+    private void writeFile(int id, String included) throws IOException {
+        String list = ports.keySet().stream()
+                .map(each -> "{ id = %d, address = \"%s\" }".formatted(each, address(each)))
+                .collect(Collectors.joining(", "));
+        List<Integer> tcp = FreePorts.tcp(2);
+        Files.writeString(file(id), """
+            include required("%s")
+            balsa.node { id = %d, address = "%s" }
+            balsa.cluster.members = [ %s ]
+            balsa.journal.directory = "%s"
+            balsa.transport.driver.directory = "%s-drivers"
+            balsa.transport.handshakes.timeout = 30s
+            balsa.limits.submit-timeout = 60s
+            balsa.server.port = %d
+            balsa.admin.port = %d
+            %s
+            """.formatted(
+                        included,
+                        id,
+                        address(id),
+                        list,
+                        directory(id),
+                        data.name(),
+                        tcp.getFirst(),
+                        tcp.getLast(),
+                        data.settings()));
+    }
+
+    private String address(int id) {
+        return LOOPBACK + ":" + ports.get(id);
     }
 
     static RaftNode startNode(BalsaConfig config, StateMachine stateMachine) {
@@ -98,12 +146,12 @@ final class Cluster implements AutoCloseable {
     }
 
     Path directory(int id) {
-        return data.folder.resolve(name + "-" + id);
+        return directories.apply(id);
     }
 
     /** Starts the members at the same time, so that the first leader hears them all. */
     void start() throws InterruptedException, ExecutionException {
-        List<Callable<Object>> starts = IDS.stream()
+        List<Callable<Object>> starts = data.ids().stream()
                 .<Callable<Object>>map(id -> () -> {
                     members.put(id, data.start(BalsaConfig.load(file(id))));
                     return id;
@@ -113,6 +161,34 @@ final class Cluster implements AutoCloseable {
             for (Future<Object> start : threads.invokeAll(starts)) {
                 start.get();
             }
+        }
+    }
+
+    /** Starts a lost voter from its data in the archive, and returns why it has stopped; null if it still runs after {@link #TIMEOUT}. */
+    @Nullable
+    Throwable runLostVoter(int id) throws IOException, InterruptedException {
+        writeFile(id, data.configuration(data.ids().getFirst()));
+        Objects.requireNonNull(lostPorts.get(id)).close();
+        try (RaftNode node = (RaftNode) data.start(BalsaConfig.load(file(id)))) {
+            long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+            while (!node.isStopped() && System.nanoTime() - deadlineNs < 0) {
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+            return node.isStopped() ? node.awaitStop() : null;
+        } finally {
+            hold(id);
+        }
+    }
+
+    private void hold(int id) throws IOException {
+        lostPorts.put(id, new DatagramSocket(new InetSocketAddress(LOOPBACK, Objects.requireNonNull(ports.get(id)))));
+    }
+
+    /** Takes the lost voters out of the files, once the log has the members' new addresses. */
+    void forgetLostVoters() throws IOException {
+        ports.keySet().removeAll(lostPorts.keySet());
+        for (int id : data.ids()) {
+            writeFile(id, data.configuration(id));
         }
     }
 
@@ -129,8 +205,8 @@ final class Cluster implements AutoCloseable {
     }
 
     RaftClient.Builder client() {
-        return RaftClient.builder(addresses)
-                .cluster(BalsaConfig.load(file(1)).cluster().name())
+        return RaftClient.builder(data.ids().stream().map(this::address).toList())
+                .cluster(BalsaConfig.load(file(data.ids().getFirst())).cluster().name())
                 .submitTimeout(TIMEOUT)
                 .linkTimeouts(Duration.ofSeconds(5), Duration.ofMillis(100), Duration.ZERO)
                 .transport(AeronClientTransport::open);
@@ -140,5 +216,6 @@ final class Cluster implements AutoCloseable {
     public void close() {
         CloseHelper.closeAll(members.values());
         members.clear();
+        CloseHelper.closeAll(lostPorts.values());
     }
 }

@@ -41,6 +41,33 @@ abstract class Dataset {
         this.kind = kind;
     }
 
+    /** Unique in the archive. */
+    String name() {
+        return kind.prefix() + "s";
+    }
+
+    List<Integer> ids() {
+        return Cluster.IDS;
+    }
+
+    /** The voters that a promotion has given up. */
+    List<Integer> lostVoters() {
+        return List.of();
+    }
+
+    /** The name of the member's configuration file in the archive. */
+    String configuration(int member) {
+        return kind.prefix() + member + ".conf";
+    }
+
+    /** Settings that override that file. */
+    String settings() {
+        return "";
+    }
+
+    /** What an operator does to the archive's data directories before their first start. */
+    void prepare(Cluster cluster) {}
+
     abstract AutoCloseable start(BalsaConfig config) throws IOException;
 
     /** The file with the answers of the started cluster. */
@@ -57,6 +84,11 @@ abstract class Dataset {
     /** Checks what the archive records beside the state, such as sessions, command ids and the feed. It also runs after the write. */
     void checkHistory(Cluster cluster, boolean isWritten) throws Exception {}
 
+    /** Checks that the running cluster rejects a voter that it has given up. @return whether the archive has one */
+    boolean checkLostVoter(Cluster cluster) throws Exception {
+        return false;
+    }
+
     /** Checks the recorded replays, before any member has started. @return whether there are any */
     boolean checkReplays() throws IOException {
         return false;
@@ -71,13 +103,17 @@ abstract class Dataset {
     final <M extends StateMachine> void checkReplaysOfTwoReleases(Supplier<M> machines, Function<M, List<String>> ask)
             throws IOException {
         for (String source : List.of("node-1", "node-2", "node-3", "release1.backup", "release2.backup")) {
-            M machine = machines.get();
-            try (var log = StoredLog.open(file(source))) {
-                Replay.of(log).committedUpTo(Long.MAX_VALUE).run(machine);
-            }
             String answers = source.startsWith("node") ? "log.answers" : source.replace(".backup", ".answers");
-            Expect.lines(answers + " of " + source, lines(answers), ask.apply(machine));
+            checkReplay(source, answers, machines.get(), ask);
         }
+    }
+
+    final <M extends StateMachine> void checkReplay(
+            String source, String answers, M machine, Function<M, List<String>> ask) throws IOException {
+        try (var log = StoredLog.open(file(source))) {
+            Replay.of(log).committedUpTo(Long.MAX_VALUE).run(machine);
+        }
+        Expect.lines(answers + " of " + source, lines(answers), ask.apply(machine));
     }
 
     final Path file(String name) {
@@ -89,7 +125,7 @@ abstract class Dataset {
     }
 
     /** The member's data directory, as the archive has it. */
-    final Path directory(int member) {
+    Path directory(int member) {
         return file(kind.prefix() + "-" + member);
     }
 }

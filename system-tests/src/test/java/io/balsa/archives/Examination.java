@@ -24,6 +24,7 @@ final class Examination implements Runnable {
         REPLAY,
         START,
         ANSWERS,
+        LOST_VOTER,
         WRITE,
         RESTART,
         NEW_BACKUP,
@@ -44,7 +45,7 @@ final class Examination implements Runnable {
     }
 
     String name() {
-        return data.archive.name() + " " + data.kind.prefix() + "s";
+        return data.archive.name() + " " + data.name();
     }
 
     String verdict(Question question) {
@@ -58,7 +59,7 @@ final class Examination implements Runnable {
     @Override
     public void run() {
         try {
-            Cluster.IDS.forEach(id -> balsa("journal", "verify", data.directory(id)));
+            data.ids().forEach(id -> balsa("journal", "verify", data.directory(id)));
             next(Question.REPLAY, true);
             next(Question.START, data.checkReplays());
             examineCluster();
@@ -86,40 +87,50 @@ final class Examination implements Runnable {
     }
 
     private void examineCluster() throws Exception {
-        Path backup = data.folder.resolve(data.kind.prefix() + "-new.backup");
+        Path backup = data.folder.resolve(data.name() + "-new.backup");
         List<String> recorded = data.lines(data.answers());
         List<String> written;
-        try (Cluster cluster = new Cluster(data, data.kind.prefix())) {
+        int first = data.ids().getFirst();
+        try (Cluster cluster = Cluster.ofArchive(data)) {
             for (String client : data.tlsClients()) {
-                balsa("cert", "--config", cluster.file(1), "--dir", data.folder.resolve("certs"), "--client", client);
+                balsa(
+                        "cert",
+                        "--config",
+                        cluster.file(first),
+                        "--dir",
+                        data.folder.resolve("certs"),
+                        "--client",
+                        client);
             }
+            data.prepare(cluster);
             cluster.start();
             next(Question.ANSWERS, true);
             awaitAnswers(cluster, data.answers(), recorded);
             data.checkHistory(cluster, false);
 
-            next(Question.WRITE, true);
+            next(Question.LOST_VOTER, true);
+            next(Question.WRITE, data.checkLostVoter(cluster));
             data.write(cluster);
-            written = data.ask(cluster, 1, data.answers());
+            written = data.ask(cluster, first, data.answers());
             Expect.that(!written.equals(recorded), "the answers do not show the write");
 
             next(Question.RESTART, true);
             cluster.close();
             cluster.start();
-            expectAnswers(cluster, Cluster.IDS, data.answers(), written);
+            expectAnswers(cluster, data.ids(), data.answers(), written);
             data.checkHistory(cluster, true);
 
             next(Question.NEW_BACKUP, true);
-            balsa("snapshot", "--config", cluster.file(1));
-            balsa("backup", cluster.directory(1), backup);
+            balsa("snapshot", "--config", cluster.file(first));
+            balsa("backup", cluster.directory(first), backup);
         }
         restore(backup, List.of(), data.answers(), written);
     }
 
     private void restore(Path backup, List<String> options, String answers, List<String> expected) throws Exception {
         balsa("backup", "--verify", backup);
-        try (Cluster cluster = new Cluster(data, "restored-" + backup.getFileName())) {
-            for (int id : Cluster.IDS) {
+        try (Cluster cluster = Cluster.empty(data, "restored-" + backup.getFileName())) {
+            for (int id : data.ids()) {
                 List<Object> command = new ArrayList<>(List.of("restore", backup, "--config", cluster.file(id)));
                 command.addAll(options);
                 balsa(command.toArray());
@@ -131,14 +142,15 @@ final class Examination implements Runnable {
 
     /** A cluster that starts has yet to fire its overdue timers, and a restored one to end its sessions. */
     private void awaitAnswers(Cluster cluster, String answers, List<String> expected) throws Exception {
-        List<String> actual = data.ask(cluster, 1, answers);
+        int first = data.ids().getFirst();
+        List<String> actual = data.ask(cluster, first, answers);
         long deadlineNs = System.nanoTime() + SETTLING_NS;
         while (!actual.equals(expected) && System.nanoTime() - deadlineNs < 0) {
             LockSupport.parkNanos(POLL_NS);
-            actual = data.ask(cluster, 1, answers);
+            actual = data.ask(cluster, first, answers);
         }
-        Expect.lines(answers + " on member 1", expected, actual);
-        expectAnswers(cluster, List.of(2, 3), answers, expected);
+        Expect.lines(answers + " on member " + first, expected, actual);
+        expectAnswers(cluster, data.ids().subList(1, data.ids().size()), answers, expected);
     }
 
     private void expectAnswers(Cluster cluster, List<Integer> ids, String answers, List<String> expected)

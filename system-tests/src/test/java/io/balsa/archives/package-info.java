@@ -1,4 +1,4 @@
-/** The check behind {@code .ci/archives}. The archives hold no code, so the state machines here follow the types and rules in their READMEs. */
+/** The check behind {@code .ci/archives}. The state machines here follow the types and rules in the READMEs of the archives, or their source where an archive has it. */
 @NullMarked
 package io.balsa.archives;
 

@@ -1,0 +1,78 @@
+package io.balsa.archives;
+
+import static io.balsa.archives.Cluster.TIMEOUT;
+import static io.balsa.archives.Expect.balsa;
+
+import io.balsa.config.BalsaConfig;
+import io.balsa.typed.TypedOutcome;
+import java.nio.file.Path;
+import java.util.List;
+
+/** A single node with {@link Jobs}, whose log raises the cluster's version to that of 0.6.0. */
+final class RaisedData extends Dataset implements JobTypes {
+    private static final int ID = 1;
+
+    RaisedData(Archive archive) {
+        super(archive, "", Kind.NODE);
+    }
+
+    @Override
+    String name() {
+        return "raised";
+    }
+
+    @Override
+    List<Integer> ids() {
+        return List.of(ID);
+    }
+
+    @Override
+    String configuration(int member) {
+        return "raised.conf";
+    }
+
+    /** This build must not raise the version further, so that the status shows the one in the log. */
+    @Override
+    String settings() {
+        return "balsa.raft.upgrade-wait = 24h";
+    }
+
+    @Override
+    Path directory(int member) {
+        return file("raised");
+    }
+
+    @Override
+    AutoCloseable start(BalsaConfig config) {
+        return Cluster.startNode(config, new Jobs());
+    }
+
+    @Override
+    String answers() {
+        return "raised.answers";
+    }
+
+    @Override
+    List<String> ask(Cluster cluster, int member, String answers) {
+        Figures figures =
+                (Figures) Cluster.reader(Jobs.PROTOCOL, cluster.node(member)).apply(new Report());
+        return List.of(figures.queues().toString());
+    }
+
+    @Override
+    void write(Cluster cluster) {
+        TypedOutcome<Reply> outcome = Jobs.PROTOCOL.client(cluster.node(ID)).submitAndWait(new Open("new", 1), TIMEOUT);
+        Expect.that(outcome instanceof TypedOutcome.Applied, "an Open ended as " + outcome);
+    }
+
+    @Override
+    void checkHistory(Cluster cluster, boolean isWritten) {
+        String status = balsa("status", "--config", cluster.file(ID));
+        Expect.that(status.contains("cluster version 16;"), "the status lacks cluster version 16:\n" + status);
+    }
+
+    @Override
+    List<Backup> backups() {
+        return List.of();
+    }
+}
