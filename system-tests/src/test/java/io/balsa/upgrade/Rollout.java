@@ -27,8 +27,17 @@ final class Rollout {
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final int SIGTERM_EXIT = 143;
     private static final Duration UPGRADE_WAIT = Duration.ofSeconds(2);
-    private static final String RAISED = "cluster version " + MessageHeaderEncoder.SCHEMA_VERSION + "\n";
+    /** The wire version of the previous release. */
+    private static final int OLD_VERSION = 16;
+
+    private static final int VERSION = MessageHeaderEncoder.SCHEMA_VERSION;
+    private static final String RAISED = "cluster version " + VERSION + "\n";
     private static final String NOT_RAISED = "it rises to";
+    private static final String HELD = "cluster version %d; %s %d ".formatted(OLD_VERSION, NOT_RAISED, VERSION);
+    private static final String STOPPED = "the cluster's version is %d, and this release of Balsa has wire version %d"
+            .formatted(VERSION, OLD_VERSION);
+    private static final String REFUSED =
+            "refuses node 2: it has wire version %d, and the cluster's version is %d".formatted(OLD_VERSION, VERSION);
     private static final List<String> ALARMS =
             List.of("has diverged", "differs from another member", "would not restore", "cannot be encoded");
 
@@ -52,7 +61,6 @@ final class Rollout {
     private final Map<String, Program> clients = new TreeMap<>();
     private final LocalCluster files;
     private String step = "starting the old cluster";
-    private boolean isRaised;
 
     Rollout(Build old, Build current, boolean isOfHosts, boolean isSecure) throws IOException {
         this.old = old;
@@ -79,7 +87,7 @@ final class Rollout {
             release();
             rollBackTooLate();
             catchUpFromSnapshot(3, current);
-            replace(1, current, "restarting member 1 from pages");
+            replace(1, current, "restarting member 1 from a snapshot of the raised version");
             checkFeedReaders();
             step = "comparing the replicas";
             return "ok, %d commands applied once on every replica".formatted(checkReplicas());
@@ -128,7 +136,7 @@ final class Rollout {
         step = what;
         groups.forEach(group -> ask(member(id), "snapshot " + group));
         stop(id);
-        assertThat(hasPages(id)).as("whether a snapshot has pages").isEqualTo(isRaised);
+        assertThat(hasPages(id)).as("whether a snapshot has pages").isTrue();
         startAndLead(id, build);
     }
 
@@ -182,7 +190,11 @@ final class Rollout {
         step = "checking that the hold keeps the version";
         await().during(UPGRADE_WAIT.multipliedBy(3))
                 .untilAsserted(
-                        () -> assertThat(operate("status")).contains(NOT_RAISED).doesNotContain(RAISED));
+                        () -> assertThat(operate("status")).contains(HELD).doesNotContain(RAISED));
+        step = "asking for a demotion, which the old build could not carry out";
+        StringWriter out = new StringWriter();
+        assertThat(execute(out, "member", "demote", "3")).as(out::toString).isNotZero();
+        assertThat(out.toString()).contains("a demotion needs cluster version");
     }
 
     private void release() {
@@ -190,7 +202,6 @@ final class Rollout {
         operate("upgrade", "release");
         await().untilAsserted(
                         () -> assertThat(operate("status")).contains(RAISED).doesNotContain(NOT_RAISED));
-        isRaised = true;
     }
 
     /** The old build stops at the entry that raised the version, or is refused. It leaves the data intact. */
@@ -198,8 +209,8 @@ final class Rollout {
         step = "starting the old build after the version was raised";
         stop(2);
         start(2, old);
-        await().until(() -> member(2).output().contains("Unknown value")
-                || member(1).output().contains("refuses node 2: it has wire version"));
+        await().until(() ->
+                member(2).output().contains(STOPPED) || member(1).output().contains(REFUSED));
         member(2).kill();
         keepLog("node2", member(2));
         step = "restarting member 2 of the upgraded cluster";
@@ -213,19 +224,21 @@ final class Rollout {
                 .dontCatchUncaughtExceptions();
     }
 
-    /** Runs a command of this build's tool, and returns its output. */
+    /** Runs a command of this build's tool, which must succeed, and returns its output. */
     private String operate(String... words) {
+        StringWriter out = new StringWriter();
+        assertThat(execute(out, words)).as(out::toString).isZero();
+        return out.toString();
+    }
+
+    private int execute(StringWriter out, String... words) {
         List<String> command = new ArrayList<>(List.of(words));
         command.addAll(List.of("--config", files.folder().resolve("node1.conf").toString()));
         if (isSecure) {
             Path admin = files.folder().resolve("certs/admin");
             command.addAll(List.of("--cert", admin + ".pem", "--key", admin + ".key"));
         }
-        StringWriter out = new StringWriter();
-        assertThat(Operator.execute(out, command.toArray(String[]::new)))
-                .as(out::toString)
-                .isZero();
-        return out.toString();
+        return Operator.execute(out, command.toArray(String[]::new));
     }
 
     /** A member answers a linearizable read only when it has applied all that was committed. */
