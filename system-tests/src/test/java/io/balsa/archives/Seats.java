@@ -92,12 +92,7 @@ final class Seats extends TypedStateMachine<SeatTypes.Request, SeatTypes.Questio
     @Override
     protected Reply apply(Request request, Command entry) {
         switch (request) {
-            case OpenShow(int show) -> {
-                for (int n = 0; n < SEATS_OF_A_SHOW; n++) {
-                    state.seats().put(seat(show * SEATS_OF_A_SHOW + n), new Free());
-                }
-                sendToAllSessions(new Opened(show));
-            }
+            case OpenShow(int show) -> openShow(show);
             case OpenAccounts(long from, long to) -> {
                 for (long account = from; account < to; account++) {
                     state.accounts().putIfAbsent(account, new Account(0, 0));
@@ -108,25 +103,14 @@ final class Seats extends TypedStateMachine<SeatTypes.Request, SeatTypes.Questio
                     importCustomer(n);
                 }
             }
-            case Forget(int n) -> {
-                state.customers().remove(mail(n));
-                state.receipts().remove(price(n));
-                state.vouchers().remove(id(n));
-                state.wishes().remove(new Pair<>(tier(n), n));
-            }
+            case Forget(int n) -> forget(n);
             case Pay(int payment, long account, long cents) -> {
                 state.payments()
                         .merge(payment, 1, Integer::sum); // counts, so that a payment that was applied twice shows
                 return book(account, cents, 0);
             }
-            case Reserve(UUID id, long account, List<SeatId> seats, Duration time) -> {
-                Hold hold = new Hold(account, entry.session(), entry.index(), seats);
-                state.holds().put(id, hold);
-                state.holdByTimer().put(hold.timer(), id);
-                state.holdsBySession().put(new Owned(hold.session(), id), true);
-                effects().schedule(hold.timer(), entry.clusterTimeMs() + time.toMillis());
-                publish(new Changed(id, Optional.of(hold), seats, new Held(id)));
-            }
+            case Reserve(UUID id, long account, List<SeatId> seats, Duration time) ->
+                reserve(id, account, seats, time, entry);
             case Buy(UUID id) -> {
                 Hold hold = Objects.requireNonNull(state.holds().get(id));
                 end(id, new Sold(hold.account(), tier(hold.account())));
@@ -148,6 +132,29 @@ final class Seats extends TypedStateMachine<SeatTypes.Request, SeatTypes.Questio
     @Override
     public void onSessionEnded(long session, SessionEnd reason, long index, long clusterTimeMs) {
         List.copyOf(state.holdsBySession().prefixMap(session).keySet()).forEach(owned -> end(owned.hold(), new Free()));
+    }
+
+    private void openShow(int show) {
+        for (int n = 0; n < SEATS_OF_A_SHOW; n++) {
+            state.seats().put(seat(show * SEATS_OF_A_SHOW + n), new Free());
+        }
+        sendToAllSessions(new Opened(show));
+    }
+
+    private void forget(int n) {
+        state.customers().remove(mail(n));
+        state.receipts().remove(price(n));
+        state.vouchers().remove(id(n));
+        state.wishes().remove(new Pair<>(tier(n), n));
+    }
+
+    private void reserve(UUID id, long account, List<SeatId> seats, Duration time, Command entry) {
+        Hold hold = new Hold(account, entry.session(), entry.index(), seats);
+        state.holds().put(id, hold);
+        state.holdByTimer().put(hold.timer(), id);
+        state.holdsBySession().put(new Owned(hold.session(), id), true);
+        effects().schedule(hold.timer(), entry.clusterTimeMs() + time.toMillis());
+        publish(new Changed(id, Optional.of(hold), seats, new Held(id)));
     }
 
     private void end(UUID id, Seat seat) {
