@@ -34,6 +34,8 @@ final class AdvertisedWindow extends UnicastFlowControl {
             long registrationId,
             int initialTermId,
             int termLength) {
+        // Without this, Aeron limits every retransmission to zero bytes.
+        super.initialize(context, counters, channel, streamId, sessionId, registrationId, initialTermId, termLength);
         counter = counters.newCounter("advertised window", COUNTER_TYPE_ID);
         counters.setCounterRegistrationId(counter.id(), registrationId);
     }
