@@ -78,7 +78,10 @@ public final class Replication {
     }
 
     private boolean isLagging(Progress peer) {
-        return peer.nextIndex() <= state.commitIndex() && peer.state() == PeerState.REPLICATE && !peer.isPaused;
+        return peer.nextIndex() <= state.commitIndex()
+                && peer.state() == PeerState.REPLICATE
+                && !peer.isPaused
+                && state.nowNs() - peer.answeredAtNs() < 2 * state.config.electionTimeoutNs();
     }
 
     private boolean isLeader() {

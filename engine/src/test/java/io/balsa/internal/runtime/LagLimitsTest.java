@@ -66,6 +66,20 @@ class LagLimitsTest {
     }
 
     @Test
+    void noLimitIsBlamedForAMemberThatIsDown() {
+        TurnedCluster cluster = new TurnedCluster(3, window(2, 1 << 20), TestConfigs.limits());
+        Node leader = cluster.leader();
+        cluster.turns(100);
+        cluster.kill(cluster.follower());
+        for (int i = 0; i < 2_000; i++) {
+            var _ = leader.submit(new byte[100]);
+            cluster.turn();
+        }
+
+        assertThat(leader.loop.raft().members().replication().isAnyLagging()).isFalse();
+    }
+
+    @Test
     void aLastingLagIsLoggedOnceWithItsLimit() {
         try (CapturedLog log = new CapturedLog("io.balsa.node.LagLimits")) {
             limitOfLink = "the link of a member that keeps up";
