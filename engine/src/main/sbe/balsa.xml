@@ -77,7 +77,7 @@
             <validValue name="SCHEMA" sinceVersion="10" description="A part of the schema of a typed state machine. Payload: one byte of flags (1 first part, 2 last part), then ASCII text">14</validValue>
             <validValue name="RESTORED" sinceVersion="12" description="Follows the log that a restore has kept, and evicts every session. No payload">15</validValue>
             <validValue name="UPGRADE" sinceVersion="14" description="Payload: an int32. Above 0, the state machine's version in force from here on; -1 holds upgrades, and -2 releases them">16</validValue>
-            <validValue name="CLOCK_STEP" sinceVersion="15" description="The time of this entry is not that of the last one plus the time that has passed. Sessions age by `sequence` milliseconds instead. No payload. Only 0.5.0 writes it">17</validValue>
+            <validValue name="CLOCK_STEP" sinceVersion="15" description="The time of this entry is not that of the last one plus the time that has passed. Sessions age by `sequence` milliseconds instead. No payload. Written only while the cluster's version is 15">17</validValue>
             <validValue name="CLUSTER_VERSION" sinceVersion="16" description="`sequence` is the cluster's version from here on. Also switches on all that BEGIN_LEADER_EXPIRY does. No payload">18</validValue>
             <validValue name="EXPIRY" sinceVersion="16" description="Payload: three int64 for each session: its id, the index of its last activity, and for how many milliseconds it has been silent since. It ends if that reaches its timeout. Later activity voids the record">19</validValue>
         </enum>
@@ -652,7 +652,7 @@
         <field name="term" id="4" type="int64"/>
         <field name="clusterTimeMs" id="5" type="int64" description="Leader's clock, never falling along the log; the bits from 50 on are the era of `io.balsa.spi.TimeStamps`"/>
         <field name="session" id="6" type="int64"/>
-        <field name="sequence" id="7" type="int64" description="In a NO_OP, unless 0: the leader has heard a member with this schema version"/>
+        <field name="sequence" id="7" type="int64" description="By `entryType`. ONCE: the command's `io.balsa.spi.CommandNumber`. COMMAND: the sequence that its sender gave it. A batch: that of its first command. CONFIGURATION at index 1: the founders' version. CLUSTER_VERSION: the raised version. CLOCK_STEP: the milliseconds by which sessions age. SESSION, from version 16: the milliseconds that the leader has counted since its last such entry. NO_OP, unless 0: the schema version of an older member that the leader has heard"/>
         <field name="payloadLength" id="8" type="int32"/>
         <field name="entryType" id="9" type="EntryType"/>
         <!-- Since version 11, the byte of padding here is the `CommandOrder` of ONCE and ONCE_BATCH. Earlier versions wrote 0. -->

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The side effects available to a state machine: timers, messages to clients, and ending their sessions. Every replica must perform them at the same log position,
- * so they may be used only while a command is applied, a timer fires, or a session opens or ends.
+ * so they may be used only while a command is applied, a timer fires, or a session opens or ends, and in {@link StateMachine#onTimeReset} and
+ * {@link StateMachine#onVersionRaised}.
  *
  * @see StateMachine#attach
  */
@@ -17,7 +18,7 @@ public interface Effects {
      *
      * @param timer an id chosen by the state machine; replaces a pending timer with the same id
      * @param atMs milliseconds since the epoch, by {@link Command#clusterTimeMs()}
-     * @throws IllegalStateException if no command is being applied and no timer is firing
+     * @throws IllegalStateException outside the callbacks that {@link Effects} lists
      */
     void schedule(long timer, long atMs);
 

@@ -10,20 +10,22 @@ public abstract class MeasureOptions {
             names = "--warmup",
             paramLabel = "SECONDS",
             description =
-                    "Before anything counts; loads are warmed up for up to six times as long, until their rate has"
-                            + " stopped rising and the JVMs no longer compile (default: ${bundle:default-warmup}).")
+                    "The time before measuring begins. Loads are warmed up for up to six times as long, until their"
+                            + " rate has stopped rising and the JVMs no longer compile (default:"
+                            + " ${bundle:default-warmup}).")
     private @Nullable Integer warmupS;
 
     @Option(
             names = "--seconds",
             paramLabel = "SECONDS",
-            description = "Of each measurement, or before each fault (default: ${bundle:default-seconds}).")
+            description = "${bundle:meaning-seconds} (default: ${bundle:default-seconds}).")
     private @Nullable Integer seconds;
 
     /** Adds what {@code --help} says of the defaults that differ between commands, by the names that descriptions have for them. */
     protected void describeDefaults(Map<String, String> texts) {
         texts.put("default-warmup", Integer.toString(untoldWarmupS()));
         texts.put("default-seconds", Integer.toString(untoldSeconds()));
+        texts.put("meaning-seconds", "The length of each measurement");
     }
 
     /** @throws IllegalArgumentException with a message for who typed it */

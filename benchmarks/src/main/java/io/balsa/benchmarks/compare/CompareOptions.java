@@ -99,8 +99,9 @@ final class CompareOptions extends MeasureOptions {
             paramLabel = "N",
             description = "Repetitions of each cell, of which the report has the median (default: " + REPETITIONS
                     + "; quick: " + QUICK_REPETITIONS
-                    + "); at most 2 of embedded-fsync, processes and sizes above 256, and 1 of what is no"
-                    + " load, which has its own within.")
+                    + "). The rows embedded-fsync, processes and sizes above 256 run at most twice. Those of"
+                    + " bench failover and bench rows run once, because they are long or repeat their"
+                    + " measurement themselves.")
     private @Nullable Integer repetitions;
 
     @Option(
@@ -255,6 +256,7 @@ final class CompareOptions extends MeasureOptions {
 
     @Override
     protected void describeDefaults(Map<String, String> texts) {
+        super.describeDefaults(texts);
         texts.put(
                 "default-warmup",
                 super.untoldWarmupS() + "; quick: " + QUICK_WARMUP_S + "; figures: " + FIGURES_WARMUP_S);

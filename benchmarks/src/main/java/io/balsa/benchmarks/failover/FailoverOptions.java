@@ -18,7 +18,9 @@ final class FailoverOptions extends ProcessOptions {
     @Override
     protected void describeDefaults(Map<String, String> texts) {
         super.describeDefaults(texts);
-        texts.put("default-settings", "times of who sets nothing");
+        texts.put("default-settings", "the peer's default timeouts");
+        texts.put("meaning-seconds", "The time under load before each fault");
+        texts.put("meaning-times", "How often the leader fails");
     }
 
     @Override

@@ -18,7 +18,7 @@ public abstract class ProcessOptions extends PeerOptions {
     @Option(
             names = "--times",
             paramLabel = "N",
-            description = "Leaders taken away, or starts (default: ${bundle:default-times}).")
+            description = "${bundle:meaning-times} (default: ${bundle:default-times}).")
     private @Nullable Integer times;
 
     @Override
@@ -27,6 +27,7 @@ public abstract class ProcessOptions extends PeerOptions {
         texts.put("default-mode", "none, the peer with its own defaults");
         texts.put("default-rate", Long.toString(untoldRatePerSec()));
         texts.put("default-times", Integer.toString(untoldTimes()));
+        texts.put("meaning-times", "Repetitions within the rows start, snapshot and join-killed");
     }
 
     @Override

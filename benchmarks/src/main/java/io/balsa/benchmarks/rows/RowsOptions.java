@@ -36,10 +36,16 @@ final class RowsOptions extends ProcessOptions {
             description = "Its seconds, for tests (default: 60).")
     private int minuteS;
 
-    @Option(names = "--groups", defaultValue = "10000", description = "Groups of the row groups (default: 10000).")
+    @Option(
+            names = "--groups",
+            defaultValue = "10000",
+            description = "The number of groups in the row groups (default: 10000).")
     private int groups;
 
-    @Option(names = "--active", defaultValue = "1000", description = "Most of them that get commands (default: 1000).")
+    @Option(
+            names = "--active",
+            defaultValue = "1000",
+            description = "In the row groups, the maximum number of groups that get commands (default: 1000).")
     private int active;
 
     @Option(

@@ -56,7 +56,9 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--copy-to",
             paramLabel = "DIR",
-            description = "The folder for that copy; by default the one that holds the data directory.")
+            description =
+                    "The folder for the copy of the data directory that --yes makes (default: the folder that holds"
+                            + " the data directory).")
     private @Nullable Path copyTo;
 
     @Option(

@@ -21,7 +21,7 @@ final class TimeCommand {
     @Command(
             description = {
                 "Resets a cluster time that is in the future to the members' clocks.",
-                "Each key keeps the time to live that TTL shows. Earlier releases cannot open the data afterwards."
+                "Each key keeps the time to live that TTL shows."
             },
             mixinStandardHelpOptions = true)
     int reset(
