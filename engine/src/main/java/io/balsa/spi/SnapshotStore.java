@@ -210,6 +210,16 @@ public interface SnapshotStore extends Closeable {
         default byte[] timers() throws IOException {
             return new byte[0];
         }
+
+        /**
+         * Goes back to the start, also if the snapshot has been replaced since it was opened. Call {@link #state} again afterwards.
+         *
+         * @return false if this store cannot, so that the snapshot has to be opened again
+         * @hidden Internal, not part of the API.
+         */
+        default boolean rewind() throws IOException {
+            return false;
+        }
     }
 
     /** The bytes of a snapshot, as they are on the disk. */

@@ -76,6 +76,29 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
+    void anOpenSnapshotIsReadAgainAfterItWasReplaced() throws IOException {
+        try (SnapshotStore.Writing writing = store.write(head(10))) {
+            writing.state().write(state(10, 200_000));
+            writing.keepSessions(state(2, CHUNK));
+            writing.keepTimers(state(3, CHUNK));
+            writing.finish();
+        }
+        try (SnapshotStore.Content content = store.open(head(10))) {
+            content.state().skipNBytes(100_000);
+            write(store, 20, 10);
+            write(store, 30, 10);
+            assertThat(indices(store)).containsExactly(30L, 20L);
+            // From the middle, and then from the end.
+            for (int pass = 0; pass < 2; pass++) {
+                assertThat(content.rewind()).isTrue();
+                assertThat(content.state().readAllBytes()).isEqualTo(state(10, 200_000));
+                assertThat(content.sessions()).isEqualTo(state(2, CHUNK));
+                assertThat(content.timers()).isEqualTo(state(3, CHUNK));
+            }
+        }
+    }
+
+    @Test
     void anEmptyStoreListsNothing() {
         assertThat(store.list()).isEmpty();
         assertThatThrownBy(() -> store.read(head(1))).isInstanceOf(IOException.class);

@@ -160,7 +160,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
     private static final class Read implements Content {
         private final byte[] sessions;
         private final byte[] timers;
-        private final InputStream state;
+        private final ByteArrayInputStream state;
 
         private Read(byte[] bytes) {
             int end = bytes.length - 3 * Integer.BYTES;
@@ -184,6 +184,12 @@ public final class MemorySnapshotStore implements SnapshotStore {
         @Override
         public byte[] timers() {
             return timers;
+        }
+
+        @Override
+        public boolean rewind() {
+            state.reset();
+            return true;
         }
 
         @Override

@@ -41,7 +41,10 @@ public final class FeedSnapshots {
         private boolean isEnded;
 
         // Owned by the background while it reads.
+        private SnapshotStore.@Nullable Content stored;
+        /** What is sent of {@link #stored}. */
         private @Nullable InputStream state;
+
         private long partOffset;
         private byte[] part = {};
 
@@ -125,19 +128,20 @@ public final class FeedSnapshots {
         answer.page().putBytes(at, part);
     }
 
-    /** In the background. The last part is kept, because its answer may be lost. */
+    /** In the background. The last part is kept, because its answer may be lost. An earlier one is read again. */
     private byte[] readPart(Transfer transfer, long offset) throws IOException {
         if (transfer.state != null && offset == transfer.partOffset) {
             return transfer.part;
         }
         try {
             InputStream state = transfer.state;
-            if (state == null || offset != transfer.partOffset + transfer.part.length) {
-                closeFile(transfer);
-                state = open(transfer);
+            long position = transfer.partOffset + transfer.part.length;
+            if (state == null || offset < position) {
+                state = fromStart(transfer);
                 transfer.state = state;
-                skip(transfer, state, offset);
+                position = 0;
             }
+            skip(transfer, state, offset - position);
             transfer.part = state.readNBytes(PART_BYTES);
             transfer.partOffset = offset;
             return transfer.part;
@@ -152,28 +156,32 @@ public final class FeedSnapshots {
         }
     }
 
-    private InputStream open(Transfer transfer) throws IOException {
-        SnapshotHead head = transfer.head;
-        boolean isWhole = transfer.mode == FeedMode.LOG;
-        if (transfer.converter == null) {
-            return isWhole ? WholeSnapshot.encode(head, store.open(head)) : store.read(head);
+    /** The file stays open, because a snapshot that has been replaced meanwhile cannot be opened again. */
+    private InputStream fromStart(Transfer transfer) throws IOException {
+        SnapshotStore.Content stored = transfer.stored;
+        if (stored == null || !stored.rewind()) {
+            closeFile(transfer);
+            stored = store.open(transfer.head);
+            transfer.stored = stored;
         }
-        SnapshotStore.Content content = ConvertedContent.of(store.open(head), transfer.converter);
-        return isWhole ? WholeSnapshot.encode(head, content) : content.state();
+        SnapshotStore.Content content =
+                transfer.converter == null ? stored : ConvertedContent.of(stored, transfer.converter);
+        return transfer.mode == FeedMode.LOG ? WholeSnapshot.encode(transfer.head, content) : content.state();
     }
 
     /** An offset beyond the state is the reader's mistake, and says nothing about the file. */
-    private static void skip(Transfer transfer, InputStream state, long offset) throws IOException {
+    private static void skip(Transfer transfer, InputStream state, long count) throws IOException {
         try {
-            state.skipNBytes(offset);
+            state.skipNBytes(count);
         } catch (EOFException beyond) {
             closeFile(transfer);
-            throw new IllegalArgumentException("the state is shorter than " + offset + " bytes", beyond);
+            throw new IllegalArgumentException("the offset is beyond the end of the state", beyond);
         }
     }
 
     private static Transfer closeFile(Transfer transfer) {
-        CloseHelper.quietClose(transfer.state);
+        CloseHelper.quietClose(transfer.stored);
+        transfer.stored = null;
         transfer.state = null;
         return transfer;
     }

@@ -14,15 +14,17 @@ final class StateStream extends InputStream implements SnapshotStore.Content {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final SnapshotInUse file;
-    private final BlockReader blocks;
+    private final SnapshotHead head;
     private final ByteArrayOutputStream sessions = new ByteArrayOutputStream();
     private final ByteArrayOutputStream timers = new ByteArrayOutputStream();
+    private BlockReader blocks;
     private ByteBuffer content = NOTHING;
     private boolean isAtEnd;
     private @Nullable IOException failure;
 
     StateStream(SnapshotInUse file, SnapshotHead head) throws IOException {
         this.file = file;
+        this.head = head;
         this.blocks = file.blocksAfter(head);
     }
 
@@ -93,6 +95,16 @@ final class StateStream extends InputStream implements SnapshotStore.Content {
     public byte[] timers() throws IOException {
         skipState();
         return timers.toByteArray();
+    }
+
+    @Override
+    public boolean rewind() throws IOException {
+        blocks = file.blocksAfter(head);
+        sessions.reset();
+        timers.reset();
+        content = NOTHING;
+        isAtEnd = false;
+        return true;
     }
 
     private void skipState() throws IOException {
