@@ -164,7 +164,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                 in.durationNs("feed-leader-timeout", MS, 365 * DAY),
                 (int) in.bytes("max-feed-event-bytes", 0, 256L << 20),
                 in.bytes("max-client-buffer-bytes", 0, 1024L * GIB),
-                (int) in.bytes("feed-window-bytes", 0, 32 * MIB));
+                (int) in.bytes("feed-window-bytes", 0, 32 * MIB),
+                in.bytes("max-feed-ahead-bytes", 0, 1024L * GIB));
     }
 
     private static LimitsConfig.Backlogs backlogs(SectionReader in) {

@@ -19,6 +19,7 @@ package io.balsa.config;
  * @param maxFeedEventBytes bytes of timer firings and session events that are kept for feeds
  * @param maxClientBufferBytes heap for the buffers of all remote clients; 0 for a quarter of the heap
  * @param feedWindowBytes bytes of pages that a remote reader of the feed is sent before it asks for them
+ * @param maxFeedAheadBytes bytes of such pages that a client holds for all its readers
  */
 public record LimitsConfig(
         int maxCommandLength,
@@ -36,7 +37,8 @@ public record LimitsConfig(
         long feedLeaderTimeoutNs,
         int maxFeedEventBytes,
         long maxClientBufferBytes,
-        int feedWindowBytes) {
+        int feedWindowBytes,
+        long maxFeedAheadBytes) {
     /**
      * The limits of the node's internal queues.
      *
@@ -66,6 +68,7 @@ public record LimitsConfig(
     private static final long DEFAULT_FEED_LEADER_TIMEOUT_NS = 60_000 * MS;
     private static final int DEFAULT_FEED_EVENT_BYTES = 16 * MIB;
     private static final int DEFAULT_FEED_WINDOW_BYTES = 8 * MIB;
+    private static final long DEFAULT_FEED_AHEAD_BYTES = 64L * MIB;
 
     /** The queue holds at least so many of the longest commands. */
     private static final int RING_MESSAGES = 8;
@@ -79,12 +82,7 @@ public record LimitsConfig(
                 .require(maxCommandLength > 0, "must be positive", "max-command-length")
                 .require(maxResultLength > 0, "must be positive", "max-result-length")
                 .require(Integer.bitCount(submitRingBytes) == 1, "must be a power of two", "submit-ring-bytes")
-                .require(
-                        submitRingBytes >= ring,
-                        "must hold " + RING_MESSAGES + " commands of max-command-length; use at least "
-                                + Quantities.formatBytes(Quantities.powerOfTwoFrom(ring)) + " or shorter commands",
-                        "submit-ring-bytes",
-                        "max-command-length")
+                .require(submitRingBytes >= ring, ringAdvice(ring), "submit-ring-bytes", "max-command-length")
                 .require(maxPendingCalls > 0, "must be positive", "max-pending-calls")
                 .require(maxPendingReads > 0, "must be positive", "max-pending-reads")
                 .require(maxClients > 0, "must be positive", "max-clients")
@@ -97,6 +95,7 @@ public record LimitsConfig(
                 .require(maxFeedEventBytes >= 0, "must not be negative", "max-feed-event-bytes")
                 .require(maxClientBufferBytes >= 0, "must not be negative", "max-client-buffer-bytes")
                 .require(feedWindowBytes >= 0, "must not be negative", "feed-window-bytes")
+                .require(maxFeedAheadBytes >= 0, "must not be negative", "max-feed-ahead-bytes")
                 .require(backlogs.maxHeldBytes() > 0, "must be positive", "max-held-bytes")
                 .require(
                         backlogs.maxPendingReadBytes() >= maxCommandLength + (long) OVERHEAD,
@@ -112,6 +111,11 @@ public record LimitsConfig(
                 .require(backlogs.maxListenerEvents() > 0, "must be positive", "max-listener-events")
                 .require(backlogs.maxCompleterThreads() >= 0, "must not be negative", "max-completer-threads")
                 .enforce();
+    }
+
+    private static String ringAdvice(long neededBytes) {
+        return "must hold " + RING_MESSAGES + " commands of max-command-length; use at least "
+                + Quantities.formatBytes(Quantities.powerOfTwoFrom(neededBytes)) + " or shorter commands";
     }
 
     /** With the default window of feeds. */
@@ -147,7 +151,8 @@ public record LimitsConfig(
                 feedLeaderTimeoutNs,
                 maxFeedEventBytes,
                 maxClientBufferBytes,
-                DEFAULT_FEED_WINDOW_BYTES);
+                DEFAULT_FEED_WINDOW_BYTES,
+                DEFAULT_FEED_AHEAD_BYTES);
     }
 
     /** With the default limit for the buffers of clients. */
@@ -278,6 +283,7 @@ public record LimitsConfig(
                 .maxFeedEventBytes(maxFeedEventBytes)
                 .maxClientBufferBytes(maxClientBufferBytes)
                 .feedWindowBytes(feedWindowBytes)
+                .maxFeedAheadBytes(maxFeedAheadBytes)
                 .backlogs(backlogs);
     }
 
@@ -298,6 +304,7 @@ public record LimitsConfig(
         private int maxFeedEventBytes = DEFAULT_FEED_EVENT_BYTES;
         private long maxClientBufferBytes;
         private int feedWindowBytes = DEFAULT_FEED_WINDOW_BYTES;
+        private long maxFeedAheadBytes = DEFAULT_FEED_AHEAD_BYTES;
         private int maxHeldBytes = 16 * MIB;
         private int maxPendingReadBytes = 16 * MIB;
         private int maxReplyBacklogBytes = 2 * MIB;
@@ -382,6 +389,11 @@ public record LimitsConfig(
             return this;
         }
 
+        public Builder maxFeedAheadBytes(long value) {
+            maxFeedAheadBytes = value;
+            return this;
+        }
+
         /** Sets every component of {@link Backlogs}. */
         public Builder backlogs(Backlogs value) {
             return maxHeldBytes(value.maxHeldBytes())
@@ -446,7 +458,8 @@ public record LimitsConfig(
                     feedLeaderTimeoutNs,
                     maxFeedEventBytes,
                     maxClientBufferBytes,
-                    feedWindowBytes);
+                    feedWindowBytes,
+                    maxFeedAheadBytes);
         }
     }
 }

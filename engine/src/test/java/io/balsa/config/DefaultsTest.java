@@ -63,7 +63,7 @@ class DefaultsTest {
                        submit-timeout = 9s, close-timeout = 10s, max-held-bytes = 71KiB, max-pending-read-bytes = 72KiB
                        max-reply-backlog-bytes = 73KiB, max-read-rounds = 16, max-listener-events = 17
                        max-completer-threads = 18, feed-leader-timeout = 19s, max-feed-event-bytes = 20
-                       feed-window-bytes = 21 }
+                       feed-window-bytes = 21, max-feed-ahead-bytes = 22 }
               loop { profile = low-latency, idle-spins = 1, idle-yields = 2, park-min = 3us, park-max = 4us, park-idle = 5us
                      cpu = 6 }
             }
@@ -73,6 +73,7 @@ class DefaultsTest {
         assertThat(other.limits().feedLeaderTimeoutNs()).isEqualTo(19_000 * MS);
         assertThat(other.limits().maxFeedEventBytes()).isEqualTo(20);
         assertThat(other.limits().feedWindowBytes()).isEqualTo(21);
+        assertThat(other.limits().maxFeedAheadBytes()).isEqualTo(22);
         assertThat(other.loop().toBuilder().build()).isEqualTo(other.loop());
     }
 

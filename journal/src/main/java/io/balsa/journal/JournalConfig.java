@@ -22,6 +22,8 @@ import java.nio.file.Path;
  * @param reserveSize bytes that are set aside, so that the node keeps running when its disk is full
  * @param maxSyncDelayNs how long a leader may hold entries for one sync under a steady stream; 0 for never
  * @param cacheSize bytes of full segments that stay in the page cache under heavy writes
+ * @param pacingMinFreeSpace with fewer bytes free, background work is not paced, and files are deleted in one call
+ * @param maxPendingDeletions how many deleted files may wait to be freed in steps; further ones are deleted in one call
  */
 public record JournalConfig(
         Path directory,
@@ -39,7 +41,9 @@ public record JournalConfig(
         long lockNs,
         long reserveSize,
         long maxSyncDelayNs,
-        long cacheSize) {
+        long cacheSize,
+        long pacingMinFreeSpace,
+        int maxPendingDeletions) {
     /** The minimum segment size, in bytes. */
     public static final int MIN_SEGMENT_SIZE = 256 * 1024;
     /** The maximum segment size, in bytes. */
@@ -58,6 +62,8 @@ public record JournalConfig(
     private static final long USUAL_SYNC_DELAY_NS = 1_000_000;
     static final long LONGEST_SYNC_DELAY_NS = 20_000_000;
     private static final long USUAL_CACHE_SIZE = 64L << 20;
+    private static final long USUAL_PACING_MIN_FREE_SPACE = 1L << 30;
+    private static final int USUAL_PENDING_DELETIONS = 128;
 
     /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public JournalConfig {
@@ -81,6 +87,8 @@ public record JournalConfig(
                 .require(prepareLimit > 0, "must be positive", "prepare-limit")
                 .require(poolSize >= 0, "must not be negative", "pool-size")
                 .require(cacheSize >= 0, "must not be negative", "cache-size")
+                .require(pacingMinFreeSpace >= 0, "must not be negative", "pacing-min-free-space")
+                .require(maxPendingDeletions >= 0, "must not be negative", "max-pending-deletions")
                 .require(
                         reserveSize >= MIN_RESERVE_SIZE,
                         "must be " + MIN_RESERVE_SIZE + " bytes or more",
@@ -91,6 +99,45 @@ public record JournalConfig(
                         "must be 0 to 20 ms",
                         "max-sync-delay")
                 .enforce();
+    }
+
+    /** With the default {@code pacingMinFreeSpace} and {@code maxPendingDeletions}. */
+    public JournalConfig(
+            Path directory,
+            Durability durability,
+            WriteMode writeMode,
+            int segmentSize,
+            int maxRecordLength,
+            int prepareAhead,
+            int prepareBelow,
+            long prepareLimit,
+            long poolSize,
+            int indexEntries,
+            long stallNs,
+            long closeNs,
+            long lockNs,
+            long reserveSize,
+            long maxSyncDelayNs,
+            long cacheSize) {
+        this(
+                directory,
+                durability,
+                writeMode,
+                segmentSize,
+                maxRecordLength,
+                prepareAhead,
+                prepareBelow,
+                prepareLimit,
+                poolSize,
+                indexEntries,
+                stallNs,
+                closeNs,
+                lockNs,
+                reserveSize,
+                maxSyncDelayNs,
+                cacheSize,
+                USUAL_PACING_MIN_FREE_SPACE,
+                USUAL_PENDING_DELETIONS);
     }
 
     /** With the default {@code cacheSize}. */
@@ -280,7 +327,9 @@ public record JournalConfig(
                 .lockNs(lockNs)
                 .reserveSize(reserveSize)
                 .maxSyncDelayNs(maxSyncDelayNs)
-                .cacheSize(cacheSize);
+                .cacheSize(cacheSize)
+                .pacingMinFreeSpace(pacingMinFreeSpace)
+                .maxPendingDeletions(maxPendingDeletions);
     }
 
     /** A copy with another directory. */
@@ -340,6 +389,8 @@ public record JournalConfig(
         private long reserveSize = USUAL_RESERVE_SIZE;
         private long maxSyncDelayNs = USUAL_SYNC_DELAY_NS;
         private long cacheSize = USUAL_CACHE_SIZE;
+        private long pacingMinFreeSpace = USUAL_PACING_MIN_FREE_SPACE;
+        private int maxPendingDeletions = USUAL_PENDING_DELETIONS;
 
         private Builder(Path directory) {
             this.directory = directory;
@@ -425,6 +476,16 @@ public record JournalConfig(
             return this;
         }
 
+        public Builder pacingMinFreeSpace(long value) {
+            pacingMinFreeSpace = value;
+            return this;
+        }
+
+        public Builder maxPendingDeletions(int value) {
+            maxPendingDeletions = value;
+            return this;
+        }
+
         /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
         public JournalConfig build() {
             return new JournalConfig(
@@ -443,7 +504,9 @@ public record JournalConfig(
                     lockNs,
                     reserveSize,
                     maxSyncDelayNs,
-                    cacheSize);
+                    cacheSize,
+                    pacingMinFreeSpace,
+                    maxPendingDeletions);
         }
     }
 }

@@ -42,6 +42,8 @@ public final class JournalSection implements ConfigSection<JournalConfig> {
                 in.durationNs("lock-wait", 0, LONGEST_WAIT),
                 in.bytes("reserve-size", JournalConfig.MIN_RESERVE_SIZE, 1L << 40),
                 in.durationNs("max-sync-delay", 0, JournalConfig.LONGEST_SYNC_DELAY_NS),
-                in.bytes("cache-size", 0, 1L << 40));
+                in.bytes("cache-size", 0, 1L << 40),
+                in.bytes("pacing-min-free-space", 0, 1L << 40),
+                in.integer("max-pending-deletions", 0, 4096));
     }
 }

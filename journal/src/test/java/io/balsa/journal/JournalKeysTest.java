@@ -51,11 +51,14 @@ class JournalKeysTest extends ReferenceKeys {
               directory = elsewhere, durability = page-cache, write-mode = channel, segment-size = 1MiB
               max-record-length = 65KiB, prepare-ahead = 66KiB, prepare-below = 67KiB, prepare-limit = 68KiB
               pool-size = 73KiB, max-sync-delay = 74us, cache-size = 75KiB
+              pacing-min-free-space = 76KiB, max-pending-deletions = 77
               index-entries = 69, stall-wait = 70ms, close-wait = 71ms, lock-wait = 72ms
             }
             """, "n.conf").section(JournalConfig.class);
 
         assertThat(config.toBuilder().build()).isEqualTo(config);
+        assertThat(config.pacingMinFreeSpace()).isEqualTo(76 << 10);
+        assertThat(config.maxPendingDeletions()).isEqualTo(77);
     }
 
     @Test

@@ -12,14 +12,17 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TransportHandler;
 import io.balsa.testing.ForwardingTransport;
 import io.balsa.testing.MemoryNetwork;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +30,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
@@ -87,11 +92,15 @@ class FeedWindowTest {
     }
 
     private ClientLoop client(long roundTripMs) {
+        return client(roundTripMs, LIMITS);
+    }
+
+    private ClientLoop client(long roundTripMs, LimitsConfig limits) {
         ClientSettings settings = new ClientSettings(
                 "test",
                 0,
                 List.of(MemoryNetwork.address(1)),
-                LIMITS,
+                limits,
                 LoopConfig.builder().build(),
                 new ClientSettings.Times(500 * MS, 100 * MS, 2_000 * MS));
         var transport = cluster.network.client().delayed(roundTripMs * MS, cluster.clock::nowNs);
@@ -148,9 +157,7 @@ class FeedWindowTest {
     @Test
     void aSnapshotHasAWindowInFlight() throws Exception {
         node.adder.padding = 16 * MIB;
-        cluster.outcome(node.add(7));
-        node.loop.wantSnapshot();
-        cluster.until("a snapshot", () -> node.loop.snapshotIndex() > 0);
+        takeSnapshot();
         ClientLoop client = client(100);
         CommandFeed feed = calls.forms().feeds().tail(CommandFeed.END);
         ByteArrayOutputStream state = new ByteArrayOutputStream();
@@ -173,6 +180,68 @@ class FeedWindowTest {
                     .isTrue();
         }
         assertThat(ahead).isBetween(WINDOW / 2L, WINDOW + 2L * MIB);
+    }
+
+    private void takeSnapshot() {
+        long before = node.loop.snapshotIndex();
+        cluster.outcome(node.add(7));
+        node.loop.wantSnapshot();
+        cluster.until("a snapshot", () -> node.loop.snapshotIndex() > before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotThatWasReplacedSurvivesALostPage(boolean isWhole) throws Exception {
+        node.adder.padding = 6 * MIB;
+        takeSnapshot();
+        SnapshotHead head = cluster.store(1).list().getFirst();
+        byte[] stored = cluster.store(1).read(head).readAllBytes();
+        ClientLoop client = client(20);
+        ByteArrayOutputStream state = new ByteArrayOutputStream();
+        FutureTask<?> restore = new FutureTask<>(() -> restore(isWhole, state));
+
+        Thread reader = Thread.ofPlatform().daemon().start(restore);
+        turnWhile(client, reader, () -> sentBytes < 2L * MIB);
+        takeSnapshot();
+        takeSnapshot();
+        assertThat(cluster.store(1).list()).noneMatch(head::isSame);
+        AtomicInteger parts = new AtomicInteger();
+        copies = () -> parts.incrementAndGet() == 2 ? 0 : 1;
+        turnWhile(client, reader, () -> true);
+
+        restore.get();
+        assertThat(parts).hasValueGreaterThan(2);
+        assertThat(Arrays.equals(state.toByteArray(), stored)).isTrue();
+    }
+
+    private Object restore(boolean isWhole, OutputStream state) throws Exception {
+        CommandFeed feed = calls.forms().feeds().tail(CommandFeed.END);
+        Duration timeout = Duration.ofHours(1);
+        return isWhole
+                ? LogFeed.of(feed).restoreWhole((_, content) -> content.state().transferTo(state), timeout)
+                : feed.restore(in -> in.transferTo(state), timeout);
+    }
+
+    private void turnWhile(ClientLoop client, Thread reader, BooleanSupplier goesOn) {
+        while (reader.isAlive() && goesOn.getAsBoolean()) {
+            if (reader.getState() == Thread.State.TIMED_WAITING) {
+                turn(client);
+            }
+            Thread.yield();
+        }
+    }
+
+    @Test
+    void aClientWithoutMemoryForPagesIsSentNoneAhead() {
+        CommandFeed feed = feedOfLongLog();
+        ClientLoop client = client(20, LIMITS.toBuilder().maxFeedAheadBytes(0).build());
+        read(client, feed, COMMANDS / 2);
+
+        pass(client, 150);
+
+        assertThat(sentBytes - (long) read.size() * COMMAND_LENGTH).isLessThan(3L * MIB / 2);
+        read(client, feed, COMMANDS);
+        assertAllRead();
     }
 
     @Test

@@ -37,9 +37,6 @@ public final class ChronicleRecordStore implements RecordStore {
 
     private static final int METADATA_LENGTH = 128 * 1024;
 
-    /** With less free space, background work is not paced, and deleted files are freed at once. */
-    private static final long LOW_SPACE = 1L << 30;
-
     private final JournalConfig config;
     private final DiskScheduler scheduler = new DiskScheduler(this::isShortOfSpace);
     private final GradualDeleter deleter;
@@ -136,7 +133,7 @@ public final class ChronicleRecordStore implements RecordStore {
     }
 
     private boolean isShortOfSpace() {
-        return reserve.isShort() || !reserve.hasFree(LOW_SPACE);
+        return reserve.isShort() || !reserve.hasFree(config.pacingMinFreeSpace());
     }
 
     private ChronicleRecordStore(JournalConfig config, Syncs syncs, DirectoryLock lock, int nodeId) throws IOException {
@@ -144,7 +141,7 @@ public final class ChronicleRecordStore implements RecordStore {
         this.syncs = syncs;
         this.rewritten = new RewrittenFiles(syncs);
         this.lock = lock;
-        this.deleter = new GradualDeleter(config.directory(), scheduler);
+        this.deleter = new GradualDeleter(config.directory(), scheduler, config.maxPendingDeletions());
         this.pool = new FilePool(
                 config.directory(), config.poolSize(), CycleWriter.blockSize(config.segmentSize()), deleter);
         this.reserve = new DiskReserve(config, pool, syncs);

@@ -124,7 +124,7 @@ final class FilePool {
 
     /** Deletes all that is here, and frees the space of all deleted files of the directory. @return whether there was anything */
     boolean clear() {
-        boolean hadFiles = bytes() > 0 || !unknown.isEmpty();
+        boolean hadFiles = bytes() > 0 || deleter.pendingBytes() > 0 || !unknown.isEmpty();
         deleteUnknown();
         for (Path file = files.poll(); file != null; file = files.poll()) {
             delete(file);
@@ -152,7 +152,7 @@ final class FilePool {
     /** How many files may be here: no more than the limit, nor than the disk has room for beside them, because others need it too. */
     private long roomFor(Path there) {
         // Not through Files.getFileStore, which reads the table of mounts each time.
-        return Math.min(most, (there.toFile().getUsableSpace() + deleter.pendingBytes()) / fileSize);
+        return Math.min(most, (there.toFile().getUsableSpace() + deleter.reclaimableBytes()) / fileSize);
     }
 
     /**
@@ -188,7 +188,7 @@ final class FilePool {
 
     /** What {@link #clear} would free. */
     long bytes() {
-        return files.size() * fileSize + deleter.pendingBytes();
+        return files.size() * fileSize + deleter.reclaimableBytes();
     }
 
     private boolean mayKeep(Path file) throws IOException {

@@ -20,15 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GradualDeleter {
     /** Deletes every file in one call. */
-    public static final GradualDeleter NONE = new GradualDeleter(Path.of(""), DiskScheduler.NONE);
+    public static final GradualDeleter NONE = new GradualDeleter(Path.of(""), DiskScheduler.NONE, 0);
 
     /** Bytes of one step while the journal is syncing. A file that is no longer is deleted in one call. */
     static final long STEP = 2 << 20;
 
     private static final long FULL_SPEED_STEP = 8 << 20;
-
-    /** Each keeps a descriptor. Further files are deleted in one call. */
-    static final int MAX_FILES = 128;
 
     /** Before the first step, so that an open() that has just found the name can finish. Also between looks at a file that is in use. */
     private static final long WAIT_NS = 100_000_000;
@@ -41,6 +38,7 @@ public final class GradualDeleter {
 
     private final Path directory;
     private final DiskScheduler scheduler;
+    private final int maxFiles;
     private final Queue<UnlinkedFile> files = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isRunning = new AtomicBoolean();
     private final RepeatedWarning notShrunk = new RepeatedWarning(
@@ -54,9 +52,11 @@ public final class GradualDeleter {
 
     private long seenWrittenBytes;
 
-    public GradualDeleter(Path directory, DiskScheduler scheduler) {
+    /** @param maxFiles that may wait, each with a descriptor. Further files are deleted in one call */
+    public GradualDeleter(Path directory, DiskScheduler scheduler, int maxFiles) {
         this.directory = directory;
         this.scheduler = scheduler;
+        this.maxFiles = maxFiles;
     }
 
     public DiskScheduler scheduler() {
@@ -75,6 +75,7 @@ public final class GradualDeleter {
             throw failure;
         }
         if (file != null) {
+            file.checkUse();
             files.add(file);
             if (scheduler.mustNotDelay()) {
                 freeAll();
@@ -85,7 +86,7 @@ public final class GradualDeleter {
     }
 
     private boolean mayDefer(Path path) {
-        if (path.toFile().length() <= STEP || scheduler.mustNotDelay() || files.size() >= MAX_FILES) {
+        if (path.toFile().length() <= STEP || scheduler.mustNotDelay() || files.size() >= maxFiles) {
             return false;
         }
         try {
@@ -107,6 +108,15 @@ public final class GradualDeleter {
         long bytes = 0;
         for (UnlinkedFile file : files) {
             bytes += file.length();
+        }
+        return bytes;
+    }
+
+    /** What {@link #freeAll} would free: the pending files that have no other link, and that no process has open or mapped. */
+    public long reclaimableBytes() {
+        long bytes = 0;
+        for (UnlinkedFile file : files) {
+            bytes += file.reclaimableBytes();
         }
         return bytes;
     }
@@ -206,6 +216,8 @@ public final class GradualDeleter {
 
     /** @return false if the file is in use */
     private boolean step(UnlinkedFile file) {
+        // The users of the files that wait behind this one may have finished.
+        files.forEach(UnlinkedFile::checkUse);
         long written = scheduler.writtenBytes();
         owedBytes += written - seenWrittenBytes;
         seenWrittenBytes = written;

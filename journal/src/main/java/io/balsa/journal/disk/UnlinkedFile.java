@@ -41,6 +41,8 @@ final class UnlinkedFile {
     private final int descriptor;
     private final long openedNs = System.nanoTime();
     private volatile long length;
+    /** Whether it was found without another link, descriptor or mapping. It has no name by which to get one. */
+    private volatile boolean isUnused;
 
     private UnlinkedFile(RandomAccessFile file) throws IOException, ReflectiveOperationException {
         this.file = file;
@@ -68,6 +70,25 @@ final class UnlinkedFile {
     /** 0 once it is closed. */
     long length() {
         return length;
+    }
+
+    /** What closing it would free, as of the last {@link #checkUse}. Does not block. */
+    long reclaimableBytes() {
+        return isUnused ? length : 0;
+    }
+
+    /** Finds out whether anything else still holds its blocks. After its name is gone. */
+    synchronized void checkUse() {
+        try {
+            if (!isUnused && length > 0 && !hasName() && lease() == 0) {
+                isUnused = true;
+                if (fcntl(F_SETLEASE, F_UNLCK) != 0) {
+                    close();
+                }
+            }
+        } catch (IOException unknown) {
+            // It counts as used, and its next step reports the failure.
+        }
     }
 
     long ageNs() {

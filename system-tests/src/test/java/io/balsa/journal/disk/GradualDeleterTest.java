@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.harness.CleanUp;
 import io.balsa.harness.Program;
+import io.balsa.journal.JournalConfig;
+import io.balsa.journal.chronicle.ChronicleRecordStore;
 import io.balsa.journal.snapshot.SnapshotFiles;
 import io.balsa.server.cluster.LoopDisk;
 import io.balsa.spi.SnapshotHead;
@@ -106,6 +108,65 @@ class GradualDeleterTest {
             assertThat(mapped.mismatch(MemorySegment.ofArray(CONTENT))).isEqualTo(-1);
         }
         await().until(() -> stepped.deleter.pendingBytes() == 0);
+    }
+
+    private static ChronicleRecordStore store(JournalConfig.Builder config) {
+        return CleanUp.later(ChronicleRecordStore.open(config.build()));
+    }
+
+    private JournalConfig.Builder config() throws IOException {
+        SteppedDeleter.assumeSupported(directory);
+        return JournalConfig.builder(directory).pacingMinFreeSpace(0);
+    }
+
+    @Test
+    void aFileThatIsOpenOrLinkedIsNoRoomForASnapshot() throws IOException {
+        ChronicleRecordStore store = store(config());
+        long room = store.spareRoom().bytes().getAsLong();
+        try (InputStream copy = Files.newInputStream(file("copied"))) {
+            Files.createLink(directory.resolve("link"), file("linked"));
+            store.deleter().delete(directory.resolve("copied"));
+            store.deleter().delete(directory.resolve("linked"));
+
+            assertThat(store.spareRoom().bytes().getAsLong()).isEqualTo(room);
+            assertThat(copy.readAllBytes()).isEqualTo(CONTENT);
+        }
+    }
+
+    @Test
+    void aWaitingFileIsReclaimableOnceItsReaderHasFinished() throws IOException {
+        SteppedDeleter stepped = stepped();
+        stepped.deleter.delete(file("first"));
+        stepped.awaitGap();
+        try (InputStream _ = Files.newInputStream(file("copied"))) {
+            stepped.deleter.delete(directory.resolve("copied"));
+            stepped.deleter.delete(file("unused"));
+            assertThat(stepped.deleter.reclaimableBytes()).isEqualTo(2L * LENGTH - STEP);
+        }
+        stepped.endOneGap();
+        await().until(() -> stepped.deleter.reclaimableBytes() == 3L * LENGTH - 2 * STEP);
+    }
+
+    @Test
+    void noMoreFilesWaitThanTheKeyAllows() throws IOException {
+        GradualDeleter deleter = store(config().maxPendingDeletions(1)).deleter();
+        try (InputStream _ = Files.newInputStream(file("first"));
+                InputStream _ = Files.newInputStream(file("second"))) {
+            deleter.delete(directory.resolve("first"));
+            deleter.delete(directory.resolve("second"));
+
+            assertThat(deleter.pendingBytes()).isEqualTo(LENGTH);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1000000000000000000, false"})
+    void workIsPacedWhileMoreIsFreeThanTheKeySays(long minFreeSpace, boolean isPaced) throws IOException {
+        DiskScheduler scheduler =
+                store(config().pacingMinFreeSpace(minFreeSpace)).scheduler();
+        scheduler.onSyncBegins();
+
+        assertThat(scheduler.isPacing()).isEqualTo(isPaced);
     }
 
     /** An open() during a step breaks the lease, which signals this process. */

@@ -22,7 +22,7 @@ final class SteppedDeleter implements AutoCloseable {
     final GradualDeleter deleter;
 
     SteppedDeleter(Path directory) {
-        deleter = new GradualDeleter(directory, scheduler);
+        deleter = new GradualDeleter(directory, scheduler, 128);
         scheduler.onSyncBegins();
     }
 

@@ -14,14 +14,12 @@ public final class PagesAhead {
 
     /** The memory for such pages that all readers of a client share. */
     public static final class Budget {
-        private static final long MAX_BYTES = 64L << 20;
-
         private final long limit;
         private long used;
 
         /** @param heapBytes that buffers may take at most */
-        public Budget(long heapBytes) {
-            limit = Math.min(MAX_BYTES, heapBytes);
+        public Budget(long maxBytes, long heapBytes) {
+            limit = Math.min(maxBytes, heapBytes);
         }
 
         /** Whether to ask for more. The other half is for the pages that are in flight by then. */

@@ -23,7 +23,7 @@ public interface SharedLinks {
 
     /** The memory for pages of feeds that arrive before they are asked for. */
     default PagesAhead.Budget feedBudget(LimitsConfig limits) {
-        return new PagesAhead.Budget(limits.clientBufferShare());
+        return new PagesAhead.Budget(limits.maxFeedAheadBytes(), limits.clientBufferShare());
     }
 
     /** How many clients are looking for their leaders. */

@@ -98,7 +98,8 @@ public final class ClientShard implements Loop {
         workedAtNs = clock.nanoTime();
         tidiedAtNs = workedAtNs;
         pool = new BufferPool(settings.limits().submitRingBytes());
-        feedBudget = new PagesAhead.Budget(settings.limits().clientBufferShare());
+        feedBudget = new PagesAhead.Budget(
+                settings.limits().maxFeedAheadBytes(), settings.limits().clientBufferShare());
         queue = new RunQueue<>(1, workedAtNs);
         envelope = new Envelope(new NodeIdentity(settings.clusterName(), Catalogue.GROUP_ID, 0), 0);
         links = new ClientLinks(transports, settings.times(), this::onFrame);
