@@ -146,12 +146,21 @@ class EthernetTest {
     /** The queue holds more than the socket, so the socket fills before anything is dropped. */
     @Test
     void aFullSocketIsBackPressure() throws IOException {
-        String shaper = "tc qdisc add dev eth0 root tbf rate 100mbit burst 100kb limit 20mb";
+        String shaper = "tc qdisc replace dev eth0 root tbf rate 40mbit burst 100kb limit 20mb";
         assumeTrue(network.program(1, List.of("sh", "-c", shaper)).started().awaitExit() == 0, "the kernel has no tbf");
+        network.onEachMachine(shaper);
         start("nodes", "off", "balsa.transport.udp.send-buffer = 64KiB\n", List.of());
-        loadUntil(() -> saved("sent") > 2 * EthernetProgram.COMMANDS);
-        assertThat(udpStatistic(1, "UdpSndbufErrors")).isPositive();
-        assertThat(members.getFirst().output()).doesNotContain(FALLBACK);
+        loadUntil(() -> saved("sent") > 0);
+        long before = fullSockets();
+        loadUntil(() -> fullSockets() > before);
+        assertThat(members).allSatisfy(member -> assertThat(member.output()).doesNotContain(FALLBACK));
+    }
+
+    /** Of all members, because any of them may lead. */
+    private long fullSockets() {
+        return IntStream.rangeClosed(1, 3)
+                .mapToLong(id -> udpStatistic(id, "UdpSndbufErrors"))
+                .sum();
     }
 
     private long udpStatistic(int machine, String name) {
