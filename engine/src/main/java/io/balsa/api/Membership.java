@@ -32,7 +32,15 @@ public record Membership(List<Member> voters, List<Member> outgoing, List<Member
 
     /** The voter or learner with this id, or null. */
     public @Nullable Member find(int id) {
-        for (Member member : all()) {
+        Member found = find(id, voters);
+        if (found == null) {
+            found = find(id, outgoing);
+        }
+        return found == null ? find(id, learners) : found;
+    }
+
+    private static @Nullable Member find(int id, List<Member> members) {
+        for (Member member : members) {
             if (member.id() == id) {
                 return member;
             }
