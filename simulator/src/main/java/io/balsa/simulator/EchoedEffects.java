@@ -62,7 +62,7 @@ final class EchoedEffects {
         @Override
         public boolean send(long session, DirectBuffer message, int offset, int length) {
             boolean isSent = real.send(session, message, offset, length);
-            ofFirst = fold(ofFirst, session, hashOf(message, offset, length));
+            ofFirst = fold(ofFirst, session, Transcript.hashOf(message, offset, length));
             if (isSent) {
                 transcript.onMessage(session, message, offset, length);
                 simulation.hearing.onSend(session, message, offset);
@@ -100,14 +100,6 @@ final class EchoedEffects {
         return (hash * 31 + subject + 1) * 0x9E3779B97F4A7C15L + detail;
     }
 
-    private static int hashOf(DirectBuffer message, int offset, int length) {
-        int hash = length;
-        for (int i = 0; i < length; i++) {
-            hash = hash * 257 + message.getByte(offset + i);
-        }
-        return hash;
-    }
-
     private boolean told(boolean answer) {
         answers.add(answer);
         return answer;
@@ -129,7 +121,7 @@ final class EchoedEffects {
 
             @Override
             public boolean send(long session, DirectBuffer message, int offset, int length) {
-                ofSecond = fold(ofSecond, session, hashOf(message, offset, length));
+                ofSecond = fold(ofSecond, session, Transcript.hashOf(message, offset, length));
                 return !answers.isEmpty() && answers.remove();
             }
 

@@ -7,6 +7,7 @@ import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
 import io.balsa.internal.wire.Guards;
 import io.balsa.simulator.machine.Chance;
+import io.balsa.simulator.trace.RollingHash;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
@@ -96,11 +97,10 @@ final class Transcript implements Replay.Listener {
         return identity == null ? 0 : (identity.name() + " " + identity.role()).hashCode();
     }
 
-    private static long hashOf(DirectBuffer bytes, int offset, int length) {
-        long hash = length;
-        for (int at = offset; at < offset + length; at++) {
-            hash = hash * 257 + bytes.getByte(at);
-        }
-        return hash;
+    static long hashOf(DirectBuffer bytes, int offset, int length) {
+        RollingHash hash = new RollingHash();
+        hash.add(length);
+        hash.add(bytes, offset, length);
+        return hash.value();
     }
 }

@@ -28,9 +28,10 @@ final class StoredSnapshot {
         this.head = head;
         this.bytes = bytes;
         int end = Math.max(0, bytes.length - TRAILER);
+        boolean isIntact = isIntact();
         // What came damaged may say anything here; nobody reads it then.
-        this.timersAt = isIntact() ? end - ByteBuffer.wrap(bytes).getInt(end + Integer.BYTES) : end;
-        this.stateLength = isIntact() ? timersAt - ByteBuffer.wrap(bytes).getInt(end) : end;
+        this.timersAt = isIntact ? end - ByteBuffer.wrap(bytes).getInt(end + Integer.BYTES) : end;
+        this.stateLength = isIntact ? timersAt - ByteBuffer.wrap(bytes).getInt(end) : end;
     }
 
     /** The bytes of a snapshot. */
