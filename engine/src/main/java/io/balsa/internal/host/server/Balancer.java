@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +76,7 @@ final class Balancer {
                 replicas,
                 members,
                 policy.candidates(members, replicas),
-                members.stream().filter(host -> !hosts.isUpgraded(host)).toList(),
+                members.stream().filter(host -> !isUpgraded(host)).toList(),
                 hosts.down());
     }
 
@@ -179,8 +180,8 @@ final class Balancer {
         List<Integer> members = shard.memberHosts();
         // A group without a majority cannot move, and must not hold up the others for ever.
         long timeoutNs = shard.groupConfig.changes().learnerTimeoutNs();
-        long active = beganAtNs.values().stream()
-                .filter(atNs -> nowNs - atNs < timeoutNs)
+        long active = beganAtNs.entrySet().stream()
+                .filter(move -> nowNs - move.getValue() < timeoutNs && !hasLostMajority(move.getKey(), members))
                 .count();
         List<Integer> steady = steadyHosts();
         return new View(
@@ -194,6 +195,19 @@ final class Balancer {
                 active < config.maxMoves());
     }
 
+    /** Whether half of the replicas of a moving group, counting the one that leaves, are on hosts that are down. */
+    private boolean hasLostMajority(int groupId, List<Integer> members) {
+        Catalogue.Entry group = catalogue.find(groupId);
+        List<Integer> sources = catalogue.moves().sourcesOf(groupId);
+        if (group == null || sources.isEmpty()) {
+            return false;
+        }
+        long down = Stream.concat(group.hosts().stream(), Stream.of(sources.getLast()))
+                .filter(host -> members.contains(host) && !hosts.isUp(host))
+                .count();
+        return 2 * down >= group.hosts().size();
+    }
+
     private List<Integer> steadyHosts() {
         return shard.memberHosts().stream()
                 .filter(host -> hosts.isFitFor(host, config.moveDelayNs()) && !hosts.refusesReplicas(host))
@@ -201,7 +215,11 @@ final class Balancer {
     }
 
     private boolean allowsMoves(int host) {
-        return hosts.isUpgraded(host) || (catalogue.moves().isEvacuated(host) && !hosts.isUp(host));
+        return isUpgraded(host) || (catalogue.moves().isEvacuated(host) && !hosts.isUp(host));
+    }
+
+    private boolean isUpgraded(int host) {
+        return hosts.supports(host, Features.HOST_BALANCE, shard.clusterVersion());
     }
 
     private @Nullable Move moveOf(Catalogue.Entry group, View view, boolean balances) {

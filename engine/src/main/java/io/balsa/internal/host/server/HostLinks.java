@@ -491,17 +491,17 @@ final class HostLinks implements Quiescence.Hosts {
 
     @Override
     public boolean coversHeartbeatsTo(int id) {
-        return load.isBusy() && isFit && isUp(id) && isUpgraded(id);
+        return load.isBusy() && isFit && isUp(id) && supports(id, Features.HOST_BALANCE, 0);
     }
 
     boolean explainsSlowSync() {
         return load.explainsSlowSync();
     }
 
-    /** Whether a host was last heard with a release that has {@link Features#HOST_BALANCE}. */
-    boolean isUpgraded(int id) {
+    /** Whether a host's release has a feature. One that this process has not heard has at least the cluster's version (Rule 80). */
+    boolean supports(int id, int feature, int clusterVersion) {
         Peer peer = byId.get(id);
-        return peer == null ? id == self() : peer.version >= Features.HOST_BALANCE;
+        return id == self() || (peer == null || peer.version == 0 ? clusterVersion : peer.version) >= feature;
     }
 
     /** Whether that is another host, which was last heard with a release that has the feature. */

@@ -11,6 +11,8 @@ import io.balsa.api.StateSnapshot;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.runtime.EarlierRelease;
+import io.balsa.internal.wire.Features;
 import io.balsa.testing.MemoryNetwork;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,6 +41,50 @@ class BalancerTest {
         hosts.kill(5);
 
         assertThat(create(5)).allSatisfy(group -> assertThat(group.hosts()).containsOnly(1, 2, 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void aHostIsEvacuatedAlthoughTwoHaveBeenDeadSinceBeforeARestart(int evacuated) {
+        hosts = new TurnedHosts(5, SETTINGS);
+        List<Integer> movable = create(10).stream()
+                .filter(group ->
+                        group.hosts().contains(evacuated) && !group.hosts().containsAll(List.of(4, 5)))
+                .map(group -> group.spec().id())
+                .toList();
+        assertThat(movable).isNotEmpty();
+        hosts.pass(500);
+        IntStream.rangeClosed(1, 5).forEach(hosts::kill);
+        IntStream.rangeClosed(1, 3).forEach(hosts::start);
+        hosts.pass(3_000);
+
+        evacuate(evacuated);
+
+        hosts.until(
+                "the groups that have a majority have moved",
+                () -> movable.stream()
+                        .allMatch(id -> IntStream.rangeClosed(1, 3)
+                                .mapToObj(host -> hosts.host(host).shard.find(id))
+                                .allMatch(replica -> replica != null
+                                        && replica.loop() != null
+                                        && replica.loop().raft().membership().find(evacuated) == null)));
+    }
+
+    @Test
+    void anAbsentHostStopsAnEvacuationWhileTheClusterVersionAllowsNoMoves() {
+        hosts = new TurnedHosts(5, SETTINGS);
+        hosts.aroundTransports = EarlierRelease.speaking(Features.HOST_BALANCE - 1);
+        IntStream.rangeClosed(1, 5).forEach(hosts::kill);
+        IntStream.rangeClosed(1, 5).forEach(hosts::start);
+        hosts.until("the catalogue has begun", () -> hosts.host(1).shard.clusterVersion() > 0);
+        hosts.pass(200);
+        assertThat(hosts.host(1).shard.clusterVersion()).isLessThan(Features.HOST_BALANCE);
+        hosts.aroundTransports = UnaryOperator.identity();
+        IntStream.rangeClosed(1, 5).forEach(hosts::kill);
+        IntStream.rangeClosed(1, 3).forEach(hosts::start);
+        hosts.until("the catalogue is replayed", () -> hosts.host(1).shard.clusterVersion() > 0);
+        hosts.pass(3_000);
+
         assertThatThrownBy(() -> evacuate(3)).hasMessageContaining("start or upgrade the hosts [4, 5]");
     }
 
