@@ -655,7 +655,8 @@
         <field name="sequence" id="7" type="int64" description="By `entryType`. ONCE: the command's `io.balsa.spi.CommandNumber`. COMMAND: the sequence that its sender gave it. A batch: that of its first command. CONFIGURATION at index 1: the founders' version. CLUSTER_VERSION: the raised version. CLOCK_STEP: the milliseconds by which sessions age. SESSION, from version 16: the milliseconds that the leader has counted since its last such entry. NO_OP, unless 0: the schema version of an older member that the leader has heard"/>
         <field name="payloadLength" id="8" type="int32"/>
         <field name="entryType" id="9" type="EntryType"/>
-        <!-- Since version 11, the byte of padding here is the `CommandOrder` of ONCE and ONCE_BATCH. Earlier versions wrote 0. -->
+        <!-- Since version 11, the byte of padding here is the `CommandOrder` of ONCE and ONCE_BATCH. Earlier versions wrote 0.
+             Since version 17, its highest bit records in an entry of any type that all members have agreed to batches (Rule 37). -->
         <field name="callerId" id="10" type="uint16" offset="54" sinceVersion="7" description="Who sent it, as an earlier entry CALLER of the same term defined; 0: not authenticated"/>
     </sbe:message>
 

@@ -177,6 +177,13 @@ final class Follower extends Role {
             state.committedLog.onAgreed();
         }
         state.commitTo(Math.min(append.leaderCommit(), lastVerified));
+        // A follower that lags may still have a configuration from before the agreement.
+        if (maxBatchLength > 0
+                && state.commitIndex() == append.leaderCommit()
+                && state.configurations.isFromLog()
+                && state.configurations.index() <= state.commitIndex()) {
+            state.batchesAgreedIn = state.configurations.index();
+        }
         replies.onAccepted(append, verifiedIndex);
     }
 

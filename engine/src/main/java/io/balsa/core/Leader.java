@@ -151,7 +151,7 @@ final class Leader extends Role {
         if (waiting > state.config.maxUncommittedBytes() || !log.hasRoom(length, commit)) {
             return Raft.BUSY;
         }
-        return log.append(type, state.term(), payload, offset, length);
+        return log.append(type, state.term(), payload, offset, length, replicator.isAgreementUnlogged());
     }
 
     @Override

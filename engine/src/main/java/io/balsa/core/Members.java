@@ -264,6 +264,11 @@ public final class Members implements RaftView.Configuration {
         state.leastVersion = Math.max(state.leastVersion, version);
     }
 
+    /** Whether a leader may record in the log that all members have agreed to batches (Rule 37). */
+    public void logBatchAgreement(boolean isAllowed) {
+        state.logsBatchAgreement = isAllowed;
+    }
+
     /** Whether this node calls the members at new addresses from its file, which the log does not have yet. */
     public boolean isRelocated() {
         return state.configurations.isRelocated();

@@ -214,6 +214,11 @@ final class RaftLog {
 
     /** Leader: frames one entry at the end of the log. Returns its first index. */
     long append(EntryType type, long term, DirectBuffer payload, int offset, int length) {
+        return append(type, term, payload, offset, length, false);
+    }
+
+    /** @param enablesBatches whether the entry records that all members have agreed to batches (Rule 37) */
+    long append(EntryType type, long term, DirectBuffer payload, int offset, int length, boolean enablesBatches) {
         int frameLength = EntryFrame.frameLength(length);
         requireRoom(frameLength);
         UnsafeBuffer target = tail.buffer();
@@ -222,8 +227,11 @@ final class RaftLog {
         int at = tail.claim(frameLength, count, writtenIndex + 1);
         long index = lastIndex + 1;
         lastIndex += count;
-        noteBatch(isBatch);
+        noteBatch(isBatch || enablesBatches);
         writer.begin(target, at, type, index, term, length);
+        if (enablesBatches && !isBatch) {
+            writer.markForBatches(target, at);
+        }
         target.putBytes(at + EntryFrame.HEADER_LENGTH, payload, offset, length);
         writer.finish(target, at, frameLength);
         timeStamp = Math.max(timeStamp, originStamp);
@@ -237,7 +245,7 @@ final class RaftLog {
         Check.that(frame.index() == lastIndex + 1, "the log has no gap", frame.index(), lastIndex + 1);
         int at = tail.claim(frameLength, frame.indexCount(), writtenIndex + 1);
         lastIndex = frame.lastIndex();
-        noteBatch(frame.isBatch());
+        noteBatch(frame.enablesBatches());
         tail.buffer().putBytes(at, frame.buffer(), frame.frameOffset(), frameLength);
         terms.append(frame.index(), frame.term());
         reachTime(frame.clusterTimeMs());
@@ -284,14 +292,14 @@ final class RaftLog {
     }
 
     /**
-     * Whether this log is known to have a batch entry, or to have had a committed one (Rule 37). One that was truncated does not count: a later
+     * Whether this log is known to have an entry that enables batches, or to have had a committed one (Rule 37). One that was truncated does not count: a later
      * leader without it may have added a member that takes none.
      */
     boolean hasBatches() {
         return batchIndex != NO_BATCH;
     }
 
-    /** A batch entry was committed. */
+    /** An entry that enables batches was committed. */
     void onBatchApplied() {
         requireBatches();
         batchIndex = 0;

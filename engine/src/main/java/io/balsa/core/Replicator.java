@@ -29,7 +29,7 @@ final class Replicator {
     }
 
     void beginLeadership() {
-        haveAllAgreedToBatches = false;
+        haveAllAgreedToBatches = state.batchesAgreedIn == state.configurations.index() && state.log.storesBatches();
         considerBatches();
     }
 
@@ -45,6 +45,11 @@ final class Replicator {
             }
             haveAllAgreedToBatches = all;
         }
+    }
+
+    /** Whether the next entry should record the agreement, so that later leaders need not ask a member that is down. */
+    boolean isAgreementUnlogged() {
+        return haveAllAgreedToBatches && state.logsBatchAgreement && !state.log.hasBatches();
     }
 
     /** Longest batch that this leader takes; 0 for none. */

@@ -29,6 +29,9 @@ public final class EntryFrame implements Command {
     private static final int TYPE_SHIFT = (EntryDecoder.entryTypeEncodingOffset() - PAYLOAD_LENGTH) * Byte.SIZE;
     private static final int CALLER_SHIFT = (EntryDecoder.callerIdEncodingOffset() - PAYLOAD_LENGTH) * Byte.SIZE;
     private static final int ORDER = EntryDecoder.entryTypeEncodingOffset() + 1;
+    /** In the byte of the order. */
+    private static final int BATCH_MARK = 0x80;
+
     private static final int CHECKED_FROM = INDEX;
     /** Instead of a length. */
     private static final int CUT_OFF = Integer.MIN_VALUE;
@@ -181,7 +184,16 @@ public final class EntryFrame implements Command {
      * @hidden Internal, not part of the API.
      */
     public int orderRaw() {
-        return buffer.getByte(frameOffset + ORDER);
+        return buffer.getByte(frameOffset + ORDER) & (BATCH_MARK - 1);
+    }
+
+    /**
+     * Whether it switches batches on for good: it is one, or is marked to record that all members have agreed to them (Rule 37).
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean enablesBatches() {
+        return isBatch() || (buffer.getByte(frameOffset + ORDER) & BATCH_MARK) != 0;
     }
 
     /** Whether it holds one or more commands that belong to no session. */
@@ -311,6 +323,11 @@ public final class EntryFrame implements Command {
                     .callerId(callerId);
             target.putByte(offset + ORDER, (byte) order.value());
             return frameLength;
+        }
+
+        /** Between {@link #begin} and {@link #finish}: see {@link EntryFrame#enablesBatches}. */
+        public void markForBatches(MutableDirectBuffer target, int offset) {
+            target.putByte(offset + ORDER, (byte) (target.getByte(offset + ORDER) | BATCH_MARK));
         }
 
         /** Seals the frame that {@link #begin} began, once its payload is in place. */

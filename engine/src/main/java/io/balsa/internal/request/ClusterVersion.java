@@ -118,7 +118,9 @@ public final class ClusterVersion {
 
     /** Once a turn. @param isHeld whether the end of the log has the operator's hold */
     void poll(boolean isHeld) {
-        raft.members().requireVersion(inForce());
+        int version = inForce();
+        raft.members().requireVersion(version);
+        raft.members().logBatchAgreement(version >= Features.BATCH_AGREEMENT);
         // A member of an earlier release can have opened sessions before it was refused.
         boolean lacksExpiry = service.sessions() > 0 && !service.hasLeaderExpiry();
         if (service.clusterVersion() == OWN && !lacksExpiry) {

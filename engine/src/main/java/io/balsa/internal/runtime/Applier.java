@@ -319,7 +319,7 @@ final class Applier implements LoopPart, CommittedEntries {
         if (!machine.reach(entry, share)) {
             return false;
         }
-        if (entry.isBatch()) {
+        if (entry.enablesBatches()) {
             context.raft().onBatchApplied();
         }
         clusterTimeMs = Math.max(clusterTimeMs, entry.clusterTimeMs());

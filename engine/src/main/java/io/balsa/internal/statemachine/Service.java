@@ -184,7 +184,7 @@ public final class Service {
         remaining = commands;
     }
 
-    /** Whether a batch entry was ever applied to this state. */
+    /** Whether an entry that enables batches was ever applied to this state. */
     public boolean hasBatches() {
         return sessions.hasBatches();
     }
@@ -227,7 +227,7 @@ public final class Service {
         }
         endEvicted();
         sessions.reach(sessionTimeMs(), onExpired);
-        if (entry.isBatch()) {
+        if (entry.enablesBatches()) {
             sessions.onBatch();
         }
     }

@@ -96,7 +96,7 @@ public final class AppendBatch {
             lastIndexes = Arrays.copyOf(lastIndexes, 2 * count);
         }
         isUniform &= (count == 0 || frame.term() == lastTerm) && frame.type() != EntryType.CONFIGURATION;
-        hasBatches |= frame.isBatch();
+        hasBatches |= frame.enablesBatches();
         lastIndexes[count] = frame.lastIndex();
         starts[count++] = frame.frameOffset() - offset;
         lastTerm = frame.term();
@@ -139,7 +139,7 @@ public final class AppendBatch {
         return lastIndexes[number];
     }
 
-    /** Whether any entry is a batch of commands. */
+    /** Whether any entry is a batch of commands, or enables them. */
     public boolean hasBatches() {
         return hasBatches;
     }

@@ -121,5 +121,8 @@ public final class Features {
     /** A voter can become a learner, and campaigns until that is committed. */
     public static final int DEMOTION = 17;
 
+    /** An entry can record that all members have agreed to batches. */
+    public static final int BATCH_AGREEMENT = 17;
+
     private Features() {}
 }

@@ -4,9 +4,10 @@ import io.balsa.api.Member;
 import io.balsa.simulator.Node;
 import io.balsa.spi.EntryFrame;
 
-/** 35: the first batch entry of a cluster is written only when the journal of every member stores batches. */
+/** 35: the first batch entry of a cluster, and the first that enables them, are written only when the journal of every member stores batches. */
 final class BatchesAgreed extends Checker {
     private boolean hasBatches;
+    private boolean hasMark;
 
     BatchesAgreed(ClusterView cluster) {
         super(cluster);
@@ -19,13 +20,26 @@ final class BatchesAgreed extends Checker {
             return;
         }
         hasBatches = true;
+        judge(writer, node, "writes a batch at %d, which node %d cannot store", batch.index());
+    }
+
+    @Override
+    void onAppend(NodeView writer, EntryFrame entry) {
+        Node node = writer.node();
+        if (!hasBatches && !hasMark && node != null && entry.enablesBatches()) {
+            hasMark = true;
+            judge(writer, node, "enables batches at %d, which node %d cannot store", entry.index());
+        }
+    }
+
+    private void judge(NodeView writer, Node node, String violation, long index) {
         if (node.membership().all().size() > 1) {
             count.judge();
         }
         for (Member member : node.membership().all()) {
             Node peer = cluster.has(member.id()) ? cluster.node(member.id()).node() : null;
             boolean stores = peer == null || peer.storage().storesBatches();
-            require(stores, writer, "writes a batch at %d, which node %d cannot store", batch.index(), member.id());
+            require(stores, writer, violation, index, member.id());
         }
     }
 }

@@ -1,0 +1,101 @@
+package io.balsa.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.Outcome;
+import io.balsa.internal.client.CallMethods;
+import io.balsa.internal.wire.Features;
+import io.balsa.spi.EntryFrame;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rule 37: once all members have agreed to batches, a later leader does not wait for one that is down. */
+class BatchAgreementTest {
+    private static final int BURST = 25;
+
+    private final SessionCluster cluster = new SessionCluster();
+    private final TurnedCluster nodes = cluster.nodes;
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void burstsAreBatchedAfterTheLeaderDies(int loneCommands) {
+        submitOneByOne(loneCommands);
+        nodes.kill(nodes.leader());
+
+        assertThat(entriesOfABurst()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void burstsAreBatchedAfterARestartWithoutAMember(boolean fromSnapshots) {
+        submitOneByOne(3);
+        if (fromSnapshots) {
+            cluster.snapshotAll();
+        }
+        restartWithoutNodeThree();
+
+        assertThat(entriesOfABurst()).isOne();
+    }
+
+    /** Its journal may be one that stores no batches. */
+    @Test
+    void aFounderThatHasNeverAnsweredKeepsBatchesOff() {
+        restartWithoutNodeThree();
+        submitOneByOne(3);
+        restartWithoutNodeThree();
+        assertThat(entriesOfABurst()).isEqualTo(BURST);
+
+        nodes.start(3);
+        cluster.pass(500);
+        assertThat(entriesOfABurst()).isOne();
+    }
+
+    /** Release 0.6.0 would misread the order of a marked entry. */
+    @Test
+    void theAgreementIsNotLoggedWhileARollbackIsPossible() {
+        nodes.beginLogWith(Features.CLUSTER_VERSION);
+        submitOneByOne(3);
+        assertThat(nodes.leader().loop.clusterVersion()).isEqualTo(Features.CLUSTER_VERSION);
+        restartWithoutNodeThree();
+
+        assertThat(entriesOfABurst()).isEqualTo(BURST);
+    }
+
+    private void restartWithoutNodeThree() {
+        cluster.restartAll();
+        if (nodes.nodes.containsKey(3)) {
+            nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
+        }
+    }
+
+    private void submitOneByOne(int commands) {
+        nodes.leader();
+        cluster.pass(200);
+        for (int i = 0; i < commands; i++) {
+            cluster.await(new CallMethods(nodes.leader().calls).submit(Adder.add(1), OrderFixture.LONG))
+                    .asLong();
+        }
+        cluster.pass(20);
+    }
+
+    private long entriesOfABurst() {
+        submitOneByOne(1);
+        var raft = nodes.leader().loop.raft();
+        var caller = new CallMethods(nodes.leader().calls);
+        long before = raft.lastIndex();
+        var calls = IntStream.range(0, BURST)
+                .mapToObj(i -> caller.submit(Adder.add(1), OrderFixture.LONG))
+                .toList();
+        List<Outcome> outcomes = calls.stream().map(cluster::await).toList();
+        assertThat(outcomes).allMatch(Outcome::isApplied);
+        EntryFrame entry = new EntryFrame();
+        return LongStream.rangeClosed(before + 1, raft.lastIndex())
+                .filter(index -> raft.entryAt(index, entry) && entry.index() == index && entry.isOnce())
+                .count();
+    }
+}
