@@ -39,6 +39,32 @@ public enum Container {
     /** By name, because the package of the API depends on this one. */
     private static final String TABLE_CLASS = "io.balsa.typed.Table";
 
+    /** Not a {@code switch}: a build that relocates packages rewrites these strings, but not the hash codes that a switch compiles to. */
+    private static final Map<String, Container> BY_NAME = Map.ofEntries(
+            Map.entry("java.util.List", LIST),
+            Map.entry("java.util.ArrayList", LIST),
+            Map.entry("java.util.Deque", DEQUE),
+            Map.entry("java.util.ArrayDeque", DEQUE),
+            Map.entry("java.util.Set", SET),
+            Map.entry("java.util.SequencedSet", LINKED_SET),
+            Map.entry("java.util.LinkedHashSet", LINKED_SET),
+            Map.entry("java.util.SortedSet", SORTED_SET),
+            Map.entry("java.util.NavigableSet", SORTED_SET),
+            Map.entry("java.util.TreeSet", SORTED_SET),
+            Map.entry("java.util.Map", MAP),
+            Map.entry("java.util.SequencedMap", LINKED_MAP),
+            Map.entry("java.util.LinkedHashMap", LINKED_MAP),
+            Map.entry("java.util.SortedMap", SORTED_MAP),
+            Map.entry("java.util.NavigableMap", SORTED_MAP),
+            Map.entry("java.util.TreeMap", SORTED_MAP),
+            Map.entry("org.pcollections.PVector", PERSISTENT_LIST),
+            Map.entry("org.pcollections.TreePVector", PERSISTENT_LIST),
+            Map.entry("org.pcollections.PSortedSet", PERSISTENT_SET),
+            Map.entry("org.pcollections.TreePSet", PERSISTENT_SET),
+            Map.entry("org.pcollections.PSortedMap", PERSISTENT_MAP),
+            Map.entry("org.pcollections.TreePMap", PERSISTENT_MAP),
+            Map.entry(TABLE_CLASS, TABLE));
+
     private final Kind kind;
 
     Container(Kind kind) {
@@ -47,21 +73,7 @@ public enum Container {
 
     /** Null if a component cannot be declared as that class. Goes by name, because PCollections is optional. */
     public static @Nullable Container of(Class<?> declared) {
-        return switch (declared.getName()) {
-            case "java.util.List", "java.util.ArrayList" -> LIST;
-            case "java.util.Deque", "java.util.ArrayDeque" -> DEQUE;
-            case "java.util.Set" -> SET;
-            case "java.util.SequencedSet", "java.util.LinkedHashSet" -> LINKED_SET;
-            case "java.util.SortedSet", "java.util.NavigableSet", "java.util.TreeSet" -> SORTED_SET;
-            case "java.util.Map" -> MAP;
-            case "java.util.SequencedMap", "java.util.LinkedHashMap" -> LINKED_MAP;
-            case "java.util.SortedMap", "java.util.NavigableMap", "java.util.TreeMap" -> SORTED_MAP;
-            case "org.pcollections.PVector", "org.pcollections.TreePVector" -> PERSISTENT_LIST;
-            case "org.pcollections.PSortedSet", "org.pcollections.TreePSet" -> PERSISTENT_SET;
-            case "org.pcollections.PSortedMap", "org.pcollections.TreePMap" -> PERSISTENT_MAP;
-            case TABLE_CLASS -> TABLE;
-            default -> null;
-        };
+        return BY_NAME.get(declared.getName());
     }
 
     /** Whether the value is a sorted set or map with another order than the natural one. */

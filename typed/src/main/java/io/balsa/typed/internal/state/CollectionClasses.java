@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** What the runtime class of a collection says about its behaviour. A snapshot holds only the declared type and the content. */
 final class CollectionClasses {
     private static final Pattern IMMUTABLE = Pattern.compile(
-            "java\\.util\\.(ImmutableCollections\\$|Collections\\$(Empty|Singleton|Copies|\\w+\\$Empty)).*|org\\.pcollections\\..*"
-                + "|com\\.google\\.common\\.collect\\.\\w*Immutable.*|kotlin\\.collections\\.Empty.*");
+            "java\\.util\\.(ImmutableCollections\\$|Collections\\$(Empty|Singleton|Copies|\\w+\\$Empty)).*");
+    private static final Pattern IMMUTABLE_OF_GUAVA = Pattern.compile(".*\\.collect\\.\\w*Immutable.*");
     private static final Pattern PLAIN =
             Pattern.compile("java\\.util\\.(ArrayList|LinkedList|Vector|Stack|ArrayDeque|(LinkedHash|Tree)(Map|Set)"
                     + "|concurrent\\.(CopyOnWriteArrayList|ConcurrentLinkedDeque|ConcurrentSkipList(Map|Set)))");
@@ -49,7 +49,7 @@ final class CollectionClasses {
 
     private static Category categorize(Class<?> type) {
         String name = type.getName();
-        if (IMMUTABLE.matcher(name).matches()) {
+        if (IMMUTABLE.matcher(name).matches() || isImmutableInLibrary(name)) {
             return Category.IMMUTABLE;
         }
         if (name.startsWith("java.util.Collections$Unmodifiable")) {
@@ -63,6 +63,14 @@ final class CollectionClasses {
         }
         boolean addsNoBehaviour = Arrays.stream(type.getDeclaredMethods()).allMatch(Method::isSynthetic);
         return addsNoBehaviour ? categorize(type.getSuperclass()) : Category.OTHER;
+    }
+
+    /** Each string begins with its package, without escapes, so that a build that relocates the library rewrites it. */
+    private static boolean isImmutableInLibrary(String name) {
+        return name.startsWith("org.pcollections.")
+                || name.startsWith("kotlin.collections.Empty")
+                || (name.startsWith("com.google.common.collect.")
+                        && IMMUTABLE_OF_GUAVA.matcher(name).matches());
     }
 
     /** Null if the value behaves like the collection that a codec creates for its declared type. */
