@@ -2,6 +2,7 @@ package io.balsa.redis;
 
 import io.balsa.api.NodeStatus;
 import io.balsa.api.Refusal;
+import io.balsa.internal.platform.Release;
 import io.balsa.internal.runtime.StatusValues;
 import io.balsa.redis.resp.Arguments;
 import io.balsa.redis.store.Keyspace;
@@ -71,7 +72,7 @@ final class InfoCommand {
         long uptime = Duration.ofNanos(System.nanoTime() - node.statistics().startedNs)
                 .toSeconds();
         return line("redis_version", COMPATIBLE_VERSION)
-                + line("balsa_version", version())
+                + line("balsa_version", Release.name())
                 + line("redis_mode", "standalone")
                 + line("process_id", ProcessHandle.current().pid())
                 + line("java_version", Runtime.version())
@@ -134,11 +135,6 @@ final class InfoCommand {
     private static String keyspace(Node node) {
         long keys = node.keyspace().get().keys();
         return keys == 0 ? "" : line("db0", "keys=" + keys + ",expires=0,avg_ttl=0");
-    }
-
-    private static String version() {
-        String version = InfoCommand.class.getPackage().getImplementationVersion();
-        return version == null ? "development" : version;
     }
 
     private static String lines(Map<String, Object> values) {

@@ -6,6 +6,9 @@ import com.typesafe.config.ConfigFactory;
 import io.balsa.config.BalsaConfig;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The configuration in a jar that keeps only one of several files with the same name, as the shade plugin does by default. */
 class ShadedJarTest {
+    private static final Path ROOT = Path.of(System.getProperty("repository.root"));
     private static final String REFERENCE = "reference.conf";
     private static final String FILE = """
         balsa.cluster { name = test, members = [{ id = 1, address = "127.0.0.1:1" }] }
@@ -44,6 +48,36 @@ class ShadedJarTest {
         assertThat(settings(own.toUri().toURL())).contains("54321", "balsa.journal.segment-size");
     }
 
+    @Test
+    void theReleaseDoesNotComeFromTheApplicationsManifest() throws Exception {
+        try (Shaded jar = new Shaded(getClass().getClassLoader().getResource(REFERENCE))) {
+            Constructor<?> provider =
+                    jar.loadClass("io.balsa.server.cli.BalsaCommand$Version").getDeclaredConstructor();
+            provider.setAccessible(true);
+            Method version = provider.getDeclaringClass().getMethod("getVersion");
+            version.setAccessible(true);
+            Field label = jar.loadClass("io.balsa.internal.runtime.CodeGauges").getDeclaredField("RELEASE");
+            label.setAccessible(true);
+
+            assertThat(ROOT.resolve("pom.xml"))
+                    .content()
+                    .as("Release.name() is the version of the build")
+                    .contains("\n  <version>" + label.get(null) + "</version>");
+            assertThat((String[]) version.invoke(provider.newInstance())).startsWith("balsa " + label.get(null));
+        }
+    }
+
+    @Test
+    void theManualGivesTheManifestOfBalsasOwnJars() throws IOException {
+        List<String> entries = Files.readAllLines(ROOT.resolve("pom.xml")).stream()
+                .map(String::strip)
+                .filter(line -> line.matches("<(Add-Opens|Add-Exports|Enable-Native-Access|Multi-Release)>.*"))
+                .toList();
+
+        assertThat(entries).hasSize(4);
+        assertThat(ROOT.resolve("docs/embedding.md")).content().contains(entries);
+    }
+
     private static String settings(URL reference) throws Exception {
         try (Shaded jar = new Shaded(reference)) {
             Class<?> type = jar.loadClass(BalsaConfig.class.getName());
@@ -64,6 +98,10 @@ class ShadedJarTest {
         Shaded(URL reference) throws IOException {
             super(new URL[0], getPlatformClassLoader());
             this.reference = reference;
+            for (String name :
+                    List.of("io.balsa.internal.runtime", "io.balsa.internal.platform", "io.balsa.server.cli")) {
+                definePackage(name, null, null, null, "my-service", "1.0", null, null);
+            }
             for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
                 addURL(Path.of(entry).toUri().toURL());
             }

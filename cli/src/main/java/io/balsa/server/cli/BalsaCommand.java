@@ -2,6 +2,7 @@ package io.balsa.server.cli;
 
 import io.balsa.config.HomePaths;
 import io.balsa.config.Spelling;
+import io.balsa.internal.platform.Release;
 import io.balsa.spi.TransportException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -165,14 +166,10 @@ public final class BalsaCommand {
         };
     }
 
-    /** What the jar's manifest says. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            String version = BalsaCommand.class.getPackage().getImplementationVersion();
-            return new String[] {
-                "balsa " + (version == null ? "(not from a jar)" : version), "Java " + Runtime.version()
-            };
+            return new String[] {"balsa " + Release.name(), "Java " + Runtime.version()};
         }
     }
 }

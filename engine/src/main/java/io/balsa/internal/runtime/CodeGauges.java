@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.StateMachineSchema;
 import io.balsa.codec.MessageHeaderEncoder;
+import io.balsa.internal.platform.Release;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.metrics.Metric;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +43,7 @@ public final class CodeGauges {
     /** That of this release. */
     public static final String WIRE_VERSION = "wire_version";
 
-    private static final String RELEASE =
-            Objects.requireNonNullElse(CodeGauges.class.getPackage().getImplementationVersion(), "unknown");
+    private static final String RELEASE = Release.name();
 
     private static final List<String> NAMES =
             List.of("code_version", "version", "schema", "version_in_force", "schema_in_force");
