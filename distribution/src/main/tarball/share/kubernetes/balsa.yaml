@@ -47,14 +47,19 @@ spec:
   replicas: 3
   ordinals: { start: 1 }
   podManagementPolicy: Parallel
-  # RollingUpdate can stop a member while another is down.
-  updateStrategy: { type: OnDelete }
+  # RollingUpdate can stop a member while another is down. The null removes its settings from an existing StatefulSet.
+  updateStrategy: { type: OnDelete, rollingUpdate: null }
   selector: { matchLabels: { app: balsa } }
   template:
     metadata: { labels: { app: balsa } }
     spec:
       terminationGracePeriodSeconds: 30
-      securityContext: { runAsNonRoot: true, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch }
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -64,6 +69,8 @@ spec:
         - name: balsa
           # Replace this with the name and tag in your registry.
           image: registry.example/balsa:1
+          # Raise these for your state and load: see docs/sizing.md.
+          resources: { requests: { cpu: "1", memory: 2Gi } }
           env:
             - name: NODE_ID
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }

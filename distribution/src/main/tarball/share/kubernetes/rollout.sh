@@ -43,6 +43,13 @@ if [ "$budget" != "1 $name" ]; then
     exit 1
 fi
 
+strategy=$(get statefulset "$name" '{.spec.updateStrategy.type}')
+if [ "$strategy" != OnDelete ]; then
+    echo "the StatefulSet $name has the update strategy $strategy, which can stop a member while another is down:" \
+        "apply updateStrategy: { type: OnDelete, rollingUpdate: null }, and check that kubectl accepts it" >&2
+    exit 1
+fi
+
 while :; do
     status=$(get statefulset "$name" \
         '{.metadata.generation},{.status.observedGeneration},{.status.updateRevision},{.spec.replicas},{.status.updatedReplicas},{.status.readyReplicas}')

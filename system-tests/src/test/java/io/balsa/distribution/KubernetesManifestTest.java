@@ -40,6 +40,25 @@ class KubernetesManifestTest {
     }
 
     @Test
+    void applyingItRemovesTheDefaultsOfAnEarlierRollingUpdate() {
+        assertThat(set.hasPathOrNull("updateStrategy.rollingUpdate")).isTrue();
+        assertThat(set.getIsNull("updateStrategy.rollingUpdate")).isTrue();
+    }
+
+    @Test
+    void thePodsRequestResources() {
+        assertThat(container.getObject("resources.requests")).containsKeys("cpu", "memory");
+    }
+
+    @Test
+    void anImageWithoutAUserRunsAsThatOfBalsasImage() {
+        assertThat(TARBALL.resolve("Containerfile"))
+                .content()
+                .contains("USER " + pod.getInt("securityContext.runAsUser") + ":"
+                        + pod.getInt("securityContext.runAsGroup") + "\n");
+    }
+
+    @Test
     void noProbeRestartsAMemberDuringALongMigrationOrRestore() {
         assertThat(container.root()).doesNotContainKeys("livenessProbe", "startupProbe");
     }

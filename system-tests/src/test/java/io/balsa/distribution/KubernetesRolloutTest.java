@@ -19,7 +19,11 @@ class KubernetesRolloutTest {
         kubectl() {
             case "$1 $2" in
                 "get poddisruptionbudget") echo "${BUDGET:-1} balsa" ;;
-                "get statefulset") echo "2,2,new,3,$(grep -c . evicted),$((3 - $(grep -c . down)))" ;;
+                "get statefulset")
+                    case $* in
+                        *updateStrategy.type*) echo "${STRATEGY:-OnDelete}" ;;
+                        *) echo "2,2,new,3,$(grep -c . evicted),$((3 - $(grep -c . down)))" ;;
+                    esac ;;
                 "get pods") for id in 1 2 3; do grep -q "balsa-$id" evicted || echo "balsa-$id/uid"; done ;;
                 "create --raw")
                     target=$(grep -o 'balsa-[0-9]')
@@ -62,6 +66,12 @@ class KubernetesRolloutTest {
     void aWeakerBudgetOrAMissingPermissionEndsIt() {
         assertThat(rollout().env("BUDGET", 2).run(1)).contains("maxUnavailable: 1");
         assertThat(rollout().env("REFUSAL", "Forbidden").run(1)).contains("Forbidden");
+        assertThat(folder.resolve("evicted")).isEmptyFile();
+    }
+
+    @Test
+    void aRollingUpdateIsRefused() {
+        assertThat(rollout().env("STRATEGY", "RollingUpdate").run(1)).contains("RollingUpdate", "OnDelete");
         assertThat(folder.resolve("evicted")).isEmptyFile();
     }
 
