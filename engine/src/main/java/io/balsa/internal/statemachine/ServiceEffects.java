@@ -162,8 +162,8 @@ final class ServiceEffects implements Effects {
     private void requireApplying() {
         if (!isApplying) {
             throw new IllegalStateException(
-                    "timers are set, messages sent and sessions ended only while a command is applied or a timer fires,"
-                            + " or a session opens or ends");
+                    "timers are set, messages sent and sessions ended only from apply, onTimer, onTimeReset,"
+                            + " onVersionRaised, onSessionOpened or onSessionEnded");
         }
     }
 }

@@ -241,7 +241,10 @@ class PreviewTest {
         onPreview = _ -> {
             var effects = log.service.effects();
             DirectBuffer message = LogFixture.batch(List.of("m"));
-            assertThatIllegalStateException().isThrownBy(() -> effects.schedule(1, 1));
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> effects.schedule(1, 1))
+                    .withMessageContainingAll(
+                            "apply", "onTimer", "onTimeReset", "onVersionRaised", "onSessionOpened", "onSessionEnded");
             assertThatIllegalStateException().isThrownBy(() -> effects.cancel(1));
             assertThatIllegalStateException().isThrownBy(() -> effects.send(session, message, 0, 1));
             assertThatIllegalStateException().isThrownBy(() -> effects.sendToAllSessions(message, 0, 1));
