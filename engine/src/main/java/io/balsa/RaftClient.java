@@ -285,7 +285,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
             return this;
         }
 
-        /** Receives the messages that the state machine sends to this client's session. None by default. */
+        /** Receives the messages that the state machine sends to this client's session. None by default; {@link MessageListener#all} joins several. */
         public Builder messages(MessageListener heard) {
             messages = heard;
             return this;

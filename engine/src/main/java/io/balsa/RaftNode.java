@@ -212,7 +212,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
             return this;
         }
 
-        /** Receives the messages that the state machine sends to this node's session. None by default. */
+        /** Receives the messages that the state machine sends to this node's session. None by default; {@link MessageListener#all} joins several. */
         public Builder messages(MessageListener heard) {
             messages = heard;
             return this;

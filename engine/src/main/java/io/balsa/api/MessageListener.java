@@ -10,6 +10,14 @@ import org.agrona.DirectBuffer;
  */
 public interface MessageListener {
     /**
+     * Joins listeners, because a node or client has only one. Each gets every call, in the given order. If one throws a
+     * {@link RuntimeException}, the others still get the call, and the exception is thrown afterwards.
+     */
+    static MessageListener all(MessageListener... listeners) {
+        return new JoinedListeners(listeners);
+    }
+
+    /**
      * Receives the next message. Messages are never duplicated or reordered.
      *
      * @param index log index of the entry that sent it

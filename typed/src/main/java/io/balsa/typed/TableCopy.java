@@ -4,6 +4,7 @@ import io.balsa.api.MessageListener;
 import io.balsa.api.OutcomeException;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.internal.client.SessionWatch;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.NavigableMap;
@@ -69,7 +70,11 @@ public final class TableCopy<K, V> {
             Function<Optional<K>, Q> pageQuery,
             Function<R, TablePage<K, V>> pageOf) {}
 
-    private record Call<R>(CompletableFuture<TypedOutcome<R>> outcome, Consumer<TypedOutcome.Applied<R>> onApplied) {}
+    /** @param session null for a query, which needs none */
+    private record Call<R>(
+            CompletableFuture<TypedOutcome<R>> outcome,
+            @Nullable SessionWatch session,
+            Consumer<TypedOutcome.Applied<R>> onApplied) {}
 
     /**
      * Creates an empty copy. The functions are called inside {@link #poll}.
@@ -103,7 +108,10 @@ public final class TableCopy<K, V> {
         return this;
     }
 
-    /** The listener for the builder's {@code messages}. It does not wait for {@link #poll}, so it suits ordered delivery too. */
+    /**
+     * The listener for the builder's {@code messages}. It does not wait for {@link #poll}, so it suits ordered delivery too.
+     * {@link MessageListener#all} joins it with those of other copies.
+     */
     public MessageListener listener() {
         return listener;
     }
@@ -131,6 +139,7 @@ public final class TableCopy<K, V> {
      * @param maxWait how long to wait if nothing has arrived; zero for a polled client
      * @return whether a message, an outcome or a gap had arrived
      * @throws IllegalArgumentException if the state machine rejects a call, or its reply cannot be decoded
+     * @throws IllegalStateException if the cluster opens no sessions, or {@code cluster} is a view without one, so that no change would arrive
      * @throws OutcomeException if a page is too long, its query throws, or the client is closed or not authorized
      */
     public boolean poll(ReplicatedStateMachine cluster, Duration maxWait) throws InterruptedException {
@@ -177,10 +186,12 @@ public final class TableCopy<K, V> {
     private <C, Q, R> Call<R> start(Source<C, Q, R, K, V> from, ReplicatedStateMachine cluster) {
         TypedClient<C, Q, R> client = from.protocol.client(cluster);
         if (!isSubscribed) {
-            return new Call<>(client.submit(from.subscribe), _ -> isSubscribed = true);
+            SessionWatch session = new SessionWatch(cluster);
+            return new Call<>(client.submit(from.subscribe), session, _ -> isSubscribed = true);
         }
         return new Call<>(
                 client.query(from.pageQuery.apply(merged.position())),
+                null,
                 answer -> merged.onPage(answer.index(), from.pageOf.apply(answer.result())));
     }
 
@@ -192,6 +203,9 @@ public final class TableCopy<K, V> {
             outcome = call.outcome.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException undecodable ? undecodable : e;
+        }
+        if (call.session != null && !call.session.confirm()) {
+            return; // subscribes again, in the session
         }
         switch (outcome) {
             case TypedOutcome.Applied<R> applied -> {

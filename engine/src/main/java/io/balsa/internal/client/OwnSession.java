@@ -369,8 +369,13 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
                 : reply.getLong(offset + SessionReplyDecoder.holderEncodingOffset(), SessionReplyDecoder.BYTE_ORDER);
     }
 
+    private void setWithout(boolean value) {
+        isWithout = value;
+        calls.forms().session().onAvailable(!value);
+    }
+
     private void onOpened(long index, SessionCalls.Name name, OrderLevel level) {
-        isWithout = false;
+        setWithout(false);
         isWanted = false;
         openAtNs = nowNs;
         id = index;
@@ -397,7 +402,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         isAnswered = version == 0 || version >= Features.SESSIONS;
         mayProbe = version >= Features.PROBES;
         if (id == 0 && !isAnswered && kept == null) {
-            isWithout = true;
+            setWithout(true);
         }
         leaderVersion = version == 0 ? leaderVersion : version;
         hasUnorderedMember |= version != 0 && version < Features.ORDER;
@@ -609,7 +614,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             isOpening = false;
             isRefusalNew = isDenial(reason) || isLackOfRoom(reason);
             refusal = isRefusalNew ? reason : null;
-            isWithout = !isRefusalNew && (isWithout || reason == Reason.FAILED || reason == Reason.OUT_OF_ORDER);
+            setWithout(!isRefusalNew && (isWithout || reason == Reason.FAILED || reason == Reason.OUT_OF_ORDER));
             isWanted &= !isRefusalNew;
             onOrderRefused(reason);
             onRefused(reason);
@@ -857,6 +862,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         }
 
         private void warn() {
+            calls.forms().session().onAvailable(isOpen());
             if (!hasWarned) {
                 hasWarned = true;
                 LOG.log(

@@ -28,6 +28,9 @@ public final class SessionCalls {
 
     private volatile boolean staysOpen;
 
+    /** Odd while the cluster gives this process no session. Grows with each change. Written by the loop. */
+    private volatile int availability;
+
     /** An open session, by the id that the state machine knows. */
     public record Name(long id, int check) {
         private static final Pattern TEXT = Pattern.compile("([1-9]\\d{0,17})-([0-9a-f]{8})");
@@ -134,6 +137,18 @@ public final class SessionCalls {
 
     private <T> CompletableFuture<T> offLoop(CompletableFuture<T> answer, long timeoutNs) {
         return answer.isCompletedExceptionally() ? answer : forms.offLoop(answer, timeoutNs);
+    }
+
+    /** Records whether the cluster opens a session for this process. Loop thread. */
+    void onAvailable(boolean isAvailable) {
+        int last = availability;
+        if (isAvailable != (last % 2 == 0)) {
+            availability = last + 1;
+        }
+    }
+
+    int availability() {
+        return availability;
     }
 
     /** Closing this process does not end its session. */
