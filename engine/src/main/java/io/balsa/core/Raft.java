@@ -498,6 +498,12 @@ public final class Raft implements RaftView {
         }
     }
 
+    /** Whether this node leads, and a member has reported an empty log, as one does that has lost its data. */
+    public boolean hasEmptyLog(int member) {
+        Progress peer = role == roles.leader ? roles.leader.progress().find(member) : null;
+        return peer != null && peer.nextIndex() == 1;
+    }
+
     /** Whether this node leads, and a member needs entries that this log has no more. */
     public boolean needsSnapshot(int member) {
         Progress peer = role == roles.leader ? roles.leader.progress().find(member) : null;

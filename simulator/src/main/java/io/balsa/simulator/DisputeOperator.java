@@ -18,6 +18,7 @@ public final class DisputeOperator {
     private static final Duration REPEAT = Duration.ofMillis(50);
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
+    private static final int LOOKS_BEFORE_NAMING = 3;
 
     private final Simulation simulation;
     private final IntHashSet named = new IntHashSet();
@@ -80,6 +81,34 @@ public final class DisputeOperator {
         isAmbiguous |= !named.isEmpty() && isWrongStateNamed != Divergences.hasWrongState(node);
         isWrongStateNamed = Divergences.hasWrongState(node);
         named.add(node.id());
+    }
+
+    /** From now on, names the leader if a dispute keeps a member from catching up, as docs/divergence.md advises. */
+    void watch() {
+        watch(0);
+    }
+
+    private void watch(int earlierLooks) {
+        Node leader = simulation.nodes().stream()
+                .filter(node -> node.isUp() && simulation.nodes().stream().anyMatch(other -> isStranded(other, node)))
+                .findFirst()
+                .orElse(null);
+        int looks = leader == null || isRunning() ? 0 : earlierLooks + 1;
+        if (leader != null && looks >= LOOKS_BEFORE_NAMING) {
+            resolve(leader, () -> {});
+        }
+        simulation.in(RETRY, () -> watch(looks));
+    }
+
+    private static boolean isStranded(Node member, Node leader) {
+        Incarnation behind = member.host().process();
+        Incarnation ahead = leader.host().process();
+        return behind != null
+                && ahead != null
+                && member.isUp()
+                && ahead.loop().raft().needsSnapshot(member.id())
+                && (behind.loop().divergence().keepsState()
+                        || ahead.loop().divergence().isOpponent(member.id()));
     }
 
     void onFault() {

@@ -30,6 +30,7 @@ public final class Divergences {
 
     private final Simulation simulation;
     private @Nullable DivergenceConfig config;
+    private int faults;
 
     Divergences(Simulation simulation) {
         this.simulation = simulation;
@@ -62,9 +63,23 @@ public final class Divergences {
         simulation.note("the state machine of node %d diverges", node.id());
         node.host().wasMadeToDiverge = true;
         operator.onFault();
+        if (faults++ == 0) {
+            operator.watch();
+        }
         replica.symptom = symptom;
         replica.isFaultInstalled = false;
         return true;
+    }
+
+    /** Whether the fault was caused more than once in the node's cluster, so that independent nodes may agree on a wrong state. */
+    public static boolean wasCausedRepeatedly(Node node) {
+        return node.host().simulation.divergences.faults > 1;
+    }
+
+    /** Whether its state machine has a state, and that is without the fault. */
+    public static boolean hasRightState(Node node) {
+        Replica replica = node.host().replica();
+        return replica != null && replica.symptom == null && !replica.isDiscarded() && !node.isMissingState();
     }
 
     /** That of the node's cluster. */

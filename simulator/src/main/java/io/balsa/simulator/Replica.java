@@ -371,6 +371,10 @@ final class Replica implements StateMachine {
         };
     }
 
+    boolean isDiscarded() {
+        return isDiscarded;
+    }
+
     /** The symptom and its node as one number; 0 for none. */
     private long fault() {
         return symptom == null ? 0 : 2L * node.id() + (symptom == Divergences.Symptom.STATE ? 1 : 0);

@@ -52,7 +52,7 @@ final class Comparison {
         int end = offset + Math.min(report.checksLength(), Checks.MAX_COUNT * Checks.LENGTH);
         for (; end - offset >= Checks.LENGTH && ofMajority == null; offset += Checks.LENGTH) {
             long index = Checks.index(report.buffer(), offset);
-            peer.reportedIndex = Math.max(peer.reportedIndex, index);
+            peer.onCheck(report.buffer(), offset);
             int position = checks.find(index);
             if (position >= 0) {
                 compareCheck(peer, position, report, offset, nowNs);

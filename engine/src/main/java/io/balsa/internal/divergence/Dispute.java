@@ -22,7 +22,11 @@ final class Dispute {
     /** Whether a snapshot of the disputed state was requested, because another is about to replace it. */
     boolean hasRequestedEvidence;
 
+    /** Whether a majority agrees on a state that this replica is too far behind to compare with. That may replace its own. */
+    boolean isSuperseded;
+
     boolean hasLoggedWithholding;
+    boolean hasLoggedRefusal;
 
     private final Note note;
     /** The members that differ from this replica, ascending. */

@@ -60,12 +60,22 @@ final class DivergenceLog {
                         + " right, and name its member with balsa dispute resolve: see docs/divergence.md");
     }
 
+    static void logRefused(Envelope self, long index) {
+        log(
+                self,
+                Level.ERROR,
+                "refuses the leader's snapshot, because its own state at index " + index
+                        + " is in a dispute and may be the right one. It stores no entries that follow a gap in its"
+                        + " log. Start the members that are down, or end the dispute with balsa dispute resolve: see"
+                        + " docs/divergence.md");
+    }
+
     static void logReplaced(Envelope self, long index) {
         log(
                 self,
                 Level.ERROR,
                 "fell behind during a dispute, and has installed the leader's snapshot at index " + index
-                        + ". Its own state, which may be the right one, is kept in the folder snapshots, as *.diverged:"
+                        + ". Its earlier state is kept in the folder snapshots, as *.diverged:"
                         + " see docs/divergence.md");
     }
 

@@ -520,10 +520,24 @@ public final class DivergenceMonitor implements LoopPart {
 
     /** The lowest index to keep, so that the other side of a dispute needs no snapshot; {@link Long#MAX_VALUE} for none. */
     public long neededFrom() {
-        if (resolution.awaitedMember() != 0) {
+        // A fenced replica needs room to save its state and to fetch the chosen one.
+        if (resolution.awaitedMember() != 0 && !context.raft().diskSpace().isFull()) {
             return context.raft().firstIndex();
         }
         return dispute == null ? Long.MAX_VALUE : dispute.neededFrom(votes);
+    }
+
+    /** Whether that member's state differs from this one, undecided. The member itself may not have heard of it. */
+    public boolean isOpponent(int member) {
+        return !votes.isFenced(member)
+                && !context.raft().hasEmptyLog(member)
+                && ((dispute != null && dispute.isWith(member))
+                        || votes.undecidedMembers().anyMatch(opponent -> opponent == member));
+    }
+
+    /** Rule 53: whether this state may be the only right one, so that no snapshot may replace it. */
+    public boolean keepsState() {
+        return isUndecided() && !service.isFenced() && hasState() && (dispute == null || !dispute.isSuperseded);
     }
 
     /** A member has lost its state, and any difference with it. Returns whether it must not get this state, which may be the wrong one. */
@@ -543,10 +557,20 @@ public final class DivergenceMonitor implements LoopPart {
     }
 
     /**
-     * Whether a snapshot may be fetched now. Not before a fenced or disputed state is kept as evidence, which this call may begin, and not
-     * while earlier snapshots are set aside.
+     * Whether a snapshot may be fetched now. Not during a dispute, unless a majority agrees without this replica. Not before the state is
+     * kept as evidence, which this call may begin, and not while earlier snapshots are set aside.
      */
     public boolean acceptsSnapshots() {
+        if (dispute != null && keepsState()) {
+            dispute.isSuperseded = votes.doOthersAgreeAfter(appliedIndex);
+            if (!dispute.isSuperseded && !dispute.hasLoggedRefusal) {
+                dispute.hasLoggedRefusal = true;
+                DivergenceLog.logRefused(context.raft().envelope(), appliedIndex);
+            }
+        }
+        if (keepsState()) {
+            return false;
+        }
         if (dispute == null || snapshots == null || service.isDiscarded()) {
             return !service.isFenced() || awaitsState();
         }
@@ -747,7 +771,12 @@ public final class DivergenceMonitor implements LoopPart {
                 return reply(Step.WAITING, "it knows of no leader; a majority of the voters must run and reach it");
             }
             if (context.raft().commitIndex() < present.catchUpIndex) {
-                return reply(Step.WAITING, "its log is behind the other members'");
+                return reply(
+                        Step.WAITING,
+                        dispute != null && dispute.hasLoggedRefusal
+                                ? "its log is behind the other members', and the leader no longer has the entries that"
+                                        + " it lacks; see \"Snapshots during a dispute\" in docs/divergence.md"
+                                : "its log is behind the other members'");
             }
             if (snapshots.isFetching() || (service.isFenced() && !awaitsState())) {
                 return reply(Step.WAITING, "it is saving its state or installing a snapshot");

@@ -12,6 +12,7 @@ import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,13 @@ final class Votes {
         /** Its newest check. */
         long reportedIndex;
 
+        /** The values of the last check in its last report, which is at {@code lastIndex}. */
+        private long lastIndex;
+
+        private long lastFrom;
+        private long lastDigest;
+        private long lastStateHash;
+
         long codeVersion;
         boolean hasSameStateType;
         /** That its state follows. */
@@ -77,6 +85,21 @@ final class Votes {
             codeVersion = report.codeVersion();
             decision = Decision.of(report, decision);
             newestDecisionId = Decision.isIn(report) ? report.newestDecisionId() : 0;
+        }
+
+        void onCheck(DirectBuffer report, int offset) {
+            lastIndex = Checks.index(report, offset);
+            lastFrom = Checks.from(report, offset);
+            lastDigest = Checks.digest(report, offset);
+            lastStateHash = Checks.stateHash(report, offset);
+            reportedIndex = Math.max(reportedIndex, lastIndex);
+        }
+
+        private boolean hasSameCheckAs(Peer other) {
+            return lastIndex == other.lastIndex
+                    && (lastStateHash != 0 && other.lastStateHash != 0
+                            ? lastStateHash == other.lastStateHash
+                            : lastFrom == other.lastFrom && lastDigest == other.lastDigest);
         }
 
         void onEqualCheck(long index, boolean showsEqualStates) {
@@ -160,6 +183,20 @@ final class Votes {
     /** Rule 48: whether a majority has the value of that dissent. Members that only differ from this replica are none. */
     boolean isOfMajority(Dissent dissent) {
         return isMajorityOfSources(voter -> sourceWithSameValue(voter, dissent));
+    }
+
+    /** Whether a majority of sources, none of them in a dispute, has reported the same check after that index. */
+    boolean doOthersAgreeAfter(long index) {
+        return members()
+                .anyMatch(
+                        one -> one.lastIndex > index && isMajorityOfSources(voter -> sourceWithSameCheck(voter, one)));
+    }
+
+    private int sourceWithSameCheck(int member, Peer one) {
+        Peer peer = find(member);
+        return peer != null && !peer.isDisputed && peer.divergedAt == 0 && peer.hasSameCheckAs(one)
+                ? peer.source
+                : Lineage.UNKNOWN;
     }
 
     private int sourceWithSameValue(int member, Dissent dissent) {
@@ -293,6 +330,7 @@ final class Votes {
     void forget(Peer peer) {
         onStateReplaced(peer.id, Long.MAX_VALUE);
         peer.isDisputed = false;
+        peer.lastIndex = 0;
         peer.backedAt = 0;
         peer.matchedAt = 0;
     }

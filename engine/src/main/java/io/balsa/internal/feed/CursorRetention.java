@@ -17,6 +17,9 @@ public final class CursorRetention {
     /** The {@code storedSince} of the feed's state for which a snapshot was last asked for. */
     private long askedForSnapshotAt;
 
+    /** Bytes of log that were applied since the start. */
+    private long appliedBytes;
+
     public CursorRetention(Raft raft, Service service, SnapshotConfig config) {
         this.raft = raft;
         this.service = service;
@@ -27,6 +30,7 @@ public final class CursorRetention {
     /** Once a turn: so many bytes of log were applied, up to that index. */
     public void onApplied(long index, long bytes) {
         service.feed().onApplied(index, bytes, maxBytes);
+        appliedBytes += bytes;
         if (index >= Math.min(replayEnd, raft.lastIndex())) {
             replayEnd = 0;
         }
@@ -41,6 +45,11 @@ public final class CursorRetention {
     /** The lowest index to keep for a reader that needs the log from that one on. It gets no more than a cursor would. */
     public long limit(long neededFrom) {
         return Math.max(neededFrom, service.feed().holdableFrom());
+    }
+
+    /** As {@link #limit}, but a restart gives up none of the log. The size of what was kept before is unknown, so the count begins again. */
+    public long limitSinceStart(long neededFrom) {
+        return appliedBytes < maxBytes ? neededFrom : limit(neededFrom);
     }
 
     /**

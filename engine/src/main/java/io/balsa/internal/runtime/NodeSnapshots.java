@@ -231,13 +231,14 @@ final class NodeSnapshots
         }
     }
 
-    /** An offer names the term (Rule 1). A state that is disputed goes only to a member that the log can no longer serve. */
+    /** An offer names the term (Rule 1). A disputed state goes only to a member that the log can no longer serve, and never to the other side. */
     @Override
     public boolean mayOfferTo(int member) {
         Raft raft = context.raft();
         return raft.isTermDurable()
                 && (forRepair == null || forRepair.isFor(member))
                 && resolution.mayOffer()
+                && !applier.divergence.isOpponent(member)
                 && !service.isFenced()
                 && (!applier.divergence.isUndecided() || raft.needsSnapshot(member));
     }
@@ -345,7 +346,7 @@ final class NodeSnapshots
 
     /** A source that was overruled is fenced, and would leave the transfer waiting. */
     private void pollFetch(long nowNs) {
-        if (!fetch.isIdle() && !resolution.admitsFetched()) {
+        if (!fetch.isIdle() && (keepsState() || !resolution.admitsFetched())) {
             fetch.cancel();
         }
         fetch.poll(nowNs);
@@ -445,9 +446,7 @@ final class NodeSnapshots
                 && neededFrom == purgedBefore
                 && neededFrom > context.raft().firstIndex()
                 && whileFull.repeatsPurge(context.clock().nowNs());
-        if (!context.raft().diskSpace().isFull()) {
-            neededFrom = Math.min(neededFrom, cursors.limit(applier.divergence.neededFrom()));
-        }
+        neededFrom = Math.min(neededFrom, cursors.limitSinceStart(applier.divergence.neededFrom()));
         if (skippedTo > 0) {
             // Its cursors and checks are those of a state that the log has left behind.
             // It applies nothing, so it could not limit a hold, and keeps no log for other members.
@@ -578,6 +577,11 @@ final class NodeSnapshots
     @Override
     public long appliedIndex() {
         return Math.max(skippedTo, applier.appliedIndex() - (applier.divergence.awaitsState() ? 1 : 0));
+    }
+
+    @Override
+    public boolean keepsState() {
+        return applier.divergence.keepsState();
     }
 
     @Override

@@ -39,6 +39,7 @@ public final class SnapshotFetch {
     private static final int STALE_OFFER_SHARE = 10;
 
     private static final String LOG_WAS_FASTER = "the log was faster";
+    private static final String STATE_IS_DISPUTED = "its own state is disputed";
 
     private enum State {
         /** Nothing is fetched. */
@@ -105,6 +106,9 @@ public final class SnapshotFetch {
     public interface Target {
         /** Last index that the state machine reflects: an older snapshot never moves a node back. */
         long appliedIndex();
+
+        /** Whether the state is disputed, so that no snapshot may replace it. */
+        boolean keepsState();
 
         /** Whether a snapshot of this node's own state is being written. */
         boolean isWritingSnapshot();
@@ -266,10 +270,10 @@ public final class SnapshotFetch {
         }
     }
 
-    /** Gives up a transfer that waits for its next piece. A snapshot that is complete is still installed, because it is in the store. */
+    /** Gives up a transfer that waits for its next piece. One that is complete is in the store, and is installed unless the state is disputed. */
     public void cancel() {
         if (awaitsChunks()) {
-            abandon("a dispute has been or is being resolved");
+            abandon("a dispute is open, or has just been resolved");
         }
     }
 
@@ -326,6 +330,10 @@ public final class SnapshotFetch {
         awaitsDisk = false;
         if (present.file().position() < present.length()) {
             state = State.ASKING;
+            return;
+        }
+        if (target.keepsState()) {
+            abandon(STATE_IS_DISPUTED);
             return;
         }
         state = State.BUSY;
@@ -392,9 +400,22 @@ public final class SnapshotFetch {
                 });
     }
 
+    /** A difference can show while the snapshot is verified. The snapshot leaves the store, or the next start would restore it. */
+    private boolean withdrawIfDisputed(SnapshotHead head) {
+        if (!target.keepsState()) {
+            return false;
+        }
+        abandon(STATE_IS_DISPUTED);
+        putAside(head);
+        return true;
+    }
+
     private void install(Fetched present, Runnable restored) {
         if (service.isPaused()) {
             target.afterPause(() -> install(present, restored));
+            return;
+        }
+        if (withdrawIfDisputed(present.head())) {
             return;
         }
         unrestored = null;
@@ -469,6 +490,11 @@ public final class SnapshotFetch {
         }
         if (unrestored != null && state == State.IDLE && target.appliedIndex() > appliedAtFailure) {
             putAside(unrestored);
+        }
+        if (present != null
+                && (state == State.VERIFIED || state == State.STORED)
+                && withdrawIfDisputed(present.head())) {
+            return;
         }
         if (present != null && state == State.VERIFIED && !target.isWritingSnapshot()) {
             discardAndRestore(present);

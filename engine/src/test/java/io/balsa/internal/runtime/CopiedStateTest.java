@@ -3,7 +3,6 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.NodeStatus.Divergence.State;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
@@ -174,50 +173,6 @@ class CopiedStateTest extends DisputeFixture {
         write(1);
 
         assertDisputeStays();
-    }
-
-    /** Returns the index at which node 2 was cut off. */
-    private long leaveDisputedNodeBehindTheLog() {
-        snapshots = new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1);
-        dispute(true);
-        copyTo(3);
-        endTransfer();
-        cluster.network.isolate(2);
-        long index = node(2).loop.appliedIndex();
-        for (int i = 0; i < 3; i++) {
-            cluster.outcome(node(1).add(1));
-            node(1).loop.wantSnapshot();
-            cluster.turns(50);
-        }
-        return index;
-    }
-
-    @Test
-    void aDisputedStateThatCannotBeSetAsideIsNotReplacedUntilItCan() {
-        long index = leaveDisputedNodeBehindTheLog();
-        cluster.store(2).failToWrite(new IllegalStateException("no room"));
-
-        cluster.network.heal();
-        cluster.turns(3_000);
-
-        assertThat(node(2).count(Counter.SNAPSHOTS_INSTALLED)).isZero();
-        assertThat(stateOf(2)).isEqualTo(State.DISPUTED);
-        cluster.store(2).failToWrite(null);
-        cluster.turns(12_000);
-        assertThat(node(2).count(Counter.SNAPSHOTS_INSTALLED)).isOne();
-        assertThat(cluster.store(2).evidence()).anyMatch(head -> head.index() == index);
-    }
-
-    @Test
-    void aDisputedStateThatFallsBehindTheKeptLogIsSetAsideBeforeItIsReplaced() {
-        long index = leaveDisputedNodeBehindTheLog();
-
-        cluster.network.heal();
-        write(1);
-
-        assertThat(node(2).count(Counter.SNAPSHOTS_INSTALLED)).isOne();
-        assertThat(cluster.store(2).evidence()).anyMatch(head -> head.index() == index);
-        assertThat(cluster.nodes.keySet()).allMatch(id -> stateOf(id) == State.NONE);
     }
 
     @ParameterizedTest

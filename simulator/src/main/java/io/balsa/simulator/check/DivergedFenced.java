@@ -12,7 +12,7 @@ import org.agrona.collections.IntHashSet;
 /**
  * 39: no node raises an alarm unless one has diverged, and only that one is fenced, unless an operator names another. A fenced node begins no entry, passes on no
  * snapshot and takes no command, and its fence is lifted only when its state was replaced. Copies of a wrong state never outvote a
- * right one, unless the fault has reached every node.
+ * right one, unless the fault has reached every node. A right state that was reported as disputed is not replaced by a wrong one.
  */
 final class DivergedFenced extends Checker {
     /** Nodes that were fenced between two entries at the end of their last turn. */
@@ -26,6 +26,9 @@ final class DivergedFenced extends Checker {
     /** Nodes that have waited for the state of a node that the operator named. */
     private final IntHashSet overruled = new IntHashSet();
 
+    /** Nodes that had the right state, and reported a dispute, at the end of their last turn. */
+    private final IntHashSet rightAndDisputed = new IntHashSet();
+
     DivergedFenced(ClusterView cluster) {
         super(cluster);
     }
@@ -35,6 +38,7 @@ final class DivergedFenced extends Checker {
         stopped.remove(view.id());
         fenced.remove(view.id());
         fencedAtStart.remove(view.id());
+        rightAndDisputed.remove(view.id());
         Node node = view.node();
         if (node != null && Divergences.isFenced(node)) {
             fencedAtStart.add(view.id());
@@ -69,6 +73,9 @@ final class DivergedFenced extends Checker {
     void onTurnEnd(NodeView view) {
         Node node = view.node();
         State state = node == null ? State.NONE : Divergences.stateOf(node);
+        if (node != null) {
+            requireDisputedStateKept(view, node, state);
+        }
         if (node == null || state == State.NONE) {
             // The operator has chosen a fenced node.
             fenced.remove(view.id());
@@ -94,6 +101,18 @@ final class DivergedFenced extends Checker {
             stopped.remove(view.id());
             boolean isReplaced = !Divergences.hasDiverged(node) || Divergences.hasInstalledFault(node);
             require(isReplaced, view, "serves again with its diverged state");
+        }
+    }
+
+    private void requireDisputedStateKept(NodeView view, Node node, State state) {
+        if (rightAndDisputed.remove(view.id()) && Divergences.hasInstalledFault(node)) {
+            require(
+                    Divergences.wasCausedRepeatedly(node) || isOverruled(node),
+                    view,
+                    "had the right state in a dispute, and has installed a wrong one");
+        }
+        if (state == State.DISPUTED && Divergences.hasRightState(node)) {
+            rightAndDisputed.add(view.id());
         }
     }
 

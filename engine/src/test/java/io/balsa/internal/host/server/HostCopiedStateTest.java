@@ -7,6 +7,7 @@ import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.node.Counter;
+import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
 import java.util.List;
@@ -87,6 +88,34 @@ class HostCopiedStateTest {
                         host.summary().disputed() + host.summary().fenced() == 0 && count(host.id).value == commands);
         assertThat(hosts.store(3).ofGroup(1).evidence()).isNotEmpty();
         hosts.untilAsleep();
+    }
+
+    @Test
+    void aFullDiskDoesNotEndADispute() {
+        count(1).value += 100;
+        copyToTheThirdHost();
+        restartAll();
+        add();
+        hosts.kill(2);
+        for (int i = 0; i < 3; i++) {
+            assertThat(hosts.await(hosts.host(1).submit(1, TurnedHosts.ADD)).isApplied())
+                    .isTrue();
+            commands++;
+            hosts.up.keySet().forEach(id -> loop(id).wantSnapshot());
+            hosts.pass(1_500);
+        }
+
+        hosts.up.values().forEach(host -> host.journal.spareBytes(4_096));
+        hosts.pass(1_000);
+        hosts.up.keySet().forEach(id -> hosts.await(hosts.host(id).submit(1, TurnedHosts.ADD)));
+        hosts.pass(5_000);
+        hosts.up.values().forEach(host -> host.journal.spareBytes(Journal.UNLIMITED));
+        hosts.start(2);
+        hosts.pass(5_000);
+        add();
+
+        assertThat(count(2).value).isEqualTo(commands);
+        assertThat(hosts.up.values()).allMatch(host -> host.summary().disputed() == 1);
     }
 
     @Test
