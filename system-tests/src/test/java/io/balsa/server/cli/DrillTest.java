@@ -3,6 +3,7 @@ package io.balsa.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.internal.security.TestCertificates;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
 import io.balsa.server.survey.NodeInfo;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +108,21 @@ class DrillTest {
         assertThat(run(0, VOTER, "recover", "--resume", "--yes")).contains("node 1 may start again");
         start(VOTER);
         awaitStatus(0, VOTER);
+    }
+
+    @Test
+    void aPromotionStopsTheFirstSiteOverTls() throws IOException {
+        stopAll();
+        TestCertificates authority = new TestCertificates(folder, "test");
+        Files.writeString(file(VOTER), authority.member(1).hocon("require"), StandardOpenOption.APPEND);
+        Files.writeString(file(LEARNER), authority.member(2).hocon("require"), StandardOpenOption.APPEND);
+        start(VOTER);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(Operator.run("status", "--config", file(VOTER).toString()))
+                        .containsPattern("1 +leader")
+                        .containsPattern("1 +require"));
+
+        aPromotionStopsTheFirstSiteUntilItIsResumed();
     }
 
     @Test

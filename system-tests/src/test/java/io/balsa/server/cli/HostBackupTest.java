@@ -250,9 +250,7 @@ class HostBackupTest {
     void aFeedDoesNotContinueAcrossARestore() throws IOException {
         restore(1, 1, backup(1), backup(2));
         start(folder, 1, 1);
-        try (RaftHostClient client = RaftHostClient.start(RaftClient.builder(List.of("127.0.0.1:" + ports.getFirst()))
-                .cluster("hosts")
-                .transport(AeronClientTransport::open))) {
+        try (RaftHostClient client = client()) {
             CommandFeed running = client.group("g1").join().tail("x", 1);
             running.seek(gapOf(running).firstIndex());
             node(1, "g1").submit(ADD).join();
@@ -270,6 +268,46 @@ class HostBackupTest {
             long first = gapOf(next.tail("x", stored.index())).firstIndex();
             assertThat(next.tail("x", first).poll(command -> {}, PATIENCE)).isPositive();
         }
+    }
+
+    @Test
+    void aDrillServesItsOwnClientsAndNoneOfTheOriginal() throws IOException {
+        assertThat(restore(1, 1, backup(1), backup(2), "--drill")).contains("is the address of", "--force");
+        assertThat(data(folder, 1)).doesNotExist();
+        restore(1, 1, backup(1), backup(2));
+        start(folder, 1, 1);
+        try (RaftHostClient ofOriginal = client()) {
+            RaftClient group = ofOriginal.group("g1").join();
+            long original = group.submit(ADD).join().asLong();
+            closeAll();
+            Files.move(data(folder, 1), folder.resolve("original"));
+
+            restore(2, 1, backup(1), backup(2), "--drill", "--force");
+            restore(2, 2, backup(1), backup(2), "--drill", "--force");
+            start(folder, 2, 1, 2);
+
+            try (RaftHostClient ofDrill = client()) {
+                assertThat(ofDrill.group("g1").join().submit(ADD).join().asLong())
+                        .isEqualTo(original);
+            }
+            assertThat(Operator.run("status", "--config", config(folder, 2, 1).toString()))
+                    .contains("history d111000", "a drill");
+            assertThat(group.submitAndWait(ADD, Duration.ofSeconds(8)).isApplied())
+                    .isFalse();
+            assertThat(node(1, "g1").query(ADD).join().asLong()).isEqualTo(original);
+
+            closeAll();
+            Files.move(data(folder, 1), folder.resolve("drill"));
+            Files.move(folder.resolve("original"), data(folder, 1));
+            start(folder, 1, 1);
+            await(() -> group.query(ADD).join().isApplied());
+        }
+    }
+
+    private static RaftHostClient client() throws IOException {
+        return RaftHostClient.start(RaftClient.builder(List.of("127.0.0.1:" + ports.getFirst()))
+                .cluster("hosts")
+                .transport(AeronClientTransport::open));
     }
 
     /** Moves host 1's directory aside, restores the host, and writes to the group that it returns. */
