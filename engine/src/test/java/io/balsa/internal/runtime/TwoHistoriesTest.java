@@ -38,6 +38,7 @@ import java.util.function.UnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -396,7 +397,9 @@ class TwoHistoriesTest {
         assertThat(client.losses).isEmpty();
     }
 
+    /** Another thread writes the log, so only the timeout ends the wait for a line that never comes. */
     @Test
+    @Timeout(60)
     void aClientOfAPromotionThatIsUndoneSaysThatItNeedsARestart() throws IOException {
         stop(FIRST_SITE);
         recoverAlone(3, Intent.REPLACE);

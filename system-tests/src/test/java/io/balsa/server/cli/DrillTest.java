@@ -118,7 +118,8 @@ class DrillTest {
         Files.writeString(file(LEARNER), authority.member(2).hocon("require"), StandardOpenOption.APPEND);
         start(VOTER);
         await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(Operator.run("status", "--config", file(VOTER).toString()))
+                .untilAsserted(() -> assertThat(
+                                Operator.run("status", "--config", file(VOTER).toString()))
                         .containsPattern("1 +leader")
                         .containsPattern("1 +require"));
 
