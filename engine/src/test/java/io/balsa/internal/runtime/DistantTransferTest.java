@@ -206,16 +206,18 @@ class DistantTransferTest {
         cluster.until("some chunks", () -> link(back).chunkBytes >= afterBytes);
         holdsTasks = true;
         cluster.turns(2000);
+        List<Node> others = cluster.nodes.values().stream().filter(node -> node != back).toList();
         for (int i = 0; i < 3; i++) {
             cluster.outcome(leader().add(1));
-            leader().loop.wantSnapshot();
+            cluster.turns(2 * ROUND_TRIP_MS);
+            others.forEach(node -> node.loop.wantSnapshot());
             cluster.turns(10);
         }
 
-        cluster.turns(25_000);
-        assertThat(leader().loop.raft().firstIndex()).isEqualTo(snapshotIndex + 1);
+        cluster.turns(24_000);
+        assertThat(others).allSatisfy(node -> assertThat(node.loop.raft().firstIndex()).isEqualTo(snapshotIndex + 1));
         cluster.turns(5000);
-        assertThat(leader().loop.raft().firstIndex()).isGreaterThan(snapshotIndex + 1);
+        assertThat(others).allSatisfy(node -> assertThat(node.loop.raft().firstIndex()).isGreaterThan(snapshotIndex + 1));
     }
 
     private CompletableFuture<ClusterOutcome> add(int id) {
