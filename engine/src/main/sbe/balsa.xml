@@ -214,6 +214,7 @@
         <field name="entryCount" id="7" type="int32"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
         <field name="maxBatchLength" id="9" type="int32" sinceVersion="6" description="Longest batch that the leader takes, in bytes; 0: only single commands"/>
+        <field name="silentMembers" id="130" type="int64" sinceVersion="17" description="Whose replies the leader misses. Bit 0: the receiver; bit n: the voter with the n-th lowest id. The block may end before this field"/>
         <data name="frames" id="8" type="varDataEncoding" description="entryCount templates `entry`, back to back"/>
     </sbe:message>
 
@@ -235,7 +236,7 @@
         <field name="appliedIndex" id="80" type="int64" sinceVersion="14" description="ACCEPTED: the sender's state machine reflects the log up to here; 0 while it has no usable state"/>
         <field name="applyState" id="90" type="ApplyState" sinceVersion="15"/>
         <field name="syncNs" id="91" type="int64" sinceVersion="15" description="How long the sender's current or a recent sync has taken"/>
-        <field name="penaltyNs" id="100" type="int64" sinceVersion="16" description="For so long the sender ranks as slow, because it lost the lead by its condition"/>
+        <field name="penaltyNs" id="100" type="int64" sinceVersion="16" description="For so long the sender ranks as penalized, because it lost the lead by its condition"/>
         <field name="heardMembers" id="101" type="int64" sinceVersion="16" description="Bit n: the sender hears every other member whose id is n modulo 64, and there is one"/>
     </sbe:message>
 

@@ -7,6 +7,8 @@ package io.balsa.core;
  */
 public enum Condition {
     FIT,
+    /** It lost the lead by a fault, which may be over. */
+    PENALIZED,
     /** It would serve, but worse than a fit member. */
     SLOW,
     /** An operator wants it to lead only if no other member can. */

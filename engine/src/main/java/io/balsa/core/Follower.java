@@ -11,6 +11,7 @@ import io.balsa.spi.EntryFrame;
  * it hears no leader (§5.2). {@link AppendReplies} answers the leader.
  */
 final class Follower extends Role {
+    final Reachability reachability;
     private final AppendReplies replies;
     private long verifiedIndex;
     private long leaderCommit;
@@ -19,6 +20,7 @@ final class Follower extends Role {
     Follower(RaftState state, Roles roles) {
         super(state, roles);
         replies = new AppendReplies(state);
+        reachability = new Reachability(state);
     }
 
     /**
@@ -99,6 +101,7 @@ final class Follower extends Role {
         state.resetElectionTimer();
         leaderCommit = append.leaderCommit();
         maxBatchLength = Math.max(0, append.maxBatchLength());
+        reachability.onAppend(append);
         if (!HistoryId.isCommitted(state.history.id())) {
             followHistoryOf(append);
         }
@@ -228,6 +231,7 @@ final class Follower extends Role {
     @Override
     Role onHandover(long lastLogIndex, long majoritySyncNs, int from) {
         boolean isMeant = from == state.leaderId() && lastLogIndex == state.log.lastIndex() && !state.isFenced;
+        state.isHandedOver |= isMeant;
         return isMeant && state.mayCampaign() ? roles.candidate.succeed(from, majoritySyncNs) : this;
     }
 

@@ -66,6 +66,8 @@ final class Leader extends Role {
 
     /** Begins a leadership with an entry of its own term: a no-op, or the members where the log does not name them yet. */
     Leader enter() {
+        int lostLeader = state.lostLeaderId();
+        long ledNs = state.latestLeadershipNs();
         state.leaderId(state.nodeId);
         if (state.history.id() == HistoryId.EMPTY) {
             state.log.beginHistory(HistoryId.tentative(state.drawName()), state.term());
@@ -79,7 +81,7 @@ final class Leader extends Role {
         long boundNs = Math.min(state.log.maxSyncDelayNs(), state.config.heartbeatIntervalNs() / 2);
         pacer = boundNs > 0 ? new RoundPacer(state.log, boundNs, state.nowNs()) : null;
         space.beginLeadership();
-        succession.beginLeadership();
+        succession.beginLeadership(lostLeader, ledNs);
         journalSeenNs = state.nowNs();
         commitStalledNs = 0;
         hasGivenTime = false;

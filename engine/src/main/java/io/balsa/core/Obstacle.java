@@ -16,6 +16,10 @@ public enum Obstacle {
     LAGGING,
     /** It is a voter that the others have not accepted. */
     NO_VOTE,
+    /** The leader does not get its replies. */
+    UNHEARD,
+    /** It does not hear a voter that the leader hears. */
+    CUT_OFF,
     /** It has no leader, or has not caught up with the present one. */
     NOT_CAUGHT_UP
 }

@@ -8,7 +8,7 @@ import io.balsa.config.RaftConfig;
  * committed entries from memory, so its apply lag says nothing about its disk. The protocol does not read this. Loop thread.
  *
  * <p>It times one entry after another, from its arrival to its commit, and from there to its own acknowledgement. The first time shows how fast
- * the majority is, so equally slow members do not count as lagging.
+ * the majority is, so equally slow members do not count as lagging. {@link Reachability} says whether the acknowledgements arrive.
  *
  * @hidden Internal, not part of the API.
  */
@@ -54,6 +54,7 @@ public final class Participation {
 
     /** Once a turn, after the replies were sent. @param committedIndex the highest that this node has heard of */
     void onApplied(long appliedIndex, long committedIndex) {
+        roles.follower.reachability.poll();
         long term = state.leaderId() == 0 ? 0 : state.term();
         if (term != leaderTerm) {
             leaderTerm = term;
@@ -115,6 +116,13 @@ public final class Participation {
         }
         if (state.quorum().isVoter(state.nodeId) && !state.own.mayVote()) {
             return Obstacle.NO_VOTE;
+        }
+        if (roles.follower.reachability.isUnheard()) {
+            return Obstacle.UNHEARD;
+        }
+        // The replicas of a host do not probe each other while they sleep, or while the host is busy.
+        if (roles.leader.ranks.hosts == null && roles.follower.reachability.isCutOffFromVoter()) {
+            return Obstacle.CUT_OFF;
         }
         return hasCaughtUp ? Obstacle.NONE : Obstacle.NOT_CAUGHT_UP;
     }

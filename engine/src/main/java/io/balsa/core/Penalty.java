@@ -2,8 +2,14 @@ package io.balsa.core;
 
 import io.balsa.config.RaftConfig;
 
-/** A time for which a member ranks as slow. It doubles with each repetition, so that the lead cannot go round in circles (Rule 75). */
+/** A time for which a member ranks lower. It doubles with each repetition, so that the lead cannot go round in circles (Rule 75). */
 final class Penalty {
+    /** The first penalty for a lost leadership, in priority delays. Commands have waited by then, so it is long. */
+    static final int LOST_LEAD_DELAYS = 4;
+
+    /** A member has led well once it was the leader for so many times its last penalty. */
+    private static final int PROBATION_PENALTIES = 8;
+
     private static final int LEAST_TIMEOUTS = 4;
     private static final int MOST_DOUBLINGS = 8;
 
@@ -18,8 +24,24 @@ final class Penalty {
 
     /** One that is still running only starts again. */
     void impose(long nowNs) {
-        lengthNs = leftNs(nowNs) > 0 ? lengthNs : Math.clamp(2 * lengthNs, firstNs, firstNs << MOST_DOUBLINGS);
+        if (leftNs(nowNs) > 0) {
+            endNs = nowNs + lengthNs;
+        } else {
+            escalate(nowNs);
+        }
+    }
+
+    /** Also doubles one that is still running. */
+    void escalate(long nowNs) {
+        lengthNs = Math.clamp(2 * lengthNs, firstNs, firstNs << MOST_DOUBLINGS);
         endNs = nowNs + lengthNs;
+    }
+
+    /** The member has led without a fault for so long, which may start the count anew. */
+    void onLedFor(long ns) {
+        if (ns > PROBATION_PENALTIES * lengthNs) {
+            clear();
+        }
     }
 
     void clear() {

@@ -59,6 +59,9 @@ final class Progress {
     /** For handovers to it after which it has not led. Outlives a leadership. */
     final Penalty failedTakeovers;
 
+    /** For the leaderships that it lost to this node without a handover. It is kept here, because a member that crashes forgets its own. */
+    final Penalty lostLeaderships;
+
     /** Since when it has ranked above this leader. */
     long betterSinceNs;
 
@@ -91,6 +94,7 @@ final class Progress {
         this.id = id;
         this.window = new Window(config.windowMessages(), config.windowBytes());
         this.failedTakeovers = new Penalty(config, 1);
+        this.lostLeaderships = new Penalty(config, Penalty.LOST_LEAD_DELAYS);
     }
 
     /** A leadership begins, and numbers its requests anew. Within one no number comes again, also when a member leaves and comes back. */
@@ -282,7 +286,7 @@ final class Progress {
 
     /** What is left of its penalty. */
     long penaltyNs(long nowNs) {
-        return Math.max(penaltyEndNs - nowNs, failedTakeovers.leftNs(nowNs));
+        return Math.max(penaltyEndNs - nowNs, Math.max(failedTakeovers.leftNs(nowNs), lostLeaderships.leftNs(nowNs)));
     }
 
     /** Whether it should not lead for now, but its next replies may say otherwise. */

@@ -33,9 +33,6 @@ final class RaftState {
     /** The first may be on its way to an earlier life of this node. */
     private static final int HEARTBEATS_OF_GRACE = 2;
 
-    /** The first penalty for a lost leadership, in priority delays. Commands have waited for seconds by then, so it is long. */
-    private static final int PENALTY_DELAYS = 4;
-
     final int nodeId;
     final RaftConfig config;
     final RaftLog log;
@@ -72,6 +69,10 @@ final class RaftState {
     private long leaderTerm;
     /** Who led last as far as this node knows; 0 for nobody in this life. */
     private int latestLeaderId;
+
+    private long latestLeaderSinceNs;
+    /** Whether that leader has told this node to take over. */
+    boolean isHandedOver;
     /** A bit for each member that has led since this node last began to lead, by its id modulo 64. A collision only ends a penalty early. */
     long haveLed;
 
@@ -154,7 +155,7 @@ final class RaftState {
         }
         outbox.reportSpace(log::spareBytes);
         syncs = new SyncTime(config.heartbeatIntervalNs(), config.electionTimeoutNs());
-        penalty = new Penalty(config, PENALTY_DELAYS);
+        penalty = new Penalty(config, Penalty.LOST_LEAD_DELAYS);
         outbox.reportHealth(readiness::report, syncs::expectedNs, () -> penalty.leftNs(nowNs));
         incoming = new AppendBatch(log.tail().buffer());
         commitIndex = log.firstIndex() - 1;
@@ -254,12 +255,24 @@ final class RaftState {
         return leaderId;
     }
 
+    /** The last leader that this node knew, unless that handed over to it; else 0. */
+    int lostLeaderId() {
+        return isHandedOver ? 0 : latestLeaderId;
+    }
+
+    /** How long ago the last leader that this node knew began to lead. */
+    long latestLeadershipNs() {
+        return nowNs - latestLeaderSinceNs;
+    }
+
     void leaderId(int id) {
         if (leaderId != id || id != 0 && leaderTerm != term()) {
             leaderId = id;
             leaderTerm = term();
+            isHandedOver &= id == 0;
             if (id != 0 && id != latestLeaderId) {
                 latestLeaderId = id;
+                latestLeaderSinceNs = nowNs;
                 haveLed |= 1L << id;
                 stepsBelowHighestPriority = stepsBelowHighestPriority();
             }

@@ -58,7 +58,11 @@ final class Ranks {
             return Condition.UNFIT;
         }
         boolean isSlow = (peer.hasSlowDisk(state.config) && !syncsFaster(peer)) || peer.isDiskFull();
-        return onHost(peer.id, isSlow || peer.penaltyNs(state.nowNs()) > 0 ? Condition.SLOW : Condition.FIT);
+        // A member that has not led since it failed to take over has not shown that this fault is past.
+        if (isSlow || peer.failedTakeovers.leftNs(state.nowNs()) > 0) {
+            return onHost(peer.id, Condition.SLOW);
+        }
+        return onHost(peer.id, peer.penaltyNs(state.nowNs()) > 0 ? Condition.PENALIZED : Condition.FIT);
     }
 
     /** The worse of a member's own condition and its host's. */

@@ -2,7 +2,9 @@ package io.balsa.core;
 
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.internal.membership.ReadRounds;
+import io.balsa.internal.wire.SilentMembers;
 import io.balsa.spi.EntryFrame;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
 /**
@@ -155,12 +157,26 @@ final class Replicator {
                 .readRound(round)
                 .entryCount(entries)
                 .maxBatchLength(advisedBatchLength());
-        boolean sent = state.outbox.sendAppend(peer.id, frames, offset, length);
+        boolean sent = state.outbox.sendAppend(peer.id, silentMembers(peer), frames, offset, length);
         if (sent) {
             peer.onSent(lastIndex, length, state.nowNs());
             peer.onSentNews(state.commitIndex(), round);
         }
         return sent;
+    }
+
+    /** For the readiness of the receiver: see {@link Reachability}. */
+    private long silentMembers(Progress receiver) {
+        long limitNs = Reachability.SILENT_TIMEOUTS * state.config.electionTimeoutNs();
+        long silent = SilentMembers.NONE;
+        for (Progress peer : progress.all()) {
+            if (state.nowNs() - peer.heardAtNs() > limitNs) {
+                int position = Arrays.binarySearch(state.quorum().voters(), peer.id);
+                silent |= position < 0 ? SilentMembers.NONE : SilentMembers.voter(position);
+                silent |= peer == receiver ? SilentMembers.RECEIVER : SilentMembers.NONE;
+            }
+        }
+        return silent;
     }
 
     /** What follows is read while the member is sent what is here. */

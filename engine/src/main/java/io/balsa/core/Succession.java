@@ -12,8 +12,8 @@ final class Succession {
     /** Election timeouts from the end of one attempt to the next, because commands wait during each. */
     private static final int PAUSE_TIMEOUTS = 3;
 
-    /** A member has led well once it was fit as the leader for so many times its last penalty. */
-    private static final int PROBATION_PENALTIES = 8;
+    /** A slow leader keeps the lead from a penalized member for its own last penalty divided by this. */
+    private static final int TURN_DIVISOR = 16;
 
     private final Predicate<Progress> better = this::isBetter;
     private final Quorum.Score faster = id -> counts(id, true);
@@ -27,6 +27,7 @@ final class Succession {
     private boolean isAttempting;
     private boolean earnsPenalty;
     private long attemptedAtNs;
+    private long ledSinceNs;
     private long fitSinceNs;
     private long eligibleAtNs;
 
@@ -37,7 +38,14 @@ final class Succession {
         this.transfer = transfer;
     }
 
-    void beginLeadership() {
+    /** @param lostLeader the predecessor, which led for {@code ledNs}, if it did not hand over; else 0 */
+    void beginLeadership(int lostLeader, long ledNs) {
+        Progress predecessor = progress.find(lostLeader);
+        if (predecessor != null) {
+            predecessor.lostLeaderships.onLedFor(ledNs);
+            predecessor.lostLeaderships.impose(state.nowNs());
+        }
+        ledSinceNs = state.nowNs();
         fitSinceNs = state.nowNs();
         eligibleAtNs = state.nowNs();
         hasServed = false;
@@ -46,7 +54,7 @@ final class Succession {
 
     void endLeadership() {
         if (earnsPenalty) {
-            state.penalty.impose(state.nowNs());
+            state.penalty.escalate(state.nowNs());
         }
     }
 
@@ -73,9 +81,7 @@ final class Succession {
                 isOutpacedFor(state.config.journalStallNs()) || (isReadStalled && isMajority(id -> counts(id, false)));
         Condition health = isStalled || isReadStalled || isFullInMinority ? Condition.UNFIT : health();
         own = ranks.onHost(state.nodeId, health);
-        if (nowNs - fitSinceNs > PROBATION_PENALTIES * state.penalty.lengthNs()) {
-            state.penalty.clear();
-        }
+        state.penalty.onLedFor(nowNs - fitSinceNs);
         fitSinceNs = health == Condition.FIT ? fitSinceNs : nowNs;
         for (Progress peer : progress.all()) {
             peer.betterSinceNs = isBetter(peer) ? peer.betterSinceNs : nowNs;
@@ -139,7 +145,16 @@ final class Succession {
         Condition.Hosts hosts = ranks.hosts;
         return isBetter(peer)
                 && !awaitsChange()
+                && !keepsTurnFrom(peer)
                 && (own != Condition.FIT || (hosts == null ? hasLasted : hosts.isSteady(peer.id)));
+    }
+
+    /** If all members are slow as leaders, all have penalties. Each leadership then lasts twice as long as that member's last one. */
+    private boolean keepsTurnFrom(Progress peer) {
+        long turnNs = Math.max(PAUSE_TIMEOUTS * state.config.electionTimeoutNs(), state.penalty.lengthNs() / TURN_DIVISOR);
+        return own == Condition.SLOW
+                && ranks.conditionOf(peer) == Condition.PENALIZED
+                && state.nowNs() - ledSinceNs < turnNs;
     }
 
     /** A leader that serves well finishes a change of members first. Its successor might lack the last step, and then lose its election. */

@@ -209,6 +209,8 @@ class TransferTest {
         assertThat(node.sentTo(2, Message.CampaignNow.class)).isNotEmpty();
 
         node.hears(2, Message.Append.of(node.raft.term() + 1).after(1, 1));
+        // Without a handover, it would have a penalty for the lost lead.
+        node.hears(2, new Message.CampaignNow(node.raft.term(), node.raft.lastIndex()));
         leadsAgain(node);
         hearsAll(node, delayMs + 3 * Scripted.HEARTBEAT_MS);
         assertThat(node.sentTo(2, Message.CampaignNow.class)).as("it has led").isNotEmpty();

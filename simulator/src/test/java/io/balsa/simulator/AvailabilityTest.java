@@ -41,7 +41,11 @@ class AvailabilityTest {
         start(2);
         Node preferred = simulation.node(1);
         simulation.until("the preferred leader", preferred::isLeader);
-        long end = restartWithLongLog(preferred);
+        long end = fillLog();
+        // A crash as the leader would earn a penalty that outlasts the replay.
+        preferred.transferLeadership(2, Duration.ofSeconds(5));
+        simulation.until("the handover", simulation.node(2)::isLeader);
+        restartSlowly(preferred, end);
 
         while (preferred.appliedIndex() < end) {
             assertThat(preferred.isLeader()).isFalse();

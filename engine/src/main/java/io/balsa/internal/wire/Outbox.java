@@ -24,7 +24,7 @@ import org.agrona.ExpandableArrayBuffer;
  */
 public final class Outbox {
     public static final int HEAD_LENGTH =
-            Envelope.LENGTH + AppendEntriesEncoder.BLOCK_LENGTH + AppendEntriesEncoder.framesHeaderLength();
+            Envelope.LENGTH + SilentMembers.SHORT_BLOCK_LENGTH + AppendEntriesEncoder.framesHeaderLength();
 
     private final Transport transport;
     private final Envelope envelope;
@@ -138,12 +138,23 @@ public final class Outbox {
         return append.wrap(frame, Envelope.LENGTH);
     }
 
-    public boolean sendAppend(int peer, DirectBuffer frames, int offset, int length) {
-        envelope.write(frame, peer, AppendEntriesEncoder.TEMPLATE_ID, AppendEntriesEncoder.BLOCK_LENGTH);
-        frame.putInt(HEAD_LENGTH - AppendEntriesEncoder.framesHeaderLength(), length, AppendEntriesEncoder.BYTE_ORDER);
+    /** Whether an append with so many bytes of entries can carry {@link SilentMembers}. */
+    public boolean hasRoomForSilentMembers(int framesLength) {
+        return framesLength <= maxFramesLength() - AppendEntriesEncoder.silentMembersEncodingLength();
+    }
+
+    public boolean sendAppend(int peer, long silentMembers, DirectBuffer frames, int offset, int length) {
+        int blockLength = SilentMembers.SHORT_BLOCK_LENGTH;
+        if (silentMembers != SilentMembers.NONE && hasRoomForSilentMembers(length)) {
+            append.silentMembers(silentMembers);
+            blockLength = AppendEntriesEncoder.BLOCK_LENGTH;
+        }
+        envelope.write(frame, peer, AppendEntriesEncoder.TEMPLATE_ID, blockLength);
+        frame.putInt(Envelope.LENGTH + blockLength, length, AppendEntriesEncoder.BYTE_ORDER);
+        int headLength = Envelope.LENGTH + blockLength + AppendEntriesEncoder.framesHeaderLength();
         return length == 0
-                ? transport.send(peer, frame, 0, HEAD_LENGTH)
-                : transport.send(peer, frame, 0, HEAD_LENGTH, frames, offset, length);
+                ? transport.send(peer, frame, 0, headLength)
+                : transport.send(peer, frame, 0, headLength, frames, offset, length);
     }
 
     /** Every field set to what says nothing; the caller overwrites what its result needs. */

@@ -8,9 +8,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the readiness probe of a node learns. A turn is a millisecond, and the stall limit is 2 s. */
 class ParticipationTest {
+    private static final int TIMEOUT_MS = (int) (TestConfigs.raft().electionTimeoutNs() / 1_000_000);
+
     private final TurnedCluster cluster = new TurnedCluster(3);
     private final Node leader = cluster.leader();
     private final Node follower = cluster.follower();
@@ -95,6 +98,45 @@ class ParticipationTest {
         cluster.nodes.values().forEach(node -> node.journal.spareBytes(1 << 20));
         cluster.turns(100);
         assertThat(areAllReady()).isTrue();
+    }
+
+    /** The last interval leaves the cluster idle after one command. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 1_000, 100_000})
+    void aFollowerWhoseRepliesAreLostIsNotReady(int intervalMs) {
+        cluster.network.link(follower.id, leader.id).cut();
+        cluster.network.link(follower.id, other.id).cut();
+        load(3 * TIMEOUT_MS, intervalMs, () -> {});
+
+        load(20 * TIMEOUT_MS, intervalMs, () -> {
+            assertThat(isReady(follower)).isFalse();
+            assertThat(isReady(leader) && isReady(other)).isTrue();
+        });
+
+        cluster.network.heal();
+        cluster.until("readiness", this::areAllReady);
+    }
+
+    @Test
+    void followersThatCouldNotElectEachOtherAreNotReady() {
+        cluster.network.link(follower.id, other.id).cut();
+        cluster.network.link(other.id, follower.id).cut();
+        load(10 * TIMEOUT_MS, 1_000, () -> assertThat(isReady(leader)).isTrue());
+
+        assertThat(isReady(follower) || isReady(other)).isFalse();
+
+        cluster.network.heal();
+        cluster.until("readiness", this::areAllReady);
+    }
+
+    @Test
+    void aMemberThatStopsAndReturnsLeavesTheOthersReady() {
+        Runnable check = () -> assertThat(isReady(leader) && isReady(follower)).isTrue();
+        cluster.kill(other);
+        load(20 * TIMEOUT_MS, 1_000, check);
+
+        cluster.start(other.id);
+        load(20 * TIMEOUT_MS, 1_000, check);
     }
 
     private void load(int ms, int intervalMs, Runnable check) {

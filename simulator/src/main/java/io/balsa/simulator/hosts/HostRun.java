@@ -35,8 +35,10 @@ public final class HostRun {
     /** A replica that stops while it fetches a snapshot keeps the sender awake for so long. */
     private static final long TRANSFER_LIMIT_NS = 30 * SECOND;
 
-    /** Of a preferred host that lost a leadership for its hung disk. Each further time doubles it (Rule 75). */
+    /** Of a preferred host that lost a leadership. Each further time doubles it (Rule 75). */
     private static final long PENALTY_NS = 8 * SECOND;
+
+    private static final int MOST_DOUBLINGS = 8;
 
     private final Chance chance;
     private final int founders;
@@ -326,18 +328,24 @@ public final class HostRun {
             operator.awaitMoves();
         }
         List<Catalogue.Entry> listed = operator.list();
-        long hungDisks = cluster.counts.getOrDefault("hung disk", 0L);
         long extraNs = cluster.hosts.stream().anyMatch(SimHost::hasDoomedReplica) ? TRANSFER_LIMIT_NS : 0;
-        cluster.await(Check.SETTLES, SETTLE_LIMIT_NS + extraNs, () -> liveness.unrest(listed, hungDisks == 0));
-        if (hungDisks > 0) {
-            cluster.await(
-                    Check.SETTLES,
-                    SETTLE_LIMIT_NS + (PENALTY_NS << (hungDisks - 1)),
-                    () -> liveness.unrest(listed, true));
-        }
+        cluster.await(Check.SETTLES, SETTLE_LIMIT_NS + extraNs, () -> liveness.unrest(listed, false));
+        cluster.await(Check.SETTLES, SETTLE_LIMIT_NS + longestPenaltyNs(listed), () -> liveness.unrest(listed, true));
         operator.endReplacement();
         cluster.note("settled");
         return listed;
+    }
+
+    /** Of the preferred hosts that do not lead their groups. */
+    private long longestPenaltyNs(List<Catalogue.Entry> listed) {
+        int losses = 0;
+        for (Catalogue.Entry entry : listed) {
+            SimGroup group = Objects.requireNonNull(cluster.groups.get(entry.spec().id()));
+            int preferred = entry.hosts().getFirst();
+            boolean leads = group.simulation.nodes().stream().anyMatch(node -> node.id() == preferred && node.isLeader());
+            losses = Math.max(losses, leads ? 0 : group.leadershipsOf(preferred));
+        }
+        return losses == 0 ? 0 : PENALTY_NS << Math.min(losses - 1, MOST_DOUBLINGS);
     }
 
     private void callEveryReplica(List<Catalogue.Entry> listed) {

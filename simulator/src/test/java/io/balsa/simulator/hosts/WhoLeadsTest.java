@@ -2,9 +2,13 @@ package io.balsa.simulator.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.Command;
 import io.balsa.config.RaftConfig;
 import io.balsa.simulator.Node;
+import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
+import io.balsa.simulator.Registers;
+import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
 import io.balsa.simulator.run.ConstantConditions;
@@ -12,7 +16,10 @@ import io.balsa.simulator.run.ConstantConditions.Change;
 import io.balsa.simulator.run.ConstantConditions.Report;
 import io.balsa.simulator.run.SlowMembers;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +158,83 @@ class WhoLeadsTest {
                 .isNotEmpty()
                 .filteredOn(change -> change.afterNs() > 300 * SECOND)
                 .hasSizeLessThanOrEqualTo(2 * cluster.size);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THREE_NODES", "THREE_HOSTS"})
+    void aSlowLeaderHandsOverAlthoughAnOverloadHasLeftPenaltiesForAll(Cluster cluster) {
+        start(cluster);
+        Set<Node> slowLeaders = new HashSet<>(simulation.nodes());
+        simulation.observe(new NodeObserver() {
+            @Override
+            public void onApply(Node node, Command command) {
+                if (node.isLeader() && slowLeaders.contains(node)) {
+                    node.compute(Duration.ofMillis(100));
+                }
+            }
+        });
+        SimClient client = simulation.remoteClient();
+        List<Operation> overload = send(client, 400);
+        slowLeaders.clear();
+        overload.forEach(simulation::await);
+        Node slow = simulation.leader();
+        slowLeaders.add(slow);
+
+        List<Operation> writes = send(client, 120);
+
+        assertThat(simulation.leader()).isNotSameAs(slow);
+        assertThat(countSlowerThan(3 * SECOND, new Report(List.of(), writes))).isZero();
+    }
+
+    /** It returns after 40, 80 and 160 s at the earliest, by the count of each of the two other members. */
+    @ParameterizedTest
+    @EnumSource(names = {"THREE_NODES", "THREE_HOSTS"})
+    void aPreferredMemberThatCrashesAsTheLeaderIsTriedEverMoreRarely(Cluster cluster) {
+        start(cluster);
+        Node favourite = simulation.node(1);
+        List<Long> waitsNs = new ArrayList<>();
+
+        for (int crash = 0; crash < 3; crash++) {
+            simulation.advance(Duration.ofSeconds(3));
+            favourite.crash();
+            waitsNs.add(restartAndAwaitLead(favourite));
+        }
+
+        assertThat(waitsNs).allMatch(ns -> ns > 35 * SECOND).anyMatch(ns -> ns > 75 * SECOND);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THREE_NODES", "THREE_HOSTS"})
+    void aPreferredMemberThatHandsOverBeforeItRestartsHasNoPenalty(Cluster cluster) {
+        start(cluster);
+        Node favourite = simulation.node(1);
+        favourite.transferLeadership(2, Duration.ofSeconds(5));
+        simulation.until("the handover", simulation.node(2)::isLeader);
+        favourite.crash();
+
+        assertThat(restartAndAwaitLead(favourite)).isLessThan(15 * SECOND);
+    }
+
+    /** @return how long the member waited for the lead after its start */
+    private long restartAndAwaitLead(Node member) {
+        simulation.advance(Duration.ofSeconds(2));
+        member.start();
+        long startNs = simulation.nowNs();
+        while (!member.isLeader()) {
+            assertThat(simulation.nowNs() - startNs).isLessThan(170 * SECOND);
+            simulation.advance(Duration.ofMillis(500));
+        }
+        return simulation.nowNs() - startNs;
+    }
+
+    /** Twenty a second. */
+    private List<Operation> send(SimClient client, int commands) {
+        List<Operation> writes = new ArrayList<>();
+        for (int i = 0; i < commands; i++) {
+            writes.add(client.propose(Registers.write(0, i), Duration.ofMinutes(2)));
+            simulation.advance(Duration.ofMillis(50));
+        }
+        return writes;
     }
 
     private ConstantConditions start(Cluster cluster) {

@@ -17,6 +17,7 @@ import io.balsa.internal.request.Principal;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameReceiver;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.SilentMembers;
 import io.balsa.internal.wire.StatusFrames;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
@@ -112,7 +113,7 @@ final class HostRouter implements FrameReceiver {
         if (replica == null
                 || sleep == null
                 || !replica.transport.isOpenTo(header.sender())
-                || !HostLinks.hasBlock(header, AppendEntriesDecoder.BLOCK_LENGTH, length)) {
+                || !HostLinks.hasBlock(header, SilentMembers.SHORT_BLOCK_LENGTH, length)) {
             return false;
         }
         append.wrap(frame, header.bodyOffset(), header.blockLength(), header.version());

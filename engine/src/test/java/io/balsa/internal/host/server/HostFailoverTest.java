@@ -75,7 +75,8 @@ class HostFailoverTest {
             hosts.kill(1);
             hosts.start(1);
         }
-        hosts.pass(4_000);
+        // Its penalty for the lost leaderships is 8 s.
+        hosts.pass(8_000);
 
         assertThat(hosts.leaders()).containsExactly(4, 0, 0);
         assertEachIsFast(groups);

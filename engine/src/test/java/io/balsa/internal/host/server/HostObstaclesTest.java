@@ -55,6 +55,24 @@ class HostObstaclesTest {
         assertThat(hosts.host(1).summary().obstacle()).isNull();
     }
 
+    /** The groups of the other leaders work, so most of its replicas are healthy. */
+    @Test
+    void oneReplicaWhoseRepliesAreLostIsEnough() {
+        hosts.network.link(3, 1).cut();
+
+        for (int i = 0; i < 20; i++) {
+            hosts.await(hosts.host(1).submit(1, ADD));
+            hosts.pass(100);
+        }
+
+        assertThat(third.summary().obstacle()).contains("does not hear");
+        assertThat(hosts.host(1).summary().obstacle()).isNull();
+        assertThat(hosts.host(2).summary().obstacle()).isNull();
+
+        hosts.network.heal();
+        hosts.until("readiness", this::areAllReady);
+    }
+
     private boolean areAllReady() {
         return hosts.up.values().stream()
                 .map(TurnedHosts.Host::summary)
