@@ -268,6 +268,15 @@ public final class Node {
         return simulation.nowNs();
     }
 
+    /**
+     * How often it was told that a long frame of that node is arriving.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public long partsTakenFrom(int sender) {
+        return host.simulation.wires().partsTaken(sender, id());
+    }
+
     /** What its monotonic clock shows. */
     public long monotonicNs() {
         return host.clock.monotonicNs();

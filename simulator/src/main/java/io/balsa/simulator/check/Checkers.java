@@ -68,6 +68,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             ChangesKeepMajority::new,
             TransferEnds::new,
             ReadyInTime::new,
+            ReadyMajority::new,
             RoundsInTime::new,
             PausesApart::new,
             MajorityTime::new,

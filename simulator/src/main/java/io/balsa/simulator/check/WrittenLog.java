@@ -22,6 +22,8 @@ final class WrittenLog {
     /** Where the log began anew last: what was written to it before is no part of it. */
     private long beganAt;
 
+    private long durablePosition;
+
     /** {@code committed}: what stands before the first entry of a log that snapshots shortened. */
     WrittenLog(Committed committed) {
         this.committed = committed;
@@ -142,7 +144,13 @@ final class WrittenLog {
         underWay.add(new Write(Write.Kind.VOTE, position, term, 0, vote));
     }
 
+    /** Up to where the journal last reported a sync. */
+    long durablePosition() {
+        return durablePosition;
+    }
+
     void reach(long position) {
+        durablePosition = position;
         for (@Nullable Write oldest = underWay.peek();
                 oldest != null && oldest.position() <= position;
                 oldest = underWay.peek()) {

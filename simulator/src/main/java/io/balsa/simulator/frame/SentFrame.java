@@ -22,6 +22,7 @@ import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.SilentMembers;
 import io.balsa.spi.EntryFrame;
 import java.nio.ByteOrder;
 import java.util.function.LongConsumer;
@@ -263,6 +264,16 @@ public final class SentFrame {
 
     public long leaderCommit() {
         return append.leaderCommit();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public boolean reportsSilentMembers() {
+        return SilentMembers.areReported(append);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public boolean namesSilentMembers() {
+        return SilentMembers.of(append) != SilentMembers.NONE;
     }
 
     /** A batch counts as one. */

@@ -7,7 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Hashing;
 import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ public final class SimNetwork {
     private final ArrayDeque<Message> pool = new ArrayDeque<>();
     private final List<Message> retired = new ArrayList<>();
     private final Long2ObjectHashMap<SimClientTransport> clients = new Long2ObjectHashMap<>();
+    private final Long2LongHashMap partsTaken = new Long2LongHashMap(0);
     private final SimTls tls = new SimTls();
     private long lastId;
     private long lastClientLink;
@@ -44,6 +47,19 @@ public final class SimNetwork {
         allLinks.forEach(link -> link.delay(minNs, maxNs));
         minDelayNs = minNs;
         maxDelayNs = maxNs;
+    }
+
+    /**
+     * How often a node was told that a long frame of another is arriving.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public long partsTaken(int from, int to) {
+        return partsTaken.isEmpty() ? 0 : partsTaken.get(Hashing.compoundKey(from, to));
+    }
+
+    void onPartTaken(int from, int to) {
+        partsTaken.put(Hashing.compoundKey(from, to), partsTaken(from, to) + 1);
     }
 
     /** The direction from one node to another, for ever the same. */

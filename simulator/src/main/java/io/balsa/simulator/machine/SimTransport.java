@@ -34,7 +34,7 @@ public final class SimTransport implements Transport {
     private boolean isClosed;
 
     /** The beginning of a frame that is still arriving. */
-    private record Part(long clientLink, UnsafeBuffer bytes) {}
+    private record Part(int from, long clientLink, UnsafeBuffer bytes) {}
 
     /** {@code wake}: called when something arrived. */
     public SimTransport(SimNetwork network, int nodeId, Runnable wake) {
@@ -57,7 +57,7 @@ public final class SimTransport implements Transport {
     void receivePart(Message message, int length) {
         byte[] bytes = new byte[length];
         message.frame().getBytes(0, bytes);
-        parts.put(message.from(), new Part(message.clientLink(), new UnsafeBuffer(bytes)));
+        parts.put(message.from(), new Part(message.from(), message.clientLink(), new UnsafeBuffer(bytes)));
         wake.run();
     }
 
@@ -96,6 +96,7 @@ public final class SimTransport implements Transport {
     private void reportParts(TransportHandler handler) {
         for (Part part : parts.values()) {
             if (part.clientLink() == 0) {
+                network.onPartTaken(part.from(), nodeId);
                 handler.onPeerProgress(part.bytes(), 0, part.bytes().capacity());
             } else if (network.client(part.clientLink(), nodeId) != null) {
                 handler.onClientProgress(part.clientLink());
