@@ -63,7 +63,8 @@ final class NodeHealth implements Health {
             case DISK_HUNG -> "a sync of the node's disk hangs";
             case NO_VOTE -> "the node may not vote until the other members have accepted it";
             case UNHEARD -> "the leader does not hear this node; check the network from this node to the leader";
-            case CUT_OFF -> "the node does not hear a voter that the leader hears; check the network between the followers";
+            case CUT_OFF ->
+                "the node does not hear a voter that the leader hears; check the network between the followers";
             case LAGGING ->
                 Objects.requireNonNullElse(
                         catchingUp,

@@ -151,7 +151,8 @@ final class Succession {
 
     /** If all members are slow as leaders, all have penalties. Each leadership then lasts twice as long as that member's last one. */
     private boolean keepsTurnFrom(Progress peer) {
-        long turnNs = Math.max(PAUSE_TIMEOUTS * state.config.electionTimeoutNs(), state.penalty.lengthNs() / TURN_DIVISOR);
+        long turnNs =
+                Math.max(PAUSE_TIMEOUTS * state.config.electionTimeoutNs(), state.penalty.lengthNs() / TURN_DIVISOR);
         return own == Condition.SLOW
                 && ranks.conditionOf(peer) == Condition.PENALIZED
                 && state.nowNs() - ledSinceNs < turnNs;

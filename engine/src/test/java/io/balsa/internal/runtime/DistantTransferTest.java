@@ -206,7 +206,8 @@ class DistantTransferTest {
         cluster.until("some chunks", () -> link(back).chunkBytes >= afterBytes);
         holdsTasks = true;
         cluster.turns(2000);
-        List<Node> others = cluster.nodes.values().stream().filter(node -> node != back).toList();
+        List<Node> others =
+                cluster.nodes.values().stream().filter(node -> node != back).toList();
         for (int i = 0; i < 3; i++) {
             cluster.outcome(leader().add(1));
             cluster.turns(2 * ROUND_TRIP_MS);
@@ -215,9 +216,11 @@ class DistantTransferTest {
         }
 
         cluster.turns(24_000);
-        assertThat(others).allSatisfy(node -> assertThat(node.loop.raft().firstIndex()).isEqualTo(snapshotIndex + 1));
+        assertThat(others)
+                .allSatisfy(node -> assertThat(node.loop.raft().firstIndex()).isEqualTo(snapshotIndex + 1));
         cluster.turns(5000);
-        assertThat(others).allSatisfy(node -> assertThat(node.loop.raft().firstIndex()).isGreaterThan(snapshotIndex + 1));
+        assertThat(others)
+                .allSatisfy(node -> assertThat(node.loop.raft().firstIndex()).isGreaterThan(snapshotIndex + 1));
     }
 
     private CompletableFuture<ClusterOutcome> add(int id) {

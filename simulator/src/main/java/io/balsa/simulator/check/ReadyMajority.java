@@ -204,7 +204,8 @@ final class ReadyMajority extends Checker {
         }
         passTime(present, voter);
         if (voter == present.leader
-                && voter.node.virtualTimeNs() - present.judgedAtNs >= voter.config().electionTimeoutNs() / 2) {
+                && voter.node.virtualTimeNs() - present.judgedAtNs
+                        >= voter.config().electionTimeoutNs() / 2) {
             present.judgedAtNs = voter.node.virtualTimeNs();
             judge(present);
         }
@@ -239,7 +240,8 @@ final class ReadyMajority extends Checker {
         for (Voter sender : present.voters) {
             voter.silentNs[sender.position] += elapsedNs;
             boolean maySleep = present.isHosted
-                    && (voter != present.leader || sender.deliveredIndex >= voter.view.now().lastIndex());
+                    && (voter != present.leader
+                            || sender.deliveredIndex >= voter.view.now().lastIndex());
             if (maySleep) {
                 onHeard(present, voter, sender);
             }
@@ -335,7 +337,11 @@ final class ReadyMajority extends Checker {
             }
             for (Voter to : present.voters) {
                 if (from != to && !delivers(present, from, to)) {
-                    text.append(" ").append(to.node).append(" does not hear ").append(from.node).append(".");
+                    text.append(" ")
+                            .append(to.node)
+                            .append(" does not hear ")
+                            .append(from.node)
+                            .append(".");
                 }
             }
         }

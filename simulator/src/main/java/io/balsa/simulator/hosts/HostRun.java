@@ -340,9 +340,11 @@ public final class HostRun {
     private long longestPenaltyNs(List<Catalogue.Entry> listed) {
         int losses = 0;
         for (Catalogue.Entry entry : listed) {
-            SimGroup group = Objects.requireNonNull(cluster.groups.get(entry.spec().id()));
+            SimGroup group =
+                    Objects.requireNonNull(cluster.groups.get(entry.spec().id()));
             int preferred = entry.hosts().getFirst();
-            boolean leads = group.simulation.nodes().stream().anyMatch(node -> node.id() == preferred && node.isLeader());
+            boolean leads =
+                    group.simulation.nodes().stream().anyMatch(node -> node.id() == preferred && node.isLeader());
             losses = Math.max(losses, leads ? 0 : group.leadershipsOf(preferred));
         }
         return losses == 0 ? 0 : PENALTY_NS << Math.min(losses - 1, MOST_DOUBLINGS);

@@ -37,7 +37,8 @@ final class HostObstacles {
                 "the replica of " + group
                         + " has not acknowledged what the others committed; it is catching up, or the disk or network"
                         + " is slow";
-            case UNHEARD -> "the leader of " + group + " does not hear this host; check the network to the leader's host";
+            case UNHEARD ->
+                "the leader of " + group + " does not hear this host; check the network to the leader's host";
             case NONE, STOPPING, DISK_HUNG, NO_VOTE, CUT_OFF, NOT_CAUGHT_UP -> null;
         };
     }
