@@ -202,6 +202,7 @@
         <field name="history" id="40" type="int64" sinceVersion="5"/>
         <field name="clockMs" id="5" type="int64" sinceVersion="5" description="Wall clock of the sender, since the epoch; 0: not told"/>
         <field name="syncNs" id="91" type="int64" sinceVersion="15" description="How long the sender's current or a recent sync has taken"/>
+        <field name="storesBatches" id="6" type="BooleanType" sinceVersion="17" description="As in AppendReply. The first leader of a cluster needs it for its first entry"/>
     </sbe:message>
 
     <sbe:message name="AppendEntries" id="3" description="AppendEntries RPC (Raft 5.3); without entries a heartbeat">

@@ -144,7 +144,8 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
                         in.durationNs("lost-member-contact", 0, YEAR)),
                 in.durationNs("lease-clock-drift", 0, 500 * MS),
                 in.durationNs("max-clock-skew", 0, DAY),
-                in.durationNs("max-apply-lag", 10 * MS, DAY));
+                in.durationNs("max-apply-lag", 10 * MS, DAY),
+                in.flag("mixed-journals"));
     }
 
     private static LimitsConfig limits(SectionReader in) {

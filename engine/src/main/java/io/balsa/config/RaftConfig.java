@@ -17,6 +17,7 @@ package io.balsa.config;
  * @param leaseClockDriftNs maximum drift per second between the clocks of two members; 0 disables leader leases
  * @param maxClockSkewNs a wall clock further than this from the majority's is not written to the log; 0 for no limit
  * @param maxApplyLagNs a member that takes longer than this to apply what is committed is not ready
+ * @param mixedJournals whether a new cluster waits to hear of every member's journal before it writes batches
  */
 public record RaftConfig(
         long electionTimeoutNs,
@@ -32,7 +33,8 @@ public record RaftConfig(
         Changes changes,
         long leaseClockDriftNs,
         long maxClockSkewNs,
-        long maxApplyLagNs) {
+        long maxApplyLagNs,
+        boolean mixedJournals) {
     private static final long MS = 1_000_000;
     private static final long USUAL_APPLY_LAG_NS = 1_000 * MS;
     private static final long USUAL_CLOCK_SKEW_NS = 5_000 * MS;
@@ -85,6 +87,40 @@ public record RaftConfig(
                 .require(changes.bootstrapWaitNs() >= 0, "must not be negative", "bootstrap-wait")
                 .require(changes.upgradeWaitNs() >= 0, "must not be negative", "upgrade-wait")
                 .require(changes.lostMemberContactNs() >= 0, "must not be negative", "lost-member-contact");
+    }
+
+    /** For members that all have the same journal. */
+    public RaftConfig(
+            long electionTimeoutNs,
+            long heartbeatIntervalNs,
+            long commitNoticeDelayNs,
+            long journalStallNs,
+            int maxAppendBytes,
+            int windowMessages,
+            int windowBytes,
+            int maxUncommittedBytes,
+            int tailBytes,
+            int tailEntries,
+            Changes changes,
+            long leaseClockDriftNs,
+            long maxClockSkewNs,
+            long maxApplyLagNs) {
+        this(
+                electionTimeoutNs,
+                heartbeatIntervalNs,
+                commitNoticeDelayNs,
+                journalStallNs,
+                maxAppendBytes,
+                windowMessages,
+                windowBytes,
+                maxUncommittedBytes,
+                tailBytes,
+                tailEntries,
+                changes,
+                leaseClockDriftNs,
+                maxClockSkewNs,
+                maxApplyLagNs,
+                false);
     }
 
     /** With the default limit of the apply lag. */
@@ -338,7 +374,8 @@ public record RaftConfig(
                 .changes(changes)
                 .leaseClockDriftNs(leaseClockDriftNs)
                 .maxClockSkewNs(maxClockSkewNs)
-                .maxApplyLagNs(maxApplyLagNs);
+                .maxApplyLagNs(maxApplyLagNs)
+                .mixedJournals(mixedJournals);
     }
 
     /** Builds a {@link RaftConfig}. Each method sets the component of the same name. */
@@ -357,6 +394,7 @@ public record RaftConfig(
         private Changes changes = Changes.USUAL;
         private long leaseClockDriftNs;
         private long maxClockSkewNs = USUAL_CLOCK_SKEW_NS;
+        private boolean mixedJournals;
 
         private Builder() {}
 
@@ -377,6 +415,11 @@ public record RaftConfig(
 
         public Builder maxApplyLagNs(long value) {
             maxApplyLagNs = value;
+            return this;
+        }
+
+        public Builder mixedJournals(boolean value) {
+            mixedJournals = value;
             return this;
         }
 
@@ -446,7 +489,8 @@ public record RaftConfig(
                     changes,
                     leaseClockDriftNs,
                     maxClockSkewNs,
-                    maxApplyLagNs);
+                    maxApplyLagNs,
+                    mixedJournals);
         }
     }
 }

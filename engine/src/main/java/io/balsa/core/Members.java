@@ -269,6 +269,11 @@ public final class Members implements RaftView.Configuration {
         state.logsBatchAgreement = isAllowed;
     }
 
+    /** A log that this node begins waits for every member's support of batches, unless the condition holds (Rule 37). */
+    public void foundWithBatchesIf(BooleanSupplier condition) {
+        state.foundingBatches.isAllowed = condition;
+    }
+
     /** Whether this node calls the members at new addresses from its file, which the log does not have yet. */
     public boolean isRelocated() {
         return state.configurations.isRelocated();

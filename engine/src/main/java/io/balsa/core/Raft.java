@@ -6,6 +6,7 @@ import io.balsa.api.PeerStatus;
 import io.balsa.api.RoleName;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
+import io.balsa.codec.BooleanType;
 import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.CommandOrder;
 import io.balsa.codec.EntryType;
@@ -197,6 +198,9 @@ public final class Raft implements RaftView {
 
     private boolean onVoteReply(VoteReplyDecoder reply, int from) {
         boolean sound = MessageCheck.isSound(reply, state.term());
+        if (sound && state.log.lastIndex() == 0) {
+            state.foundingBatches.onVoteReply(from, reply.storesBatchesRaw() == BooleanType.TRUE.value());
+        }
         role = sound ? role.onVoteReply(reply, from) : role;
         return sound;
     }

@@ -310,7 +310,9 @@ final class RaftLog {
         if (!journal.storesBatches()) {
             throw new JournalException("the cluster writes batch entries, and the journal of this node, "
                     + journal.getClass().getName()
-                    + ", does not store them: use one whose storesBatches() is true, as the other members do");
+                    + ", does not store them: use one whose storesBatches() is true, as the other members do."
+                    + " To keep this journal, found a new cluster with balsa.raft.mixed-journals = true on all"
+                    + " members");
         }
     }
 

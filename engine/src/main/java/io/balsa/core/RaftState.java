@@ -102,6 +102,8 @@ final class RaftState {
      */
     long batchesAgreedIn = -1;
 
+    final FoundingBatches foundingBatches;
+
     /** See {@link Members#allowReturns}; null where an id is used only once. */
     @Nullable
     BooleanSupplier mayLeave;
@@ -148,6 +150,7 @@ final class RaftState {
         timer = new ElectionTimer(config.electionTimeoutNs(), setup.random());
         pledge = Pledge.of(setup.journal(), config);
         lives = new KnownIncarnations(setup.journal());
+        foundingBatches = new FoundingBatches(setup.journal(), config, lives);
         own = OwnIncarnation.of(nodeId, setup.journal(), setup.names());
         outbox = new Outbox(setup.transport(), new Envelope(setup.identity(), own, lives, history));
         if (log.storesBatches()) {

@@ -314,9 +314,13 @@ final class Reconfiguration {
         long present = state.configurations.index();
         Check.that(present <= state.commitIndex(), "15: one change at a time", present, state.commitIndex());
         payload.wrap(configuration);
-        int version = state.log.lastIndex() == 0 ? state.firstVersion.getAsInt() : 0;
+        boolean isFirst = state.log.lastIndex() == 0;
+        int version = isFirst ? state.firstVersion.getAsInt() : 0;
+        boolean enablesBatches =
+                isFirst && state.foundingBatches.found(state.nodeId, state.membership(), state.term(), version);
         state.log.origin(0, version, state.log.clusterTimeMs());
-        long index = state.log.append(EntryType.CONFIGURATION, state.term(), payload, 0, payload.capacity());
+        long index =
+                state.log.append(EntryType.CONFIGURATION, state.term(), payload, 0, payload.capacity(), enablesBatches);
         state.configurations.append(index, payload, 0);
         state.onMembershipChanged();
         progress.follow(state.membership(), index, state.nowNs());

@@ -36,14 +36,15 @@ final class Replicator {
     }
 
     /**
-     * Rule 37: the first batch entry is written only once every member has said that it takes them. Senders rely on that for the rest of the term.
+     * Rule 37: the first batch entry is written only once every member has said that it takes them, or {@link FoundingBatches} assumes so.
+     * Senders rely on that for the rest of the term.
      * The configuration has to be committed: else a truncation could bring back a member that was not asked.
      */
     void considerBatches() {
         if (!haveAllAgreedToBatches && state.configurations.index() <= state.commitIndex()) {
             boolean all = state.log.storesBatches();
             for (Progress peer : progress.all()) {
-                all &= peer.storesBatches;
+                all &= peer.storesBatches || state.foundingBatches.assumesSupport(peer.id, state.term());
             }
             haveAllAgreedToBatches = all;
         }

@@ -44,6 +44,15 @@ public interface Journal extends AutoCloseable {
     }
 
     /**
+     * Whether this is Balsa's own journal. A node that founds a cluster with it assumes that absent members have it too (Rule 37). Constant.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default boolean isShipped() {
+        return false;
+    }
+
+    /**
      * Appends {@linkplain EntryFrame entries} that lie back to back and have consecutive indexes, starting right after the journal's last
      * index. Each has a valid checksum, on which the journal may rely to detect corruption.
      *

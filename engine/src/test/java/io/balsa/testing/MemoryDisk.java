@@ -10,6 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /** What a {@link MemoryJournal} leaves behind: the stream of its writes, and how much of it a crash spares. One thread. */
 public final class MemoryDisk {
+    /** What a journal says of itself. */
+    public enum Kind {
+        SHIPPED,
+        CUSTOM,
+        WITHOUT_BATCHES
+    }
+
+    /** Of the journals on this disk. Set it before one is opened. */
+    public Kind kind = Kind.CUSTOM;
+
     sealed interface Write {}
 
     record Entries(long firstIndex, List<byte[]> frames) implements Write {}

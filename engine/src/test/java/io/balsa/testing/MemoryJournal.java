@@ -113,7 +113,12 @@ public final class MemoryJournal implements Journal {
 
     @Override
     public boolean storesBatches() {
-        return true;
+        return disk.kind != MemoryDisk.Kind.WITHOUT_BATCHES;
+    }
+
+    @Override
+    public boolean isShipped() {
+        return disk.kind == MemoryDisk.Kind.SHIPPED;
     }
 
     @Override

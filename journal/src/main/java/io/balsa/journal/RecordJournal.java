@@ -277,6 +277,12 @@ public final class RecordJournal implements Journal {
         return true;
     }
 
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public boolean isShipped() {
+        return true;
+    }
+
     @Override
     public long truncateFrom(long fromIndex) {
         requireUsable();

@@ -282,4 +282,9 @@ abstract class Host implements Caller {
             return members.stream().map(Member::id).toList();
         }
     }
+
+    /** Whether no node of the simulation, up or down, has a journal without batches. */
+    final boolean allStoreBatches() {
+        return simulation.nodes().stream().allMatch(each -> each.storage().storesBatches());
+    }
 }

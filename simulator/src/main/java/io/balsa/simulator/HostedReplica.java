@@ -108,8 +108,12 @@ public final class HostedReplica extends Host {
         if (mayBeErased && view.recovered().term() == 0 && view.recovered().floor() == null) {
             onWiped();
         }
-        journal =
-                new ObservedJournal(view, simulation.observers().journalObserver(node), storesBatches, maxSyncDelayNs);
+        journal = new ObservedJournal(
+                view,
+                simulation.observers().journalObserver(node),
+                storesBatches,
+                this::allStoreBatches,
+                maxSyncDelayNs);
         return journal;
     }
 

@@ -151,6 +151,7 @@ final class Standalone extends Host {
                 snapshotsOf(options),
                 options.sessions(),
                 storesBatches,
+                this::allStoreBatches,
                 maxSyncDelayNs);
     }
 

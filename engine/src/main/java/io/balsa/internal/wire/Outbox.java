@@ -101,6 +101,7 @@ public final class Outbox {
                 .campaignId(campaignId)
                 .kind(kind)
                 .granted(granted ? BooleanType.TRUE : BooleanType.FALSE)
+                .storesBatches(storesBatches)
                 .syncNs(syncNs.getAsLong())
                 .clockMs(clockMs.getAsLong());
         return send(peer, VoteReplyEncoder.TEMPLATE_ID, VoteReplyEncoder.BLOCK_LENGTH);

@@ -209,6 +209,9 @@ public final class ReceivedFrame {
         if (templateId == VoteReplyDecoder.TEMPLATE_ID && version < VoteReplyDecoder.syncNsSinceVersion()) {
             return inVersion(version, templateId, VoteReplyDecoder.syncNsEncodingOffset());
         }
+        if (templateId == VoteReplyDecoder.TEMPLATE_ID && version < VoteReplyDecoder.storesBatchesSinceVersion()) {
+            return VoteReplyDecoder.storesBatchesEncodingOffset();
+        }
         if (templateId == CheckReportDecoder.TEMPLATE_ID
                 && version < CheckReportDecoder.stateHashFormatSinceVersion()) {
             return CheckReportDecoder.historyEncodingOffset() + Long.BYTES;

@@ -178,7 +178,10 @@ class AdmissionTest {
         assertDropped(DropReason.MALFORMED);
         header.version(VoteReplyEncoder.historySinceVersion()).blockLength(VoteReplyEncoder.syncNsEncodingOffset() - 1);
         assertThat(admit()).isNegative();
-        header.version(VoteReplyEncoder.syncNsSinceVersion()).blockLength(VoteReplyEncoder.BLOCK_LENGTH - 1);
+        header.version(VoteReplyEncoder.syncNsSinceVersion())
+                .blockLength(VoteReplyEncoder.storesBatchesEncodingOffset() - 1);
+        assertThat(admit()).isNegative();
+        header.version(VoteReplyEncoder.storesBatchesSinceVersion()).blockLength(VoteReplyEncoder.BLOCK_LENGTH - 1);
         assertThat(admit()).isNegative();
         header.blockLength(VoteReplyEncoder.BLOCK_LENGTH + 1);
         assertThat(admit()).isNegative();

@@ -1,11 +1,16 @@
 package io.balsa.internal.runtime;
 
+import static io.balsa.testing.MemoryDisk.Kind.SHIPPED;
+import static io.balsa.testing.MemoryDisk.Kind.WITHOUT_BATCHES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Outcome;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.JournalException;
+import io.balsa.testing.MemoryDisk.Kind;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -18,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BatchAgreementTest {
     private static final int BURST = 25;
 
-    private final SessionCluster cluster = new SessionCluster();
-    private final TurnedCluster nodes = cluster.nodes;
+    private SessionCluster cluster = new SessionCluster();
+    private TurnedCluster nodes = cluster.nodes;
 
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
@@ -42,9 +47,80 @@ class BatchAgreementTest {
         assertThat(entriesOfABurst()).isOne();
     }
 
+    @Test
+    void burstsAreBatchedAlthoughAFounderHasNeverRun() {
+        nodes.useJournals(SHIPPED, SHIPPED, SHIPPED);
+        nodes.kill(node(3));
+
+        assertThat(IntStream.range(0, 20).mapToLong(_ -> entriesOfABurst()).sum())
+                .isEqualTo(20);
+    }
+
+    @Test
+    void theFirstEntryRecordsTheAgreement() {
+        nodes.useJournals(SHIPPED, SHIPPED, SHIPPED);
+        submitOneByOne(0);
+        EntryFrame first = new EntryFrame();
+        assertThat(nodes.leader().loop.raft().entryAt(1, first)).isTrue();
+        assertThat(first.enablesBatches()).isTrue();
+        restartWithoutNodeThree();
+
+        assertThat(entriesOfABurst()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aFounderThatRunsWithoutSupportKeepsBatchesOff(int id) {
+        Kind[] kinds = {SHIPPED, SHIPPED, SHIPPED};
+        kinds[id - 1] = WITHOUT_BATCHES;
+        nodes.useJournals(kinds);
+
+        assertThat(entriesOfABurst()).isEqualTo(BURST);
+    }
+
+    @Test
+    void aLateFounderWithoutSupportStopsAndTheClusterGoesOn() {
+        nodes.useJournals(SHIPPED, SHIPPED, WITHOUT_BATCHES);
+        nodes.kill(node(3));
+        submitOneByOne(1);
+        nodes.start(3);
+
+        assertThatThrownBy(() -> cluster.pass(2_000))
+                .isInstanceOf(JournalException.class)
+                .hasMessageContaining("storesBatches()")
+                .hasMessageContaining("balsa.raft.mixed-journals");
+        assertThat(node(3).loop.raft().lastIndex()).isZero();
+        nodes.kill(node(3));
+        assertThat(entriesOfABurst()).isOne();
+    }
+
+    @Test
+    void aClusterOfMixedJournalsWaitsForEveryFounder() {
+        cluster = new SessionCluster(
+                TestConfigs.raft().toBuilder().mixedJournals(true).build());
+        nodes = cluster.nodes;
+        nodes.useJournals(SHIPPED, SHIPPED, WITHOUT_BATCHES);
+        nodes.kill(node(3));
+        assertThat(entriesOfABurst()).isEqualTo(BURST);
+
+        nodes.start(3);
+        cluster.pass(500);
+        assertThat(entriesOfABurst()).isEqualTo(BURST);
+        assertThat(node(3).loop.raft().lastIndex()).isGreaterThan(BURST);
+    }
+
+    @Test
+    void aClusterFoundedAtAnEarlierVersionWaitsForEveryFounder() {
+        nodes.useJournals(SHIPPED, SHIPPED, SHIPPED);
+        nodes.beginLogWith(Features.BATCH_AGREEMENT - 1);
+        nodes.kill(node(3));
+
+        assertThat(entriesOfABurst()).isEqualTo(BURST);
+    }
+
     /** Its journal may be one that stores no batches. */
     @Test
-    void aFounderThatHasNeverAnsweredKeepsBatchesOff() {
+    void withCustomJournalsAFounderThatHasNeverAnsweredKeepsBatchesOff() {
         restartWithoutNodeThree();
         submitOneByOne(3);
         restartWithoutNodeThree();
@@ -64,6 +140,10 @@ class BatchAgreementTest {
         restartWithoutNodeThree();
 
         assertThat(entriesOfABurst()).isEqualTo(BURST);
+    }
+
+    private TurnedCluster.Node node(int id) {
+        return Objects.requireNonNull(nodes.nodes.get(id));
     }
 
     private void restartWithoutNodeThree() {

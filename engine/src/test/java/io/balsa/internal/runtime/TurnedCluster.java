@@ -212,6 +212,15 @@ final class TurnedCluster {
         return new Clocks(right.monotonic(), () -> right.wall().time() + skewMs.getOrDefault(id, 0L), right.random());
     }
 
+    /** Before the first turn: all nodes start anew, with journals of these kinds in the order of their ids. */
+    void useJournals(MemoryDisk.Kind... kinds) {
+        for (Node node : List.copyOf(nodes.values())) {
+            kill(node);
+            Objects.requireNonNull(disks.get(node.id)).kind = kinds[node.id - 1];
+            start(node.id);
+        }
+    }
+
     /** Before the first turn: the log begins as if that wire version's release had written its first entry. */
     void beginLogWith(int version) {
         firstVersion = version;

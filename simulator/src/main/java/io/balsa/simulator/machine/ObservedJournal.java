@@ -6,6 +6,7 @@ import io.balsa.spi.JournalRepair;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +18,22 @@ public final class ObservedJournal implements Journal {
     private final Journal journal;
     private final JournalObserver observer;
     private final boolean storesBatches;
+    private final BooleanSupplier allStoreBatches;
     private final long maxSyncDelayNs;
     private final Reports reports = new Reports();
     private long purgedHolesUpTo;
 
-    /** {@code storesBatches}: false to act as a journal of an earlier release. */
-    public ObservedJournal(Journal journal, JournalObserver observer, boolean storesBatches, long maxSyncDelayNs) {
+    /**
+     * {@code storesBatches}: false to act as a journal of an earlier release. {@code allStoreBatches}: while false, it acts as a custom journal, with
+     * which a new cluster waits for every member. It is asked late, because a test changes the journal of one node while the others are up.
+     */
+    public ObservedJournal(
+            Journal journal,
+            JournalObserver observer,
+            boolean storesBatches,
+            BooleanSupplier allStoreBatches,
+            long maxSyncDelayNs) {
+        this.allStoreBatches = allStoreBatches;
         this.maxSyncDelayNs = maxSyncDelayNs;
         this.storesBatches = storesBatches;
         this.journal = journal;
@@ -62,6 +73,11 @@ public final class ObservedJournal implements Journal {
     @Override
     public boolean storesBatches() {
         return storesBatches && journal.storesBatches();
+    }
+
+    @Override
+    public boolean isShipped() {
+        return allStoreBatches.getAsBoolean() && journal.isShipped();
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One life of a node: the journal and the loop that production runs, over a simulated disk, network and clock. */
@@ -52,6 +53,7 @@ public final class Process implements Incarnation {
             @Nullable SnapshotConfig snapshots,
             SessionConfig sessions,
             boolean storesBatches,
+            BooleanSupplier allStoreBatches,
             long maxSyncDelayNs) {}
 
     /** Who is told what happens. {@code wake}: there may be something to do. */
@@ -81,7 +83,11 @@ public final class Process implements Incarnation {
         Service service = Service.of(listeners.stateMachine(), settings.sessions());
         try {
             var observed = new ObservedJournal(
-                    journal, listeners.journal(), settings.storesBatches(), settings.maxSyncDelayNs());
+                    journal,
+                    listeners.journal(),
+                    settings.storesBatches(),
+                    settings.allStoreBatches(),
+                    settings.maxSyncDelayNs());
             ReplicaAssembly assembly = new ReplicaAssembly(
                     settings.identity(),
                     settings.members(),

@@ -87,6 +87,11 @@ final class GroupJournal implements Journal {
     }
 
     @Override
+    public boolean isShipped() {
+        return shared.underlying().isShipped();
+    }
+
+    @Override
     public long append(DirectBuffer frames, int offset, int length, long firstIndex, long lastIndex) {
         requireUsable();
         requireContinuation(frames, offset, length, firstIndex, lastIndex);

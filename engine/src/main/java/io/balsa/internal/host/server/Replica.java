@@ -297,6 +297,7 @@ public final class Replica extends RunQueue.Item {
             hosted.refuseCommandsWhile(shard.load::isOverloaded);
             hosted.loop().raft().members().allowReturns(this::mayLeave);
             hosted.clusterVersion().follow(shard::clusterVersion);
+            hosted.loop().raft().members().foundWithBatchesIf(shard::allHostsStoreBatches);
         }
     }
 

@@ -272,6 +272,11 @@ public final class Shard implements Loop {
         return catalogueLoop() instanceof LoopView loop && loop.appliedIndex() > 0 ? loop.clusterVersion() : 0;
     }
 
+    /** Whether the catalogue, whose members are all hosts, has agreed to batches. */
+    boolean allHostsStoreBatches() {
+        return catalogueLoop() instanceof LoopView loop && loop.service().hasBatches();
+    }
+
     private int receive() {
         int work = 0;
         int polled;

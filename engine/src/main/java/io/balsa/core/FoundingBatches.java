@@ -1,0 +1,71 @@
+package io.balsa.core;
+
+import io.balsa.api.Member;
+import io.balsa.api.Membership;
+import io.balsa.config.RaftConfig;
+import io.balsa.internal.membership.KnownIncarnations;
+import io.balsa.internal.wire.Features;
+import io.balsa.spi.Journal;
+import java.util.function.BooleanSupplier;
+import org.agrona.collections.IntHashSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rule 37 for a new cluster: a leader that founds it with the shipped journal assumes that members it has never heard store batches too. One that
+ * does not store them stops at the entry that enables them ({@link RaftLog#requireBatches}).
+ */
+final class FoundingBatches {
+    private final Journal journal;
+    private final RaftConfig config;
+    private final KnownIncarnations lives;
+
+    /** See {@link Members#foundWithBatchesIf}. */
+    BooleanSupplier isAllowed = () -> true;
+
+    /** The members whose last vote reply reported support; null unless the log is empty. */
+    private @Nullable IntHashSet supporters;
+
+    /** The term in which this node founded the cluster under that assumption, or -1. */
+    private long foundedTerm = -1;
+
+    FoundingBatches(Journal journal, RaftConfig config, KnownIncarnations lives) {
+        this.journal = journal;
+        this.config = config;
+        this.lives = lives;
+    }
+
+    /** While the log is empty. */
+    void onVoteReply(int member, boolean storesBatches) {
+        supporters = supporters == null ? new IntHashSet() : supporters;
+        if (storesBatches) {
+            supporters.add(member);
+        } else {
+            supporters.remove(member);
+        }
+    }
+
+    /**
+     * This node writes the first entry of the log.
+     *
+     * @return whether that entry records the agreement. It does not if a member was heard, and has not reported support
+     */
+    boolean found(int self, Membership founders, long term, int version) {
+        boolean assumes = version >= Features.BATCH_AGREEMENT
+                && journal.isShipped()
+                && !config.mixedJournals()
+                && isAllowed.getAsBoolean();
+        foundedTerm = assumes ? term : -1;
+        boolean isAgreed = assumes;
+        for (Member member : founders.all()) {
+            int id = member.id();
+            isAgreed &= id == self || assumesSupport(id, term) || (supporters != null && supporters.contains(id));
+        }
+        supporters = null;
+        return isAgreed;
+    }
+
+    /** Whether the leader of that term need not wait for the member's report. */
+    boolean assumesSupport(int member, long term) {
+        return term == foundedTerm && !lives.wasHeard(member);
+    }
+}
