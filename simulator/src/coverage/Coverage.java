@@ -1,4 +1,4 @@
-import io.balsa.simulator.nemesis.Nemesis;
+import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
 import java.io.ByteArrayInputStream;
@@ -26,7 +26,7 @@ final class Coverage {
     public static void main(String[] arguments) throws IOException {
         int seeds = Integer.parseInt(arguments[0]);
         for (int seed = 1; seed <= seeds; seed++) {
-            Result result = Run.of(Nemesis.draw(seed));
+            Result result = Run.of(Generators.draw(seed));
             if (!result.isOk()) {
                 throw new IllegalStateException("seed " + seed + " failed: " + result.failure());
             }
@@ -46,7 +46,9 @@ final class Coverage {
         ICoverageNode all = found.getBundle("core").getPackages().iterator().next();
         System.out.println("io.balsa.core, reached by " + seeds + " seeds: " + parts(all));
         found.getSourceFiles().stream()
-                .filter(file -> file.getLineCounter().getMissedCount() + file.getBranchCounter().getMissedCount() > 0)
+                .filter(file -> file.getLineCounter().getMissedCount()
+                                + file.getBranchCounter().getMissedCount()
+                        > 0)
                 .sorted((one, other) -> one.getName().compareTo(other.getName()))
                 .forEach(file -> System.out.println("  " + file.getName() + ": " + parts(file) + missed(file)));
     }

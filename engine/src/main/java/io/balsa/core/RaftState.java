@@ -153,10 +153,7 @@ final class RaftState {
         foundingBatches = new FoundingBatches(setup.journal(), config, lives);
         own = OwnIncarnation.of(nodeId, setup.journal(), setup.names());
         outbox = new Outbox(setup.transport(), new Envelope(setup.identity(), own, lives, history));
-        if (log.storesBatches()) {
-            outbox.reportBatches();
-        }
-        outbox.reportSpace(log::spareBytes);
+        reportJournal();
         syncs = new SyncTime(config.heartbeatIntervalNs(), config.electionTimeoutNs());
         penalty = new Penalty(config, Penalty.LOST_LEAD_DELAYS);
         outbox.reportHealth(readiness::report, syncs::expectedNs, () -> penalty.leftNs(nowNs));
@@ -174,6 +171,13 @@ final class RaftState {
         if (backfillTarget != null) {
             contacts.onSnapshotAhead(backfillTarget);
         }
+    }
+
+    private void reportJournal() {
+        if (log.storesBatches()) {
+            outbox.reportBatches();
+        }
+        outbox.reportSpace(log::spareBytes);
     }
 
     /** The state machine has the state of a snapshot, which was committed. @return whether the log begins anew behind it */

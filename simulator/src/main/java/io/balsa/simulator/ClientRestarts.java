@@ -30,6 +30,10 @@ public final class ClientRestarts {
     private final List<CommandId> unknown = new ArrayList<>();
     private final LongHashSet keptAlive = new LongHashSet();
     private final LongHashSet ended = new LongHashSet();
+    private final LongHashSet opened = new LongHashSet();
+    /** A later session may be of another history. */
+    private long lostAfter = Long.MAX_VALUE;
+
     private boolean hasEvents;
     private boolean keepsAnswers;
     private long timeoutMs;
@@ -54,7 +58,16 @@ public final class ClientRestarts {
                 hasEvents = true;
                 if (end != null) {
                     ended.add(session);
+                } else {
+                    opened.add(session);
                 }
+            }
+
+            @Override
+            public void onRecovery(long sharedIndex) {
+                keepsAnswers = false;
+                lostAfter = Math.min(lostAfter, sharedIndex);
+                opened.removeIfLong(session -> session > sharedIndex);
             }
         });
     }
@@ -135,29 +148,33 @@ public final class ClientRestarts {
 
     /** Whether every session that a replaced process kept alive has ended. */
     public boolean haveSessionsEnded() {
-        return ended.containsAll(keptAlive);
+        return keptAlive.stream().allMatch(id -> ended.contains(id) || (id > lostAfter && !opened.contains(id)));
     }
 
     /** A remote client asks about a command of any process whose outcome was unknown. */
     public void lookUp(SimClient client, Chance chance) {
         if (!unknown.isEmpty()) {
             CommandId id = unknown.get(chance.below(unknown.size()));
-            ((RemoteProcess) client.caller()).lookUp(id, new Answer(id));
+            ((RemoteProcess) client.caller()).lookUp(id, new Answer(id, client));
         }
     }
 
     private final class Answer implements OutcomeHandler {
         private final CommandId id;
+        private final int client;
+        private final long askedAtNs = time.nowNs();
 
-        Answer(CommandId id) {
+        Answer(CommandId id, SimClient asking) {
             this.id = id;
+            this.client = (int) -asking.id();
         }
 
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             Outcome outcome = SettledCommand.read(result, offset, length);
             simulation.note("command %s turns out as %s", id, outcome);
-            if (keepsAnswers || !(outcome instanceof Outcome.Unknown)) {
+            boolean isOwn = !simulation.wires().histories.hasHeardOtherSince(client, askedAtNs);
+            if (isOwn && (keepsAnswers || !(outcome instanceof Outcome.Unknown))) {
                 // In a step of its own: the client would swallow what a checker throws in a handler.
                 simulation.in(Duration.ZERO, () -> simulation.observers().onLookup(id, outcome));
             }

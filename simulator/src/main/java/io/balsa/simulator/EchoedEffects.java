@@ -65,7 +65,7 @@ final class EchoedEffects {
             ofFirst = fold(ofFirst, session, Transcript.hashOf(message, offset, length));
             if (isSent) {
                 transcript.onMessage(session, message, offset, length);
-                simulation.hearing.onSend(session, message, offset);
+                simulation.hearing.onSend(node, session, message, offset);
             }
             return told(isSent);
         }

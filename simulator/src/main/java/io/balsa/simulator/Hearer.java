@@ -30,6 +30,7 @@ public final class Hearer implements MessageTaker {
     private long session;
     private long number;
     private boolean hasMissed;
+    private boolean isResuming;
 
     /** {@code process}: its name in reports. */
     Hearer(Simulation simulation, String process, Chance chance) {
@@ -43,6 +44,7 @@ public final class Hearer implements MessageTaker {
         resumedSession = resumed;
         session = lastNumber == 0 ? 0 : resumed;
         number = lastNumber;
+        isResuming = true;
     }
 
     /** Writes a message. */
@@ -86,6 +88,7 @@ public final class Hearer implements MessageTaker {
         session = toSession;
         number = toNumber;
         hasMissed = false;
+        isResuming = false;
         return true;
     }
 
@@ -114,6 +117,11 @@ public final class Hearer implements MessageTaker {
     /** Number of the last message. */
     public long number() {
         return number;
+    }
+
+    /** Whether its last message is one that an earlier process has heard. */
+    public boolean isResuming() {
+        return isResuming;
     }
 
     /** Whether it was told of a gap behind the last message. */

@@ -37,8 +37,13 @@ public final class Hearing {
         return hasBegun;
     }
 
-    void onSend(long session, DirectBuffer message, int offset) {
-        if (hasBegun) {
+    /** Sessions use their ids and numbers again. */
+    void onRecovery() {
+        newest.clear();
+    }
+
+    void onSend(Node sender, long session, DirectBuffer message, int offset) {
+        if (hasBegun && !sender.isApart()) {
             newest.put(
                     session,
                     Math.max(
@@ -63,6 +68,6 @@ public final class Hearing {
     }
 
     private boolean knowsNewest(@Nullable Hearer hearer) {
-        return hearer == null || hearer.hasMissed() || hearer.number() == newest.get(hearer.session());
+        return hearer == null || hearer.hasMissed() || hearer.number() >= newest.get(hearer.session());
     }
 }

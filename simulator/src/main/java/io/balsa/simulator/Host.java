@@ -7,6 +7,8 @@ import io.balsa.api.RaftListener;
 import io.balsa.api.RoleName;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.runtime.StandbyLag;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.simulator.machine.DiskPace;
@@ -56,6 +58,9 @@ abstract class Host implements Caller {
 
     @Nullable
     RuntimeException failure;
+
+    @Nullable
+    StandbyLag standbyLag;
 
     private final ClusterDesk pendingCalls = new ClusterDesk();
     private final Inbox inbox;
@@ -137,6 +142,7 @@ abstract class Host implements Caller {
         failure = null;
         process = null;
         replica = null;
+        standbyLag = null;
         simulation.observers().beforeStart(node);
     }
 
@@ -254,6 +260,12 @@ abstract class Host implements Caller {
             present.loop().wantSnapshot();
             wake();
         }
+    }
+
+    /** Begins to shut the process down. */
+    void resign(NodeLoop loop) {
+        loop.onStopping();
+        giveTurn();
     }
 
     /** Its loop was called directly, and has work to do. */

@@ -56,6 +56,9 @@ public final class HostedReplica extends Host {
         /** Ends in good order, at once. */
         void stop();
 
+        /** Begins to shut down, and hands its leaderships over. */
+        void close();
+
         void wipe();
 
         long pausedUntilNs();
@@ -283,6 +286,11 @@ public final class HostedReplica extends Host {
     @Override
     void stop() {
         machine.stop();
+    }
+
+    @Override
+    void resign(NodeLoop loop) {
+        machine.close();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.balsa.simulator;
 
+import io.balsa.simulator.machine.Histories;
 import io.balsa.simulator.machine.Link;
 import io.balsa.simulator.machine.Message;
 import io.balsa.simulator.machine.SimNetwork;
@@ -68,6 +69,16 @@ public final class Network {
     /** Undoes everything that was done to any link; messages that are held stay held. */
     public void heal() {
         wires.links().forEach(Link::heal);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public Histories histories() {
+        return wires.histories;
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public void rewriteWith(Consumer<Message> change) {
+        wires.rewriteWith(change);
     }
 
     // Messages.

@@ -65,6 +65,15 @@ public final class Node {
         return host() instanceof HostedReplica replica && replica.mayBeErased;
     }
 
+    /**
+     * Whether it belongs to another history than the one that observers follow.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean isApart() {
+        return simulation.wires().histories.isApart(id);
+    }
+
     // Its lives.
 
     /** Whether its process runs, even if it is paused. */
@@ -160,8 +169,7 @@ public final class Node {
         NodeLoop loop = loop();
         if (isUp() && loop != null) {
             simulation.note("node %d begins to shut down", id);
-            loop.onStopping();
-            host.giveTurn();
+            host.resign(loop);
         }
     }
 

@@ -117,6 +117,22 @@ public interface NodeObserver {
      */
     default void onErased(Node node) {}
 
+    /**
+     * The cluster goes on from a recovered log, which has the committed entries up to that index. Later indexes are used again.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onRecovery(long sharedIndex) {}
+
+    /**
+     * Whether it is also told of the nodes that are {@linkplain Node#isApart apart}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default boolean watchesAllHistories() {
+        return false;
+    }
+
     /** The node stopped, for any reason. */
     default void onEnd(Node node) {}
 }

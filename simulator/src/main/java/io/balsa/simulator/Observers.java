@@ -22,6 +22,7 @@ final class Observers {
     private final List<StepObserver> ofSteps = new ArrayList<>();
     private final List<StepObserver> ofBusySteps = new ArrayList<>();
     private final List<NodeObserver> ofNodes = new ArrayList<>();
+    private final List<NodeObserver> ofAllHistories = new ArrayList<>();
     private final EntryFrame entry = new EntryFrame();
     private final SingleEntries singles = new SingleEntries();
     /** By the id of each node that is starting: what it has done so far. */
@@ -33,12 +34,24 @@ final class Observers {
 
     void add(NodeObserver observer) {
         ofNodes.add(observer);
+        if (observer.watchesAllHistories()) {
+            ofAllHistories.add(observer);
+        }
+    }
+
+    private List<NodeObserver> of(Node node) {
+        return node.isApart() ? ofAllHistories : ofNodes;
+    }
+
+    void onRecovery(long sharedIndex) {
+        ofNodes.forEach(observer -> observer.onRecovery(sharedIndex));
     }
 
     void clear() {
         ofSteps.clear();
         ofBusySteps.clear();
         ofNodes.clear();
+        ofAllHistories.clear();
     }
 
     void afterStep(Simulation simulation, Step step) {
@@ -58,8 +71,9 @@ final class Observers {
     }
 
     void onStart(Node node, Recovered recovered) {
-        for (int i = 0; i < ofNodes.size(); i++) {
-            ofNodes.get(i).onStart(node, recovered);
+        List<NodeObserver> told = of(node);
+        for (int i = 0; i < told.size(); i++) {
+            told.get(i).onStart(node, recovered);
         }
         List<Runnable> done = early.remove(node.id());
         if (done != null) {
@@ -73,7 +87,7 @@ final class Observers {
             deferred.add(() -> tell(node, event));
             return;
         }
-        ofNodes.forEach(event);
+        of(node).forEach(event);
     }
 
     void onRestore(Node node, long index) {
@@ -109,23 +123,25 @@ final class Observers {
     }
 
     void onErased(Node node) {
-        ofNodes.forEach(observer -> observer.onErased(node));
+        of(node).forEach(observer -> observer.onErased(node));
     }
 
     void onWipe(Node node) {
-        ofNodes.forEach(observer -> observer.onWipe(node));
+        of(node).forEach(observer -> observer.onWipe(node));
     }
 
     void onRefused(Node node) {
         early.remove(node.id());
-        for (int i = 0; i < ofNodes.size(); i++) {
-            ofNodes.get(i).onRefused(node);
+        List<NodeObserver> told = of(node);
+        for (int i = 0; i < told.size(); i++) {
+            told.get(i).onRefused(node);
         }
     }
 
     void onApply(Node node, Command command) {
-        for (int i = 0; i < ofNodes.size(); i++) {
-            ofNodes.get(i).onApply(node, command);
+        List<NodeObserver> told = of(node);
+        for (int i = 0; i < told.size(); i++) {
+            told.get(i).onApply(node, command);
         }
     }
 
@@ -140,8 +156,9 @@ final class Observers {
     }
 
     void onEnd(Node node) {
-        for (int i = 0; i < ofNodes.size(); i++) {
-            ofNodes.get(i).onEnd(node);
+        List<NodeObserver> told = of(node);
+        for (int i = 0; i < told.size(); i++) {
+            told.get(i).onEnd(node);
         }
     }
 
@@ -165,22 +182,24 @@ final class Observers {
             for (int at = offset; at < offset + length; at += entry.frameLength()) {
                 entry.wrap(frames, at);
                 if (entry.isBatch()) {
-                    ofNodes.forEach(observer -> observer.onBatch(node, entry));
+                    of(node).forEach(observer -> observer.onBatch(node, entry));
                 }
                 singles.forEach(entry, single -> onEntry(single, position));
             }
         }
 
         private void onEntry(EntryFrame single, long position) {
-            for (int i = 0; i < ofNodes.size(); i++) {
-                ofNodes.get(i).onAppend(node, single, position);
+            List<NodeObserver> told = of(node);
+            for (int i = 0; i < told.size(); i++) {
+                told.get(i).onAppend(node, single, position);
             }
         }
 
         @Override
         public void onTruncate(long fromIndex, long position) {
-            for (int i = 0; i < ofNodes.size(); i++) {
-                ofNodes.get(i).onTruncate(node, fromIndex, position);
+            List<NodeObserver> told = of(node);
+            for (int i = 0; i < told.size(); i++) {
+                told.get(i).onTruncate(node, fromIndex, position);
             }
         }
 
@@ -191,15 +210,17 @@ final class Observers {
 
         @Override
         public void onVote(long term, int votedFor, long position) {
-            for (int i = 0; i < ofNodes.size(); i++) {
-                ofNodes.get(i).onVote(node, term, votedFor, position);
+            List<NodeObserver> told = of(node);
+            for (int i = 0; i < told.size(); i++) {
+                told.get(i).onVote(node, term, votedFor, position);
             }
         }
 
         @Override
         public void onDurable(long position) {
-            for (int i = 0; i < ofNodes.size(); i++) {
-                ofNodes.get(i).onDurable(node, position);
+            List<NodeObserver> told = of(node);
+            for (int i = 0; i < told.size(); i++) {
+                told.get(i).onDurable(node, position);
             }
         }
     }

@@ -22,6 +22,7 @@ public final class Operation {
 
     private final long id;
     private final SimClient client;
+    final Caller process;
     private final long sequence;
     private final Kind kind;
     private final byte[] payload;
@@ -44,6 +45,7 @@ public final class Operation {
     Operation(long id, SimClient client, Request request, int nodeId, long invokedNs) {
         this.id = id;
         this.client = client;
+        this.process = client.caller();
         this.sequence = request.sequence();
         this.kind = request.kind();
         this.payload = request.payload();

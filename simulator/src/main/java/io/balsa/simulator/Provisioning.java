@@ -8,6 +8,7 @@ import io.balsa.spi.NodeIdentity;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an operator does to files and directories outside of the protocol. It can give one simulation several clusters of one name, so the
@@ -23,11 +24,6 @@ public final class Provisioning {
     public Provisioning(Simulation simulation, LongSupplier wallMs) {
         this.simulation = simulation;
         this.wallMs = wallMs;
-        allowSeveralHistories(simulation);
-    }
-
-    /** From now on an index may name different states. */
-    public static void allowSeveralHistories(Simulation simulation) {
         simulation.stateHashes().ignore();
         simulation.resultHashes().ignore();
     }
@@ -65,13 +61,30 @@ public final class Provisioning {
     }
 
     /** Makes a node that has just started measure its lag as a learner, as every real node does. */
-    public static StandbyLag measureStandbyLag(Node node) {
-        return Objects.requireNonNull(node.host().process()).loop().measureStandbyLag();
+    public static void measureStandbyLag(Node node) {
+        node.host().standbyLag =
+                Objects.requireNonNull(node.host().process()).loop().measureStandbyLag();
     }
 
-    /** What a remote client was told after recoveries. */
-    public static List<LossNotice> lostResultsOf(SimClient client) {
-        return List.copyOf(((RemoteProcess) client.caller()).losses);
+    /** Null if the node's present process does not measure it. */
+    public static @Nullable StandbyLag standbyLagOf(Node node) {
+        return node.host().standbyLag;
+    }
+
+    /** What the process that made a call was told after recoveries. Empty for that of a node. */
+    public static List<LossNotice> lossesToldTo(Operation call) {
+        return call.process instanceof RemoteProcess process ? process.losses : List.of();
+    }
+
+    public static boolean areOfOneProcess(Operation one, Operation other) {
+        return one.process.equals(other.process);
+    }
+
+    /** Tells all that keeps a record by index that the cluster goes on from a recovered log. */
+    public static void announceRecovery(Simulation simulation, long sharedIndex) {
+        simulation.stateHashes().forgetAfter(sharedIndex);
+        simulation.hearing.onRecovery();
+        simulation.observers().onRecovery(sharedIndex);
     }
 
     /** As {@code balsa restore}, after the node was killed and its directory deleted. */

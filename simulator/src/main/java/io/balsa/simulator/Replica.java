@@ -232,7 +232,7 @@ final class Replica implements StateMachine {
         require(hashOf(second) == hash, "two states after the command at", index);
         requireSameEffects(index);
         require(
-                simulation.stateHashes().of(format).agree(index, hash),
+                node.isApart() || simulation.stateHashes().of(format).agree(index, hash),
                 "a state unlike another node's after the command at",
                 index);
         if (isUnderTest) {
@@ -491,8 +491,9 @@ final class Replica implements StateMachine {
             appliedStateHash = hash;
             require(hashOf(first) == hash, "another state than was written into the snapshot of", index);
             require(hashOf(second) == hash, "two states out of the snapshot of", index);
-            boolean isKnown =
-                    command == 0 || simulation.stateHashes().of(format).agree(command, hash);
+            boolean isKnown = command == 0
+                    || node.isApart()
+                    || simulation.stateHashes().of(format).agree(command, hash);
             require(isKnown, "a state unlike another node's in the snapshot of", index);
             coverage.exercised(node.host().isUp() ? Coverage.Feature.INSTALL : Coverage.Feature.RESTORE);
             simulation.observers().onRestore(node, index);

@@ -31,6 +31,12 @@ final class StateHashes {
                         .sum();
     }
 
+    /** A recovery uses the later indexes again. */
+    void forgetAfter(long index) {
+        Arrays.fill(isKnown, (int) Math.min(index + 1, isKnown.length), isKnown.length, false);
+        otherFormats.values().forEach(other -> other.forgetAfter(index));
+    }
+
     /** From now on an index names no state: there may be several clusters. */
     void ignore() {
         isIgnored = true;

@@ -99,6 +99,11 @@ public final class Storage {
         pace.sync(delay.minNs(), delay.maxNs());
     }
 
+    /** @hidden Internal, not part of the API. */
+    public long longestSyncNs() {
+        return pace.longestSyncNs();
+    }
+
     /** How long a cold read or a deletion takes from now on; they end in any order. */
     public void readDelay(Range delay) {
         pace.read(delay.minNs(), delay.maxNs());

@@ -176,4 +176,12 @@ class NetworkTest {
         network.everyLink(Link::heal);
         simulation.until("the old leader follows", () -> !leader.isLeader());
     }
+
+    @Test
+    void eachNodeHasALinkOfItsOwnToAClient() {
+        network.cut(1, -1);
+
+        assertThat(network.link(2, -1).isCut()).isFalse();
+        assertThat(network.link(2, -1).from()).isEqualTo(2);
+    }
 }

@@ -32,7 +32,7 @@ final class AppliedCommands {
         CommandName name = new CommandName(entry.session, command.sequence());
         indexes.put(name, lastIndex);
         Operation operation = unknown.remove(name);
-        if (operation != null) {
+        if (operation != null && isNamedBy(operation, entry)) {
             listener.accept(operation, lastIndex);
         }
     }
@@ -46,9 +46,19 @@ final class AppliedCommands {
             Long index = indexes.get(name);
             if (index == null) {
                 unknown.put(name, operation);
-            } else {
+            } else if (!cluster.surviving.isRecovered() || cluster.surviving.isInOwnLog(operation, index)) {
                 listener.accept(operation, index);
             }
         }
+    }
+
+    /** After a recovery, another session may have the id of one that was lost. */
+    private boolean isNamedBy(Operation operation, Ledger.Entry entry) {
+        return !cluster.surviving.isRecovered() || cluster.surviving.hashOf(operation) == entry.payload;
+    }
+
+    void onRecovery(long sharedIndex) {
+        indexes.values().removeIf(index -> index > sharedIndex);
+        lastIndex = Math.min(lastIndex, sharedIndex);
     }
 }

@@ -11,7 +11,9 @@ import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
+import java.util.List;
 import java.util.Locale;
+import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +90,9 @@ abstract class Checker {
     /** A client learns what became of a command. */
     void onLookup(CommandId id, Outcome outcome) {}
 
+    /** A recovery has lost the entries after that index. The view still shows them as committed. */
+    void onRecovery(long sharedIndex) {}
+
     // After a turn, in this order.
 
     /** The node is now what it was not before the turn. */
@@ -108,6 +113,9 @@ abstract class Checker {
     /** A client was told something, or gave up. */
     void onEnded(Operation operation) {}
 
+    /** In place of {@link #onEnded}: the outcome is of another history, or may be. {@code isLost}: it is certainly a lost result. */
+    void onEndedElsewhere(Operation operation, boolean isLost) {}
+
     /** To be thrown when what must hold does not. */
     final void require(boolean holds, NodeView node, String what) {
         if (!holds) {
@@ -121,5 +129,12 @@ abstract class Checker {
             throw cluster.violation(
                     name(), "node " + node.id() + " " + String.format(Locale.ROOT, format, first, second));
         }
+    }
+
+    /** Removes the entries whose values are later indexes. */
+    static void forgetAfter(Long2LongHashMap indexes, long sharedIndex) {
+        List.copyOf(indexes.keySet()).stream()
+                .filter(key -> indexes.get(key.longValue()) > sharedIndex)
+                .forEach(indexes::remove);
     }
 }

@@ -84,7 +84,11 @@ public final class Checkers implements StepObserver, NodeObserver {
             SessionsLast::new,
             SessionsEnd::new,
             ManagedSessions::new,
-            SessionEvents::new);
+            SessionEvents::new,
+            VersionAgreed::new,
+            SurvivorTruth::new,
+            StandbyTruth::new,
+            LossesReported::new);
 
     private final ClusterView cluster;
     private final List<Checker> checkers;
@@ -117,7 +121,13 @@ public final class Checkers implements StepObserver, NodeObserver {
         watch(simulation, name::equals);
     }
 
-    private static void watch(Simulation simulation, Predicate<String> wanted) {
+    /**
+     * Attaches the checkers with these names.
+     *
+     * @return what the operator tells them
+     * @hidden Internal, not part of the API.
+     */
+    public static OperatorRecord watch(Simulation simulation, Predicate<String> wanted) {
         // A group of hosts may be created at any time.
         boolean isNewGroup = simulation.nodes().stream().allMatch(node -> node.isHosted() && node.raft() == null);
         if (simulation.nowNs() != 0 && !isNewGroup) {
@@ -126,11 +136,13 @@ public final class Checkers implements StepObserver, NodeObserver {
         Checkers checkers = new Checkers(simulation, wanted);
         simulation.observe((StepObserver) checkers);
         simulation.observe((NodeObserver) checkers);
+        return new OperatorRecord(simulation, checkers.cluster);
     }
 
     private Checkers(Simulation simulation, Predicate<String> wanted) {
         cluster = new ClusterView(simulation::where, simulation.judgements);
         cluster.certificates = simulation.certificates;
+        cluster.histories = simulation.network().histories();
         simulation.nodes().forEach(cluster::add);
         checkers = make(cluster).filter(checker -> wanted.test(checker.name())).toList();
         ofBatches = those("onBatch");
@@ -315,17 +327,23 @@ public final class Checkers implements StepObserver, NodeObserver {
         checkers.forEach(checker -> checker.onLookup(id, outcome));
     }
 
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public void onRecovery(long sharedIndex) {
+        checkers.forEach(checker -> checker.onRecovery(sharedIndex));
+    }
+
     @Override
     public void afterStep(Simulation simulation, Step step) {
         Node turned = step.turned();
-        if (turned != null) {
+        if (turned != null && !turned.isApart()) {
             NodeView view = cluster.node(turned.id());
             if (hasPauseChanged || !isIdle(view, turned, step)) {
                 hasPauseChanged = false;
                 onTurn(view, turned, step);
             }
             view.stepped(turned.storage().failedWrites());
-        } else if (step.arrived().isEmpty()) {
+        } else if (turned == null && step.arrived().isEmpty()) {
             countFailures();
         }
         tellOperations(step);
@@ -413,8 +431,19 @@ public final class Checkers implements StepObserver, NodeObserver {
         }
         List<Operation> ended = step.ended();
         for (int i = 0; i < ended.size(); i++) {
-            for (int k = 0; k < ofOperations.size(); k++) {
-                ofOperations.get(k).onEnded(ended.get(i));
+            tellEnded(ended.get(i));
+        }
+    }
+
+    private void tellEnded(Operation operation) {
+        SurvivingHistory.Origin origin = cluster.histories.hasForked()
+                ? cluster.surviving.originOf(operation, cluster.histories)
+                : SurvivingHistory.Origin.OWN;
+        for (int k = 0; k < ofOperations.size(); k++) {
+            if (origin == SurvivingHistory.Origin.OWN) {
+                ofOperations.get(k).onEnded(operation);
+            } else {
+                ofOperations.get(k).onEndedElsewhere(operation, origin == SurvivingHistory.Origin.LOST);
             }
         }
     }

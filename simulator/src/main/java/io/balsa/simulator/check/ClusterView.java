@@ -1,11 +1,15 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Membership;
+import io.balsa.internal.wire.Features;
 import io.balsa.simulator.Certificates;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.simulator.frame.WireVersions;
+import io.balsa.simulator.machine.Histories;
 import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +27,18 @@ final class ClusterView {
     private final Committed committed = new Committed();
     private final Leaderships leaderships = new Leaderships();
     private final Acknowledgements acknowledgements = new Acknowledgements();
+    final SurvivingHistory surviving = new SurvivingHistory(ledger, committed);
+    private final List<LogEnd> leaderExpiries = new ArrayList<>();
     private final Supplier<String> where;
     private Ledger.@Nullable Batch openBatch;
+    Histories histories = new Histories();
+
+    /** Whether members may run an earlier release. */
+    boolean hasOldReleases;
+
+    /** From the acknowledgement of a hold until the operator asks to release it. */
+    boolean isUpgradeHeld;
+
     /** Null without a simulation. */
     @Nullable
     Certificates certificates;
@@ -53,6 +67,14 @@ final class ClusterView {
 
     boolean has(int id) {
         return byId.containsKey(id);
+    }
+
+    /** Takes a node out of {@link #nodes} while it belongs to another history. */
+    void setApart(NodeView view, boolean isApart) {
+        nodes.remove(view);
+        if (!isApart) {
+            nodes.add(view);
+        }
     }
 
     List<NodeView> nodes() {
@@ -108,6 +130,9 @@ final class ClusterView {
 
     void appended(NodeView node, EntryFrame entry, long position) {
         if (ledger.find(entry.index(), entry.term()) == null) {
+            if (hasOldReleases && WireVersions.versionSetBy(entry) >= Features.LEADER_EXPIRY) {
+                leaderExpiries.add(new LogEnd(entry.term(), entry.index()));
+            }
             ledger.add(entry, node.journal().written().log().termAt(entry.index() - 1), openBatch);
         }
         if (openBatch != null && openBatch.lastIndex() == entry.index()) {
@@ -128,8 +153,15 @@ final class ClusterView {
             leaderships.add(node.id(), seen.term(), node.log());
         }
         for (long index = committed.last() + 1; index <= seen.commit(); index++) {
-            committed.add(node.termAt(index), seen.term());
+            committed.add(node.termAt(index), seen.term(), node.node() instanceof Node real ? real.virtualTimeNs() : 0);
         }
+    }
+
+    /** Whether the leader ends sessions at that index. Under the version of 0.5.0, the wall clocks do. */
+    boolean hasLeaderExpiryAt(long index) {
+        return !hasOldReleases
+                || leaderExpiries.stream()
+                        .anyMatch(entry -> entry.index() <= index && committed.termAt(entry.index()) == entry.term());
     }
 
     /** Bytes of the committed entries after one index, up to another. */

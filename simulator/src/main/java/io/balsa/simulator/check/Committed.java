@@ -6,6 +6,7 @@ import java.util.Arrays;
 final class Committed {
     private long[] terms = new long[256];
     private long[] seenIn = new long[256];
+    private long[] seenAtNs = new long[256];
     private long last;
 
     /** Highest index that was ever reported. */
@@ -23,14 +24,35 @@ final class Committed {
         return seenIn[(int) index];
     }
 
+    /** When the entry was first reported. */
+    long seenAtNs(long index) {
+        return seenAtNs[(int) index];
+    }
+
+    /** The last index up to which a log has these entries. */
+    long sharedWith(Terms log) {
+        long index = Math.min(last, log.last());
+        while (index > 0 && log.termAt(index) != termAt(index)) {
+            index--;
+        }
+        return index;
+    }
+
+    /** A recovery has lost the later entries. */
+    void truncateAfter(long index) {
+        last = Math.min(last, index);
+    }
+
     /** A node in {@code nodeTerm} reports the index after the last. */
-    void add(long term, long nodeTerm) {
+    void add(long term, long nodeTerm, long nowNs) {
         last++;
         if (last >= terms.length) {
             terms = Arrays.copyOf(terms, 2 * terms.length);
             seenIn = Arrays.copyOf(seenIn, 2 * seenIn.length);
+            seenAtNs = Arrays.copyOf(seenAtNs, 2 * seenAtNs.length);
         }
         terms[(int) last] = term;
         seenIn[(int) last] = nodeTerm;
+        seenAtNs[(int) last] = nowNs;
     }
 }

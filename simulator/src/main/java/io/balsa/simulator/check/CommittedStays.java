@@ -32,12 +32,17 @@ final class CommittedStays extends Checker {
             return;
         }
         count.judge();
-        long index = FreshReads.indexOf(operation);
+        long index = SurvivingHistory.indexOf(operation);
         Ledger.Entry entry = cluster.ledger().find(index, cluster.committed().termAt(index));
         UnsafeBuffer payload = new UnsafeBuffer(operation.payload());
         int expected = cluster.ledger().hashOf(payload, 0, payload.capacity());
         if (entry == null || entry.payload != expected) {
             throw cluster.violation(name(), operation + " was acknowledged at index " + index + " where it is not");
         }
+    }
+
+    @Override
+    void onRecovery(long sharedIndex) {
+        reported = Math.min(reported, sharedIndex);
     }
 }

@@ -5,6 +5,7 @@ import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.spi.CommandNumber;
+import java.util.stream.Stream;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2LongHashMap;
 
@@ -73,5 +74,11 @@ final class ExactlyOnce extends Checker {
 
     private static long keyOf(long session, long number) {
         return Chance.mix(session + Chance.mix(number));
+    }
+
+    @Override
+    void onRecovery(long sharedIndex) {
+        Stream.of(indexes, applied, settled).forEach(known -> forgetAfter(known, sharedIndex));
+        looked = Math.min(looked, sharedIndex);
     }
 }

@@ -1,7 +1,6 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Freshness;
-import io.balsa.api.Outcome;
 import io.balsa.simulator.Operation;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,7 +38,7 @@ final class FreshReads extends Checker {
     void onEnded(Operation operation) {
         long floor = floors.remove(operation.id());
         if (operation.isApplied()) {
-            long index = indexOf(operation);
+            long index = SurvivingHistory.indexOf(operation);
             if (floor > 0) {
                 count.judge();
             }
@@ -54,8 +53,10 @@ final class FreshReads extends Checker {
         }
     }
 
-    /** Index at which an operation was applied; of a read, the last index that the answer reflects. */
-    static long indexOf(Operation operation) {
-        return operation.outcome() instanceof Outcome.Applied applied ? applied.index() : 0;
+    @Override
+    void onRecovery(long sharedIndex) {
+        answered = Math.min(answered, sharedIndex);
+        answeredAt.replaceAll((_, index) -> Math.min(index, sharedIndex));
+        floors.replaceAllLong((_, floor) -> Math.min(floor, sharedIndex));
     }
 }

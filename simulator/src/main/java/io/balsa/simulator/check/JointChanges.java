@@ -47,6 +47,12 @@ final class JointChanges extends Checker {
         if (SentFrame.isConfiguration(entry)) {
             Membership next = MembershipCodec.decode(entry.buffer(), entry.offset());
             Membership before = latest.put(node.id(), next);
+            if (cluster.surviving.isRecovered()
+                    && SurvivingHistory.beginsHistory(
+                            entry.term(), node.journal().written().log().end().term())) {
+                count.exempt();
+                return;
+            }
             if (before != null) {
                 count.judge();
             }

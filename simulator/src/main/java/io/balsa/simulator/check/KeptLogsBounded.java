@@ -121,4 +121,9 @@ final class KeptLogsBounded extends Checker {
                 keptBytes,
                 losing);
     }
+
+    @Override
+    void onRecovery(long sharedIndex) {
+        trends.clear();
+    }
 }

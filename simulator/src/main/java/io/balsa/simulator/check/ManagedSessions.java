@@ -57,8 +57,9 @@ final class ManagedSessions extends Checker {
 
     @Override
     void onEvictionHeard(long session, long resumed) {
-        count.judge();
-        if (!evicted.containsKey(session) && !evicted.containsKey(resumed)) {
+        // Another history may have evicted it.
+        count.judgeUnless(cluster.histories.hasForked());
+        if (!cluster.histories.hasForked() && !evicted.containsKey(session) && !evicted.containsKey(resumed)) {
             throw cluster.violation(
                     name(), "a process hears of an eviction of session " + session + ", which had none");
         }
@@ -104,5 +105,13 @@ final class ManagedSessions extends Checker {
 
     private long goneAt(long session) {
         return Math.min(evicted.get(session), ended.get(session));
+    }
+
+    @Override
+    void onRecovery(long sharedIndex) {
+        opened.values().removeIf(index -> index > sharedIndex);
+        ending.values().removeIf(index -> index > sharedIndex);
+        forgetAfter(evicted, sharedIndex);
+        forgetAfter(ended, sharedIndex);
     }
 }

@@ -10,11 +10,14 @@ final class MessagesInOrder extends Checker {
 
     @Override
     void onMessage(Hearer hearer, long session, long number) {
-        count.judge();
         boolean isSame = session == hearer.session();
         long before = isSame ? hearer.number() : 0;
         boolean isNext = number == before + 1 && (isSame || hearer.session() == 0);
-        if (!isNext && !(hearer.hasMissed() && number > before)) {
+        // A recovered cluster numbers from the last message that it has kept. A restarted client is not told of that.
+        boolean mayGoBack =
+                cluster.surviving.isRecovered() && (hearer.hasMissed() || (hearer.isResuming() && number <= before));
+        count.judgeUnless(mayGoBack && number <= before);
+        if (!isNext && !mayGoBack && !(hearer.hasMissed() && number > before)) {
             throw cluster.violation(
                     name(),
                     hearer + " hears message " + number + " to session " + session + " after message " + hearer.number()

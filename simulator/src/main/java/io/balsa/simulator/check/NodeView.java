@@ -33,6 +33,9 @@ final class NodeView {
     private boolean hasTruncated;
     private boolean isWiped;
 
+    /** From a recovery until its next start: the journal has writes that the checkers have not seen. */
+    boolean isRecoveredOffline;
+
     /** What can be seen of a node from outside. */
     record Seen(
             RoleName role,
@@ -268,6 +271,7 @@ final class NodeView {
         now = Seen.NOTHING;
         appliedByMachine = 0;
         restoredIndex = 0;
+        isRecoveredOffline = false;
         failedWritesAtStart = failedWrites;
         endTurn();
     }

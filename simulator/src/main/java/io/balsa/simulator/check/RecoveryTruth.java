@@ -23,7 +23,7 @@ final class RecoveryTruth extends Checker {
                 && (recovered.lastIndex() < recovered.firstIndex() || continuesRebuild(node, recovered))
                 && node.node() != null
                 && node.node().storage().isJournalDamaged();
-        if (isRebuilt || hasReturned(node, recovered)) {
+        if (isRebuilt || node.isRecoveredOffline || hasReturned(node, recovered)) {
             count.exempt();
         } else {
             requireTrue(node, recovered, "");

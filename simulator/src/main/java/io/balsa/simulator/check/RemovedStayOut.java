@@ -113,4 +113,10 @@ final class RemovedStayOut extends Checker {
         boolean hasReturned = node.isHosted() && raft.repair().latest().find(id) != null;
         return raft.membership().find(id) == null && !hasReturned;
     }
+
+    @Override
+    void onRecovery(long sharedIndex) {
+        newestIndex = Math.min(newestIndex, sharedIndex);
+        removed.clear();
+    }
 }

@@ -95,4 +95,13 @@ final class SessionEvents extends Checker {
             require(entry.session >= before, node, "applies at %d a command that was fenced at %d", index, before);
         }
     }
+
+    @Override
+    void onRecovery(long sharedIndex) {
+        forgetAfter(opened, sharedIndex);
+        forgetAfter(sessionsByToken, sharedIndex);
+        ended.values().removeIf(end -> end.index() > sharedIndex);
+        holders.clear();
+        lastCommand = Math.min(lastCommand, sharedIndex);
+    }
 }

@@ -53,4 +53,10 @@ final class SessionOrder extends Checker {
         }
         others.put(command.id(), index);
     }
+
+    @Override
+    void onRecovery(long sharedIndex) {
+        applied.onRecovery(sharedIndex);
+        indexes.values().forEach(ofSource -> ofSource.values().removeIf(index -> index > sharedIndex));
+    }
 }

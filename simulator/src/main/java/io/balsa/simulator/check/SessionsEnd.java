@@ -113,6 +113,7 @@ final class SessionsEnd extends Checker {
 
     private boolean isServing(NodeView view) {
         if (!view.stayedLeader()
+                || !cluster.hasLeaderExpiryAt(view.before().applied())
                 || !view.now().takesCommands()
                 || view.now().term() < term
                 || view.before().applied() < view.now().lastIndex()) {
@@ -124,5 +125,13 @@ final class SessionsEnd extends Checker {
             }
         }
         return true;
+    }
+
+    /** The entries that had counted a session's silence may be lost. */
+    @Override
+    void onRecovery(long sharedIndex) {
+        opened.removeIfLong(session -> session > sharedIndex);
+        heardAtNs.keySet().removeIf(session -> session > sharedIndex);
+        heardAtNs.replaceAll((_, _) -> servedNs);
     }
 }

@@ -125,6 +125,10 @@ final class SessionsLast extends Checker {
         if (reason != SessionEnd.EXPIRED || !ended.add(session)) {
             return;
         }
+        if (!cluster.hasLeaderExpiryAt(index - 1)) {
+            count.exempt();
+            return;
+        }
         Position opening = committedAt(view, session);
         Position renewal = lastRenewal(view, opening, index);
         Position end = committedAt(view, index);
@@ -171,5 +175,11 @@ final class SessionsLast extends Checker {
         return turn == null
                 ? nowMs(Objects.requireNonNull(view.node()))
                 : turn.getValue().latestMs();
+    }
+
+    @Override
+    void onRecovery(long sharedIndex) {
+        lastCommands.values().removeIf(at -> at.index() > sharedIndex);
+        ended.clear();
     }
 }

@@ -96,7 +96,9 @@ final class SnapshotTruth extends Checker {
     private void requireConfiguration(NodeView node, SnapshotHead head) {
         long index = head.index();
         Ledger.@Nullable Entry entry = entryAt(index);
-        while (entry != null && !entry.isConfiguration) {
+        while (entry == null
+                ? cluster.surviving.isCommandOfRecovery(cluster.committed()::termAt, index)
+                : !entry.isConfiguration) {
             withoutConfiguration.set((int) index);
             index = withoutConfiguration.previousClearBit((int) index);
             entry = entryAt(index);
@@ -130,6 +132,13 @@ final class SnapshotTruth extends Checker {
         } else {
             coveredAtStart.remove(node.id());
         }
+        long purged = recovered.firstIndex() - 1;
+        if (node.isRecoveredOffline
+                && node.journal().written().log().termAt(purged)
+                        != cluster.committed().termAt(purged)) {
+            // The log did not reach a snapshot that had just arrived, so the recovery began it anew.
+            beganAfter.put(node.id(), purged);
+        }
         boolean beginsAnew = recovered.lastIndex() > 0 && recovered.lastIndex() < recovered.firstIndex();
         if (beginsAnew && recovered.floor() == null && !node.journal().mayBecome(recovered)) {
             // The write that began the log anew took effect although it failed. RecoveryTruth checks that one did fail.
@@ -152,5 +161,13 @@ final class SnapshotTruth extends Checker {
             count.judge();
         }
         require(index >= applied, node, "takes the state of %d after it had applied %d", index, applied);
+    }
+
+    @Override
+    void onRecovery(long sharedIndex) {
+        List.copyOf(times.keySet()).stream()
+                .filter(index -> index > sharedIndex)
+                .forEach(times::remove);
+        withoutConfiguration.clear((int) sharedIndex + 1, Integer.MAX_VALUE);
     }
 }

@@ -138,4 +138,9 @@ final class SnapshotsEnd extends Checker {
             fetches.count = 0;
         }
     }
+
+    @Override
+    void onRecovery(long sharedIndex) {
+        byNode.clear();
+    }
 }

@@ -25,7 +25,12 @@ final class StateMachineSafety extends Checker {
         boolean isKnown = known != null
                 && cluster.ledger().hashOf(command.buffer(), command.offset(), command.length()) == known.payload
                 && (!(command instanceof EntryFrame frame) || cluster.ledger().isSame(known, frame));
-        require(isKnown, node, "applies %d of term %d, which was never written so", index, command.term());
+        require(
+                isKnown || (known == null && cluster.surviving.isCommandOfRecovery(node::termAt, index)),
+                node,
+                "applies %d of term %d, which was never written so",
+                index,
+                command.term());
         long committed = cluster.committed().termAt(index);
         boolean isCommitted = committed == 0 || committed == command.term();
         require(isCommitted, node, "applies %d, which was committed with term %d", index, committed);

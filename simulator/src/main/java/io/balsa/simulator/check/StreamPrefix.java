@@ -114,4 +114,20 @@ final class StreamPrefix extends Checker {
             throw cluster.violation(name(), operation + " " + what);
         }
     }
+
+    /** A stream goes on after a lost result, of which {@link LossesReported} demands a notice. */
+    @Override
+    void onRecovery(long sharedIndex) {
+        applied.onRecovery(sharedIndex);
+        indexes.replaceAll((_, index) -> Math.min(index, sharedIndex));
+        segments.values().forEach(segment -> segment.seenIndex = Math.min(segment.seenIndex, sharedIndex));
+    }
+
+    @Override
+    void onEndedElsewhere(Operation operation, boolean isLost) {
+        if (segmentOf(operation) instanceof Segment segment) {
+            segment.mayBeBroken = true;
+            indexes.put(operation.id(), 0L);
+        }
+    }
 }

@@ -1,11 +1,11 @@
 package io.balsa.simulator.cli;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.hosts.HostPlans;
 import io.balsa.simulator.hosts.HostRun;
 import io.balsa.simulator.hosts.PlanOnHosts;
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
 import io.balsa.simulator.run.Tally;
@@ -64,11 +64,11 @@ final class Campaign {
 
     /** The plan of a seed. */
     static Plan draw(long seed, int nodes) {
-        return nodes == 0 ? Nemesis.draw(seed) : Nemesis.draw(seed, nodes);
+        return nodes == 0 ? Generators.draw(seed) : Generators.draw(seed, nodes);
     }
 
     static Plan drawForHosts(long seed) {
-        return HostPlans.applicable(Nemesis.draw(seed));
+        return HostPlans.draw(seed);
     }
 
     /** Runs; calls {@code onProgress} now and then. @return the first run that failed, by seed; null when none did */

@@ -1,7 +1,7 @@
 package io.balsa.simulator.cli;
 
 import io.balsa.simulator.hosts.Check;
-import io.balsa.simulator.nemesis.Demand;
+import io.balsa.simulator.plan.Demand;
 import io.balsa.simulator.run.Jury;
 import io.balsa.simulator.trace.Judgements;
 import java.io.PrintStream;
@@ -22,10 +22,6 @@ final class CheckerTable {
     private static final Map<String, String> NEVER_REACHED = Map.of(
             "TrueCallers",
             "no seed draws identities; IdentitySeedsTest adds them",
-            "KeptLogsBounded",
-            "no seed draws catch-up-bytes; SlowTransferSeedsTest sets it",
-            "PausesApart",
-            "no seed draws snapshot-pauses; PauseSeedsTest adds them",
             Jury.DETERMINISM,
             "each seed runs once; SeedsTest runs some twice");
 
@@ -37,8 +33,10 @@ final class CheckerTable {
             "only nodes play an upgrade; HostVersionTest covers hosts",
             "StandbyTruth",
             "hosts have no standby site",
-            "OneHistoryServes",
-            "only nodes play a rival history; HostRecoveryTest covers hosts",
+            Demand.A_RAISED_VERSION.word(),
+            "only nodes play an upgrade",
+            Demand.A_CURRENT_LEARNER.word(),
+            "hosts have no standby site",
             "OneHistory",
             "only nodes play operator errors",
             Demand.A_LEADER_ELECTED.word(),

@@ -5,10 +5,9 @@ import io.balsa.simulator.ProtocolTrace;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.hosts.HostPlans;
 import io.balsa.simulator.hosts.PlanOnHosts;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
-import io.balsa.simulator.run.Shrinker;
 import io.balsa.simulator.run.Tally;
 import io.balsa.simulator.run.UnfitPlanException;
 import java.io.IOException;
@@ -347,10 +346,10 @@ public final class Simulate {
     }
 
     private Plan shrink(Result failed, Function<Plan, Result> runner, int mostRuns) {
-        Shrinker shrinker = new Shrinker(failed, runner, mostRuns, this::overwrite);
-        Plan smallest = shrinker.shrink();
+        Result shrunk = failed.shrunk(runner, mostRuns, this::overwrite);
+        Plan smallest = shrunk.plan();
         endProgress();
-        tellFailure(shrinker.failure());
+        tellFailure(Objects.requireNonNull(shrunk.failure()));
         out.println("smallest plan found, " + smallest.actions().size() + " actions:");
         smallest.actions().forEach(timed -> out.println("  " + timed));
         return smallest;

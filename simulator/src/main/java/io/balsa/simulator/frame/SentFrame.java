@@ -131,6 +131,11 @@ public final class SentFrame {
         return envelope.sender();
     }
 
+    /** The wire version of its sender. */
+    public int version() {
+        return envelope.version();
+    }
+
     /** Node that it is for; 0 for a client. */
     public int receiver() {
         return envelope.receiver();

@@ -21,6 +21,12 @@ public final class WireVersions {
         return entry.type() == EntryType.CLUSTER_VERSION;
     }
 
+    /** The cluster's version from this entry on; 0 if the entry does not set one. */
+    public static int versionSetBy(EntryFrame entry) {
+        boolean founds = entry.index() == 1 && entry.type() == EntryType.CONFIGURATION;
+        return founds || isRaise(entry) ? (int) entry.sequence() : 0;
+    }
+
     public static boolean isExpiry(EntryFrame entry) {
         return entry.type() == EntryType.EXPIRY;
     }

@@ -9,11 +9,11 @@ import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.check.Checkers;
+import io.balsa.simulator.check.ReplayTruth;
 import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Parameters;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Parameters;
 import io.balsa.simulator.run.JudgedClients;
-import io.balsa.simulator.run.ReplayTruth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,6 @@ final class Callers {
 
     private void watch(SimGroup group) {
         group.simulation.useSessions();
-        Checkers.all(group.simulation);
         ReplayTruth.watch(group.simulation);
         clients.put(group.spec.id(), new JudgedClients(group.simulation));
         group.simulation.observe(new NodeObserver() {

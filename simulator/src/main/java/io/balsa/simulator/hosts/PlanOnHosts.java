@@ -1,30 +1,35 @@
 package io.balsa.simulator.hosts;
 
 import io.balsa.api.RoleName;
+import io.balsa.config.BalsaConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
+import io.balsa.internal.host.restore.HostRecovery;
+import io.balsa.internal.host.restore.SurvivorReport;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeOptions;
-import io.balsa.simulator.check.Checkers;
+import io.balsa.simulator.Provisioning;
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Plan;
-import io.balsa.simulator.nemesis.Stage;
-import io.balsa.simulator.run.ConstantConditions;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Plan;
+import io.balsa.simulator.plan.Stage;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
-import io.balsa.simulator.run.SlowMembers;
 import io.balsa.simulator.run.Tally;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Plays a plan for nodes on hosts: each node of the plan is a host with a replica of every group. */
-public final class PlanOnHosts {
+public final class PlanOnHosts implements Run.Hosts {
     /** Beside the catalogue. Each costs as much time as a run of nodes; {@link HostRun} has many. */
     private static final int GROUPS = 2;
 
@@ -35,6 +40,7 @@ public final class PlanOnHosts {
     private final HostCluster cluster;
     private final List<SimGroup> groups = new ArrayList<>();
     private final @Nullable Consumer<String> log;
+    private @Nullable HostRecovery recovery;
     private int created;
 
     private PlanOnHosts(Plan given, @Nullable Consumer<String> log) {
@@ -44,16 +50,21 @@ public final class PlanOnHosts {
         int checkMs = plan.parameters().get(Parameter.CHECK_MS);
         String settings = HostSettings.ofHosts(chance) + "balsa.divergence { check-interval = " + checkMs
                 + "ms, repair-backoff = " + checkMs + "ms }";
+        // Such a plan is about one group's leader, and a snapshot would spare its replay.
+        boolean isAboutLeaders = plan.parameters().get(Parameter.PRIORITY_DELAY_MS) != 0;
+        settings += isAboutLeaders ? "\nbalsa.host { retained-bytes = 64MiB, snapshot-bytes = 64MiB }" : "";
         cluster = new HostCluster(plan.seed(), plan.parameters().options(), settings, log);
-        cluster.adjustment = PlanOnHosts::withoutPreferredLeaders;
+        if (!isAboutLeaders && plan.parameters().get(Parameter.PRIORITIES) == 0) {
+            cluster.adjustment = PlanOnHosts::withoutPreferredLeaders;
+        }
         List<Integer> hosts = new ArrayList<>(cluster.catalogue.spec.founders());
-        for (int id = 1; id <= GROUPS; id++) {
+        for (int id = 1; id <= (isAboutLeaders ? 1 : GROUPS); id++) {
             groups.add(cluster.group(new GroupSpec(id, "g" + id, "registers", hosts)));
             Collections.rotate(hosts, 1);
         }
     }
 
-    /** The checks of a plan expect a healthy leader to stay. {@link HostRun} checks that leadership returns to the preferred host. */
+    /** As on nodes, a healthy leader stays unless the plan has priorities. */
     private static NodeOptions withoutPreferredLeaders(NodeOptions options) {
         RaftConfig.Changes usual = options.raft().changes();
         RaftConfig.Changes changes = new RaftConfig.Changes(usual.learnerTimeoutNs(), usual.learnerSilenceNs(), 0)
@@ -69,7 +80,7 @@ public final class PlanOnHosts {
 
     /** As {@link Run#judgedBy}. A single judge does not watch the catalogue. */
     public static Result judgedBy(String judge, Plan plan) {
-        return new PlanOnHosts(plan, null).play(judge);
+        return new PlanOnHosts(plan, null).play(plan, judge);
     }
 
     /** As {@link #of}, with a line for each event. */
@@ -77,37 +88,85 @@ public final class PlanOnHosts {
         PlanOnHosts run = new PlanOnHosts(plan, log);
         run.cluster.tell(run.cluster.catalogue, withMessages);
         run.groups.forEach(group -> run.cluster.tell(group, withMessages));
-        return run.play("");
+        return run.play(plan, "");
+    }
+
+    private Result play(Plan given, String judge) {
+        Result result = play(judge);
+        for (Plan next : Generators.sequelsOf(HostPlans.applicable(given))) {
+            if (result.isOk()) {
+                cluster.note("other hosts play " + next);
+                result = result.followedBy(new PlanOnHosts(HostPlans.applicable(next), log).play(judge));
+            }
+        }
+        return result;
     }
 
     private Result play(String judge) {
-        if (judge.isEmpty()) {
-            Checkers.all(cluster.catalogue.simulation);
-        }
         Tally tally = new Tally();
         Result.Failure failure = null;
-        long recoveryHash = 0;
         try {
-            cluster.hosts.forEach(SimHost::start);
-            cluster.hosts.forEach(this::createGroups);
-            Run.onGroups(
-                    plan, judge, groups.stream().map(group -> group.simulation).toList(), tally, this::awaitReplicas);
-            if (plan.parameters().get(Parameter.RECOVERY) != 0) {
-                recoveryHash = RecoveryOnHosts.play(plan, log, tally.judgements());
-            }
-            if (plan.parameters().get(Parameter.SLOWNESS) != 0
-                    && (judge.isEmpty() || judge.equals(SlowMembers.JUDGE))) {
-                recoveryHash ^= SlowHosts.play(plan, log, tally.judgements());
-            }
-            if (plan.parameters().get(Parameter.SLOWNESS) != 0
-                    && (judge.isEmpty() || ConstantConditions.JUDGES.contains(judge))) {
-                recoveryHash ^= SlowHosts.playConstantConditions(plan, log, tally.judgements());
-            }
+            Run.onHosts(plan, judge, this, tally);
         } catch (RuntimeException | AssertionError e) {
             failure = Run.failureOf(e);
         }
         tally.judgements().add(cluster.judgements);
-        return new Result(plan, failure, cluster.traceHash() ^ recoveryHash, cluster.time.nowNs(), tally);
+        return new Result(plan, failure, cluster.traceHash(), cluster.time.nowNs(), tally);
+    }
+
+    @Override
+    public Simulation catalogue() {
+        return cluster.catalogue.simulation;
+    }
+
+    @Override
+    public List<Simulation> groups() {
+        return groups.stream().map(group -> group.simulation).toList();
+    }
+
+    @Override
+    public void start() {
+        cluster.hosts.forEach(SimHost::start);
+        cluster.hosts.forEach(this::createGroups);
+    }
+
+    @Override
+    public boolean drain(int id) {
+        for (SimHost host : cluster.hosts) {
+            if (leadsCatalogue(host)) {
+                var unused = HostOperator.catalogue(host).drain(id, true);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean leadsCatalogue(SimHost host) {
+        LoopView loop = host.loop(Catalogue.GROUP_ID);
+        return loop != null && loop.raft().role() == RoleName.LEADER;
+    }
+
+    @Override
+    public void prepare(List<Node> survivors, boolean promotes) throws IOException {
+        List<SurvivorReport> reports = new ArrayList<>();
+        for (Node host : survivors) {
+            reports.add(Provisioning.recoveryOf(host).report(fileOf(host)));
+        }
+        recovery = new HostRecovery(reports);
+        for (Node host : survivors) {
+            recovery.check(Provisioning.recoveryOf(host).readHost(fileOf(host)));
+        }
+        // Every survivor has every group.
+        created = groups.size();
+    }
+
+    @Override
+    public void recover(Node survivor) throws IOException {
+        Provisioning.recoveryOf(survivor).recoverHost(Objects.requireNonNull(recovery), fileOf(survivor));
+    }
+
+    private BalsaConfig fileOf(Node host) {
+        return Objects.requireNonNull(cluster.host(host.id())).config;
     }
 
     /** The faults begin at once, so every host tries. It creates one group after the other, which gives each the expected id. */
@@ -115,8 +174,7 @@ public final class PlanOnHosts {
         if (created == groups.size()) {
             return;
         }
-        LoopView loop = host.loop(Catalogue.GROUP_ID);
-        if (loop != null && loop.raft().role() == RoleName.LEADER && host.openCalls == 0) {
+        if (leadsCatalogue(host) && host.openCalls == 0) {
             GroupSpec spec = groups.get(created).spec;
             var unused = HostOperator.catalogue(host)
                     .create(spec.name(), spec.type(), groups.size(), 0, spec.founders())
@@ -126,7 +184,8 @@ public final class PlanOnHosts {
     }
 
     /** Returns false if a majority lost its data before the groups were created, which the catalogue then cannot do. */
-    private boolean awaitReplicas(Stage stage) {
+    @Override
+    public boolean awaitReplicas(Stage stage) {
         if (created < groups.size() && 2 * stage.lost().size() >= cluster.hosts.size()) {
             cluster.countOf(Check.SETTLES).exempt();
             return false;

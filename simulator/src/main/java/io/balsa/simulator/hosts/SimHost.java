@@ -265,7 +265,8 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     }
 
     /** Hands its leaderships over, and then ends. */
-    void close() {
+    @Override
+    public void close() {
         if (process != null && !isClosing()) {
             closeByNs = cluster.time.nowNs() + config.limits().closeTimeoutNs();
             process.shard().onStopping();

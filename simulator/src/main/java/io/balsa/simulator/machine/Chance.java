@@ -46,4 +46,9 @@ public final class Chance {
         mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
         return mixed ^ (mixed >>> 31);
     }
+
+    /** The stream of that name. */
+    public Chance branch(String name) {
+        return branch(mix(name.hashCode()));
+    }
 }

@@ -43,6 +43,10 @@ public final class DiskPace {
         stalledUntilNs = timeNs;
     }
 
+    public long longestSyncNs() {
+        return maxSyncNs;
+    }
+
     long syncNs() {
         return chance.between(minSyncNs, maxSyncNs);
     }

@@ -82,18 +82,12 @@ public final class Process implements Incarnation {
         SimTransport transport = new SimTransport(machine.network(), nodeId, listeners.wake());
         Service service = Service.of(listeners.stateMachine(), settings.sessions());
         try {
-            var observed = new ObservedJournal(
-                    journal,
-                    listeners.journal(),
-                    settings.storesBatches(),
-                    settings.allStoreBatches(),
-                    settings.maxSyncDelayNs());
             ReplicaAssembly assembly = new ReplicaAssembly(
                     settings.identity(),
                     settings.members(),
                     settings.raft(),
                     settings.limits(),
-                    observed,
+                    observed(journal, settings, listeners),
                     transport,
                     service,
                     clocks);
@@ -107,6 +101,15 @@ public final class Process implements Incarnation {
             transport.close();
             throw failure;
         }
+    }
+
+    private static ObservedJournal observed(RecordJournal journal, Settings settings, Listeners listeners) {
+        return new ObservedJournal(
+                journal,
+                listeners.journal(),
+                settings.storesBatches(),
+                settings.allStoreBatches(),
+                settings.maxSyncDelayNs());
     }
 
     private static void restore(

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Hashing;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class SimNetwork {
     /** Longest frame, bytes. */
     public static final int MAX_FRAME_LENGTH = 2 * 1024 * 1024;
+
+    public final Histories histories = new Histories();
 
     private final EventQueue time;
     private final Chance chance;
@@ -31,6 +34,7 @@ public final class SimNetwork {
     private final Long2ObjectHashMap<SimClientTransport> clients = new Long2ObjectHashMap<>();
     private final Long2LongHashMap partsTaken = new Long2LongHashMap(0);
     private final SimTls tls = new SimTls();
+    private Consumer<Message> rewriter = _ -> {};
     private long lastId;
     private long lastClientLink;
     private long minDelayNs;
@@ -64,7 +68,7 @@ public final class SimNetwork {
 
     /** The direction from one node to another, for ever the same. */
     public Link link(int from, int to) {
-        long key = (long) from << 32 | to;
+        long key = (long) from << 32 | Integer.toUnsignedLong(to);
         Link link = links.get(key);
         if (link == null) {
             link = new Link(from, to);
@@ -96,7 +100,13 @@ public final class SimNetwork {
         return link.refuses(chance, time.nowNs()) ? null : take().address(++lastId, link.from(), link.to());
     }
 
+    /** From now on it may change each frame before that leaves. */
+    public void rewriteWith(Consumer<Message> change) {
+        rewriter = change;
+    }
+
     void leave(Message message, Link link) {
+        rewriter.accept(message);
         if (link.loses(chance)) {
             message.lose();
             retire(message);
@@ -170,6 +180,7 @@ public final class SimNetwork {
         if (end == null) {
             lose(message);
         } else {
+            histories.onArrivalAtClient(message.from(), message.to(), time.nowNs());
             end.receive(message);
         }
     }

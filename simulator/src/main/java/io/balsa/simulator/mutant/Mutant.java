@@ -1,7 +1,7 @@
 package io.balsa.simulator.mutant;
 
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.generate.Generators;
+import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.run.Jury;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +52,7 @@ public record Mutant(
 
     /** In place of a plan: the same, with sessions that end during a run. */
     public static final String EXPIRY = "with-expiry";
-    /** In place of a plan: drawn ones with bursts of commands, and upgrades. */
+    /** In place of a plan: drawn ones with bursts of commands, and members without batches. */
     public static final String BATCHES = "with-batches";
     /** In place of a plan: the simulation of hosts, which has checks of its own. */
     public static final String HOSTS = "with-hosts";
@@ -70,6 +70,12 @@ public record Mutant(
 
     /** After the name in {@code checked-by}: the plans are played on hosts. */
     public static final String ON_HOSTS = "@hosts";
+
+    /** Before the name of a generator: the whole plan of a seed that draws it. */
+    private static final String WITH = "with-";
+
+    /** Before the name of a generator: what it adds to a healthy cluster. */
+    private static final String ONLY = "only-";
 
     private static final String SUFFIX = ".mutant";
 
@@ -94,13 +100,15 @@ public record Mutant(
     /** The run on nodes that a mutant's {@code plan} and a seed stand for. */
     public static Plan planOf(long seed, String plan) {
         return switch (plan) {
-            case "" -> Nemesis.drawWholeLogs(seed);
-            case SNAPSHOTS -> Nemesis.drawFixedMembers(seed);
-            case CHANGES -> Nemesis.drawLastingSessions(seed);
-            case EXPIRY, BATCHES -> Nemesis.draw(seed);
-            case DISPUTES -> Nemesis.drawWithDispute(seed);
-            case PAUSES -> Nemesis.drawWithPauses(seed);
-            case IDENTITIES -> Nemesis.drawWithIdentities(seed);
+            case "" -> Generators.drawWholeLogs(seed);
+            case SNAPSHOTS -> Generators.drawUpTo(Generators.FIXED_MEMBERS, seed);
+            case CHANGES -> Generators.drawUpTo(Generators.LASTING_SESSIONS, seed);
+            case EXPIRY, BATCHES -> Generators.drawUpTo(Generators.ONE_HISTORY, seed);
+            case DISPUTES -> Generators.drawWithDispute(seed);
+            case PAUSES -> Generators.drawWithPauses(seed);
+            case IDENTITIES -> Generators.drawWithIdentities(seed);
+            case String named when named.startsWith(WITH) -> Generators.drawWith(named.substring(WITH.length()), seed);
+            case String named when named.startsWith(ONLY) -> Generators.drawOnly(named.substring(ONLY.length()), seed);
             default -> Plan.parse("seed=" + seed + " " + plan);
         };
     }
@@ -112,7 +120,7 @@ public record Mutant(
 
     /** Whether the simulator generates its runs from seeds, so that they change with the generator. */
     private boolean isDrawn() {
-        return plan.isEmpty() || plan.startsWith("with-");
+        return plan.isEmpty() || plan.startsWith(WITH) || plan.startsWith(ONLY);
     }
 
     /** Whether its seeds stand for plans, as in {@link #planOf}. Hosts and schema upgrades have runs of their own. */

@@ -3,8 +3,8 @@ package io.balsa.simulator.run;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.Timing;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Parameters;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Parameters;
 import io.balsa.spi.EntryFrame;
 
 /**

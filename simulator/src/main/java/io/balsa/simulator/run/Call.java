@@ -122,6 +122,11 @@ final class Call {
         return read;
     }
 
+    /** The open attempt begins anew for the oracle. */
+    void read(Oracle.Read again) {
+        read = again;
+    }
+
     /** Whether it takes effect where that value is. */
     boolean expects(long value) {
         return expected == ANYTHING || expected == value;

@@ -7,8 +7,8 @@ import io.balsa.simulator.Node;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Parameters;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Parameters;
 import java.util.List;
 
 /**

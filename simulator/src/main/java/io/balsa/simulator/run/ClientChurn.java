@@ -7,11 +7,11 @@ import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.nemesis.ClockAction;
-import io.balsa.simulator.nemesis.Demand;
-import io.balsa.simulator.nemesis.LivenessException;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.ClockAction;
+import io.balsa.simulator.plan.Demand;
+import io.balsa.simulator.plan.LivenessException;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Plan;
 import java.time.Duration;
 import java.util.List;
 

@@ -44,8 +44,7 @@ final class Disputes {
                 && !operator.isRunning()
                 && up.stream().allMatch(this::followsNewestDecision)
                 && up.stream().noneMatch(Divergences::isFenced)
-                && (up.size() < simulation.nodes().size()
-                        || up.stream().allMatch(node -> hasOwnVote(node) && !isDisputed(node)));
+                && (up.size() < members() || up.stream().allMatch(node -> hasOwnVote(node) && !isDisputed(node)));
     }
 
     /** Names a node with the right state. If the state that was chosen before is lost, any other will do. */
@@ -71,8 +70,7 @@ final class Disputes {
         List<Node> right = up.stream()
                 .filter(node -> !Divergences.hasDiverged(node) && !Divergences.isFenced(node) && !node.isMissingState())
                 .toList();
-        return 2 * right.stream().filter(Disputes::hasOwnVote).count()
-                        <= simulation.nodes().size()
+        return 2 * right.stream().filter(Disputes::hasOwnVote).count() <= members()
                 && right.stream().anyMatch(this::canCatchUp);
     }
 
@@ -97,6 +95,10 @@ final class Disputes {
 
     private static boolean isDisputed(Node node) {
         return Divergences.stateOf(node) == State.DISPUTED;
+    }
+
+    private long members() {
+        return simulation.nodes().stream().filter(node -> !node.isApart()).count();
     }
 
     private List<Node> up() {

@@ -4,7 +4,7 @@ import io.balsa.api.Membership;
 import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
-import io.balsa.simulator.nemesis.Stage;
+import io.balsa.simulator.plan.Stage;
 import io.balsa.simulator.trace.Judgements;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +41,7 @@ final class Electorate {
         if (leader != null) {
             return leader.membership();
         }
-        return simulation.nodes().stream()
+        return stage.nodes().stream()
                 .filter(node -> !node.isRemoved())
                 .max(Comparator.comparingLong(this::commitIndexOfMember).thenComparingLong(Node::lastIndex))
                 .orElseThrow()

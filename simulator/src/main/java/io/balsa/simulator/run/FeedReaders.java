@@ -9,15 +9,18 @@ import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.simulator.Node;
+import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.SimEvent;
 import io.balsa.simulator.SimFeed;
 import io.balsa.simulator.Simulation;
+import io.balsa.simulator.check.EventTruth;
+import io.balsa.simulator.check.EventTruth.Position;
+import io.balsa.simulator.check.FeedTruth;
 import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Parameters;
-import io.balsa.simulator.nemesis.Stage;
-import io.balsa.simulator.run.EventTruth.Position;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Parameters;
+import io.balsa.simulator.plan.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +53,7 @@ final class FeedReaders {
     private final List<SimFeed> abandoned = new ArrayList<>();
 
     private boolean isOver;
+    private boolean isRecovered;
     private long confirmed = 1;
     /** The request for events is at or before this index. */
     private long eventsRequestedAt = Long.MAX_VALUE;
@@ -63,7 +67,7 @@ final class FeedReaders {
         this.simulation = simulation;
         this.parameters = parameters;
         this.chance = chance;
-        this.truth = new FeedTruth(simulation, jury);
+        this.truth = new FeedTruth(simulation, jury.includes(FeedTruth.NAME));
         this.eventTruth = new EventTruth(truth);
         // With certificates, the remote clients lack the role. With restarts, their processes do not last.
         this.remote = simulation.clients().stream()
@@ -74,8 +78,32 @@ final class FeedReaders {
         if (parameters.get(Parameter.FEED) != 0) {
             truth.watch();
             simulation.observe(eventTruth);
+            simulation.observe(new NodeObserver() {
+                @Override
+                public void onRecovery(long sharedIndex) {
+                    beginAgain(sharedIndex);
+                }
+            });
             simulation.in(TICK, this::tick);
         }
+    }
+
+    /** The operator restarts the readers of a recovered cluster, in its own nodes. Its cursor and its request for events may be lost. */
+    private void beginAgain(long sharedIndex) {
+        for (Reader reader : readers) {
+            reader.close();
+            reader.stored = null;
+            reader.position = Math.min(reader.position, sharedIndex + 1);
+        }
+        abandoned.clear();
+        owner = null;
+        confirmed = 1;
+        eventsRequestedAt = eventsRequestedAt > sharedIndex ? Long.MAX_VALUE : eventsRequestedAt;
+        isRecovered = true;
+    }
+
+    private List<Node> ownNodes() {
+        return simulation.nodes().stream().filter(node -> !node.isApart()).toList();
     }
 
     private void tick() {
@@ -165,20 +193,20 @@ final class FeedReaders {
             if (hasCursor) {
                 position = CommandFeed.END;
                 confirmedAtOpening = confirmed;
-                open(simulation.nodes(), calls -> calls.tail(CURSOR));
+                open(ownNodes(), calls -> calls.tail(CURSOR));
             } else if (stored != null && chance.below(3) == 0) {
                 Checkpoint from = stored;
                 position = from.index();
                 events = from.events();
-                open(simulation.nodes(), calls -> calls.tail(from));
+                open(ownNodes(), calls -> calls.tail(from));
             } else {
                 position = chance.below(8) == 0 ? CommandFeed.END : chance.between(1, truth.lastCommand() + 1);
-                open(simulation.nodes(), calls -> calls.tail(position));
+                open(ownNodes(), calls -> calls.tail(position));
             }
         }
 
         void open(List<Node> nodes, Function<FeedCalls, CommandFeed> opener) {
-            open = !remote.isEmpty() && chance.below(2) == 0
+            open = !remote.isEmpty() && (!isRecovered || isOver) && chance.below(2) == 0
                     ? SimFeed.open(remote.get(chance.below(remote.size())), opener)
                     : SimFeed.open(nodes.get(chance.below(nodes.size())), opener);
             stored = null;

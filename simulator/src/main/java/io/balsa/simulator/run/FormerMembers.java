@@ -9,9 +9,9 @@ import io.balsa.simulator.Operation;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.frame.SentFrame;
-import io.balsa.simulator.nemesis.Demand;
-import io.balsa.simulator.nemesis.LivenessException;
-import io.balsa.simulator.nemesis.Stage;
+import io.balsa.simulator.plan.Demand;
+import io.balsa.simulator.plan.LivenessException;
+import io.balsa.simulator.plan.Stage;
 import io.balsa.spi.EntryFrame;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +46,13 @@ final class FormerMembers implements NodeObserver {
         }
     }
 
+    @Override
+    public void onRecovery(long sharedIndex) {
+        for (Node node : simulation.nodes()) {
+            leftAtNs.put(node.id(), node.isApart() ? simulation.nowNs() : NOT_YET);
+        }
+    }
+
     private void onConfiguration(Membership members) {
         leftAtNs.replaceAll((id, atNs) -> Math.min(atNs, simulation.nowNs()));
         for (Member member : members.all()) {
@@ -68,7 +75,9 @@ final class FormerMembers implements NodeObserver {
         Membership present = electorate.inForce();
         List<SimClient> clients =
                 simulation.clients().stream().filter(SimClient::isRemote).toList();
+        // On hosts, the other groups need that machine for their own checks.
         if (clients.isEmpty()
+                || simulation.nodes().getFirst().isHosted()
                 || present.voters().size() < 3
                 || leftAtNs.keySet().stream().allMatch(id -> present.find(id) != null)
                 || !electorate.members().stream().allMatch(Node::isUp)) {

@@ -5,12 +5,12 @@ import io.balsa.simulator.Node;
 import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.Seconds;
 import io.balsa.simulator.Simulation;
-import io.balsa.simulator.nemesis.Demand;
-import io.balsa.simulator.nemesis.LifeAction;
-import io.balsa.simulator.nemesis.LivenessException;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Parameters;
-import io.balsa.simulator.nemesis.Stage;
+import io.balsa.simulator.plan.Demand;
+import io.balsa.simulator.plan.LifeAction;
+import io.balsa.simulator.plan.LivenessException;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Parameters;
+import io.balsa.simulator.plan.Stage;
 import io.balsa.spi.JournalRepair;
 import io.balsa.spi.JournalRepair.Range;
 import java.time.Duration;
@@ -57,15 +57,13 @@ final class JournalRepairs {
      * @return false if a majority has lost so much that the cluster needs an operator
      */
     boolean finish() {
-        if (simulation.nodes().stream().noneMatch(node -> node.storage().isJournalDamaged())) {
+        if (stage.nodes().stream().noneMatch(node -> node.storage().isJournalDamaged())) {
             return true;
         }
         // The scrub waits, because it would restart a repair that has ended too early.
         simulation.advance(SLOWEST_READ.plusNanos(electionNs));
         damaged().forEach(this::requireNoForgottenHole);
-        simulation.nodes().stream()
-                .filter(node -> node.storage().isJournalDamaged())
-                .forEach(Node::scrub);
+        stage.nodes().stream().filter(node -> node.storage().isJournalDamaged()).forEach(Node::scrub);
         if (!await()) {
             return false;
         }
@@ -122,17 +120,15 @@ final class JournalRepairs {
 
     /** Each damaged node may have to wait for the repair of another. */
     private long patienceNs() {
-        long entries =
-                simulation.nodes().stream().mapToLong(Node::lastIndex).max().orElseThrow();
+        long entries = stage.nodes().stream().mapToLong(Node::lastIndex).max().orElseThrow();
         return Liveness.REPLACED_WITHIN_NS
                 + damaged().size() * (REPAIRED_WITHIN * electionNs + backlog.refetchNs(entries));
     }
 
     /** Acts as the supervisor of the processes. Returns whether it started one. */
     private boolean restartStopped() {
-        List<Node> stopped = simulation.nodes().stream()
-                .filter(RepairLimits::hasStoppedAtHole)
-                .toList();
+        List<Node> stopped =
+                stage.nodes().stream().filter(RepairLimits::hasStoppedAtHole).toList();
         for (Node node : stopped) {
             boolean hasAskedAll = electorate.has(node) && simulation.nowNs() - healedAtNs > SETTLED_AFTER * electionNs;
             require(

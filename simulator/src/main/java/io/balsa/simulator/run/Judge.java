@@ -11,12 +11,15 @@ import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
+import io.balsa.simulator.check.OperatorRecord;
 import io.balsa.simulator.history.History;
 import io.balsa.simulator.history.Linearizability;
 import io.balsa.simulator.history.Oracle;
 import io.balsa.simulator.history.RegisterModel;
 import io.balsa.simulator.history.Verdict;
 import io.balsa.simulator.trace.Judgements;
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -29,6 +32,7 @@ final class Judge implements StepObserver, NodeObserver {
     private static final long MOST_STEPS = 200_000;
 
     private final Simulation simulation;
+    private final OperatorRecord record;
     private final Jury jury;
     private final int maxLength;
     private final Oracle oracle;
@@ -38,12 +42,18 @@ final class Judge implements StepObserver, NodeObserver {
     /** By what they write. */
     private final Long2ObjectHashMap<Call> writes = new Long2ObjectHashMap<>();
 
+    /** The attempts that have an answer in the history. */
+    private final List<Answered> answered = new ArrayList<>();
+
     private long lastSerial;
     /** Up to here some node applied every command. */
     private long applied;
 
-    Judge(Simulation simulation, Jury jury) {
-        this.simulation = simulation;
+    private record Answered(Call call, Operation operation, int number) {}
+
+    Judge(OperatorRecord record, Jury jury) {
+        this.simulation = record.simulation();
+        this.record = record;
         this.jury = jury;
         this.answers = simulation.judgements.of(Jury.ORACLE);
         this.maxLength = simulation.options().node().limits().maxCommandLength();
@@ -120,6 +130,35 @@ final class Judge implements StepObserver, NodeObserver {
         }
     }
 
+    /** What is left is the surviving history. A call whose answer is not of that history stays in it as unknown. */
+    @Override
+    public void onRecovery(long sharedIndex) {
+        applied = Math.min(applied, sharedIndex);
+        oracle.forgetAfter(sharedIndex);
+        history.forgetPlacesAfter(placeBehind(sharedIndex));
+        for (Answered attempt : answered) {
+            Outcome outcome = attempt.operation.outcome();
+            if (outcome instanceof Outcome.Applied lost && lost.index() > sharedIndex) {
+                forget(attempt);
+            } else if (outcome instanceof Outcome.NotAppended && record.mayRevive(attempt.operation)) {
+                forget(attempt);
+            }
+        }
+        for (Call call : open.values()) {
+            if (call.read() != null) {
+                call.read(oracle.read(number(call.client()), call.wish().key(), Oracle.Promise.LINEARIZABLE));
+            }
+        }
+    }
+
+    /** The oracle takes a compare-and-set that has failed for refused. */
+    private void forget(Answered attempt) {
+        history.forget(attempt.number);
+        if (attempt.call.write() instanceof Oracle.Write write) {
+            write.revive();
+        }
+    }
+
     private void place(Command command) {
         Call call = writes.get(Registers.writtenIfExpected(command));
         if (call != null) {
@@ -142,7 +181,8 @@ final class Judge implements StepObserver, NodeObserver {
         for (int i = 0; i < step.ended().size(); i++) {
             Operation operation = step.ended().get(i);
             Call call = open.remove(operation.id());
-            if (call != null) {
+            if (call != null && record.isOwn(operation)) {
+                answered.add(new Answered(call, operation, call.number()));
                 end(operation, call);
             }
         }

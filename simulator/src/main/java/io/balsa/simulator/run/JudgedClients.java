@@ -4,7 +4,7 @@ import io.balsa.simulator.Operation;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.nemesis.Parameters;
+import io.balsa.simulator.plan.Parameters;
 import java.time.Duration;
 
 /** The clients of a plan and the checks of their history, for a run that has no plan. */
@@ -14,16 +14,16 @@ public final class JudgedClients {
     private final Simulation simulation;
     private final Judge judge;
 
-    /** Before the first call. */
+    /** Before the first step. It also attaches the checkers. */
     public JudgedClients(Simulation simulation) {
         this.simulation = simulation;
-        this.judge = new Judge(simulation, Jury.EVERYBODY);
+        this.judge = new Judge(Jury.EVERYBODY.watch(simulation), Jury.EVERYBODY);
     }
 
     /** Starts new clients, which call for so long. */
     public void load(Parameters parameters, Chance chance, Duration length) {
         Load load = new Load(simulation, judge, parameters, chance);
-        load.begin();
+        load.begin(true);
         simulation.in(length, load::end);
     }
 

@@ -2,7 +2,14 @@ package io.balsa.simulator.run;
 
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.Checkers;
-import io.balsa.simulator.nemesis.Demand;
+import io.balsa.simulator.check.FeedTruth;
+import io.balsa.simulator.check.LeadSettles;
+import io.balsa.simulator.check.MajorityServes;
+import io.balsa.simulator.check.OneHistory;
+import io.balsa.simulator.check.OneHistoryServes;
+import io.balsa.simulator.check.OperatorRecord;
+import io.balsa.simulator.check.ReplayTruth;
+import io.balsa.simulator.plan.Demand;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,14 +39,11 @@ public final class Jury {
         List<String> judges = new ArrayList<>(Checkers.names());
         judges.addAll(List.of(
                 OneHistory.NAME,
-                SurvivorTruth.NAME,
-                StandbyTruth.NAME,
                 OneHistoryServes.NAME,
                 MajorityServes.NAME,
                 LeadSettles.NAME,
                 FeedTruth.NAME,
                 ReplayTruth.NAME,
-                VersionAgreed.NAME,
                 ORACLE,
                 LINEARIZABILITY,
                 DETERMINISM));
@@ -52,11 +56,7 @@ public final class Jury {
     }
 
     /** The checkers among them begin to watch. */
-    void watch(Simulation simulation) {
-        if (only.isEmpty()) {
-            Checkers.all(simulation);
-        } else {
-            Checkers.alone(simulation, only);
-        }
+    OperatorRecord watch(Simulation simulation) {
+        return Checkers.watch(simulation, this::includes);
     }
 }

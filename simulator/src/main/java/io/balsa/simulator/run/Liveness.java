@@ -1,5 +1,7 @@
 package io.balsa.simulator.run;
 
+import io.balsa.api.Member;
+import io.balsa.internal.runtime.StandbyLag;
 import io.balsa.node.Counter;
 import io.balsa.simulator.ClusterCall;
 import io.balsa.simulator.Divergences;
@@ -8,14 +10,16 @@ import io.balsa.simulator.MessageType;
 import io.balsa.simulator.Network;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
+import io.balsa.simulator.Provisioning;
 import io.balsa.simulator.Seconds;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
-import io.balsa.simulator.nemesis.Demand;
-import io.balsa.simulator.nemesis.LivenessException;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Parameters;
-import io.balsa.simulator.nemesis.Stage;
+import io.balsa.simulator.frame.WireVersions;
+import io.balsa.simulator.plan.Demand;
+import io.balsa.simulator.plan.LivenessException;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Parameters;
+import io.balsa.simulator.plan.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,9 +98,10 @@ final class Liveness {
         repairDiverged();
         becomeEqual();
         endChanges();
-        simulation
-                .clients()
-                .forEach(client -> client.updateAddresses(electorate.inForce().all()));
+        List<Member> running = electorate.inForce().all().stream()
+                .filter(member -> simulation.node(member.id()).isUp())
+                .toList();
+        simulation.clients().forEach(client -> client.updateAddresses(running));
         completeCalls();
         becomeEqual();
         replaceSnapshots();
@@ -108,7 +113,43 @@ final class Liveness {
         }
         stage.requireAllUp();
         bringBackLost();
+        raiseVersion();
+        awaitLearners();
         return true;
+    }
+
+    /** The operator releases a hold, again and again: a request for one may still be in flight. A member that stays away holds the version too. */
+    private void raiseVersion() {
+        Parameters parameters = stage.slowest();
+        if (parameters.get(Parameter.FIRST_VERSION) == 0) {
+            return;
+        }
+        boolean isAnyDown = up().size() < electorate.members().size();
+        Demand.A_RAISED_VERSION.in(simulation).judgeUnless(isAnyDown);
+        stage.record().onHold(false);
+        ClusterCall[] release = {up().getFirst().releaseUpgrade(Duration.ofNanos(submitNs))};
+        long[] askedAtNs = {simulation.nowNs()};
+        within(2 * parameters.upgradeWaitNs() + LEADER_WITHIN * electionNs, Demand.A_RAISED_VERSION, () -> {
+            if (!release[0].isOpen() && simulation.nowNs() - askedAtNs[0] > electionNs) {
+                askedAtNs[0] = simulation.nowNs();
+                release[0] = up().getFirst().releaseUpgrade(Duration.ofNanos(submitNs));
+            }
+            return isAnyDown || isEverywhere(node -> node.clusterVersion() == WireVersions.CURRENT);
+        });
+        becomeEqual();
+    }
+
+    private void awaitLearners() {
+        for (Node node : up()) {
+            StandbyLag lag = Provisioning.standbyLagOf(node);
+            if (lag != null && lag.read().isLearner()) {
+                judged(Demand.A_CURRENT_LEARNER);
+                within(
+                        WRITE_WITHIN * electionNs + REMOTE_NS,
+                        Demand.A_CURRENT_LEARNER,
+                        () -> !lag.read().isEstimate() && lag.read().ms() * Stage.MS < 2 * electionNs);
+            }
+        }
     }
 
     private void completeCalls() {
@@ -169,7 +210,7 @@ final class Liveness {
 
     /** In runs in which a node lost all its snapshots: each node could restart by itself again. */
     private void replaceSnapshots() {
-        if (simulation.nodes().stream().anyMatch(node -> node.storage().hasLostSnapshots())) {
+        if (stage.nodes().stream().anyMatch(node -> node.storage().hasLostSnapshots())) {
             up().forEach(Node::scrub);
             judged(Demand.INTACT_SNAPSHOTS);
             within(REPLACED_WITHIN_NS, Demand.INTACT_SNAPSHOTS, () -> isEverywhere(Liveness::hasIntactSnapshots));

@@ -6,8 +6,8 @@ import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Parameters;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Parameters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +39,7 @@ final class Load {
     private final List<SimClient> clients = new ArrayList<>();
     private List<SimClient> others = List.of();
     private boolean isOver;
+    private boolean trustsRefusals;
 
     Load(Simulation simulation, Judge judge, Parameters parameters, Chance chance) {
         this.simulation = simulation;
@@ -47,7 +48,9 @@ final class Load {
         this.chance = chance;
     }
 
-    void begin() {
+    /** @param areRefusalsFinal false if a recovery may still apply a refused write, so that a retry needs a value of its own */
+    void begin(boolean areRefusalsFinal) {
+        trustsRefusals = areRefusalsFinal;
         for (int i = 0; i < parameters.get(Parameter.CLIENTS); i++) {
             boolean isRemote = happens(Parameter.REMOTE_PERCENT);
             Visitor visitor = new Visitor(isRemote ? simulation.remoteClient() : simulation.client(drawNode()));
@@ -163,7 +166,10 @@ final class Load {
                     calls.add(call);
                 } else if (!operation.isApplied() && !isTooLong(call) && happens(Parameter.RETRY_PERCENT)) {
                     move();
-                    calls.add(operation.isUnknown() ? judge.begin(client, call.wish()) : judge.again(call));
+                    calls.add(
+                            operation.isUnknown() || !trustsRefusals
+                                    ? judge.begin(client, call.wish())
+                                    : judge.again(call));
                 }
             }
         }

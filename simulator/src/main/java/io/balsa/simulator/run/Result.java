@@ -1,6 +1,10 @@
 package io.balsa.simulator.run;
 
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
+import io.balsa.simulator.plan.Shrinker;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +31,35 @@ public record Result(Plan plan, @Nullable Failure failure, long traceHash, long 
         return new Result(plan, other, traceHash, simulatedNs, tally);
     }
 
+    /** This run, which has passed, and then that of a plan that follows it. */
+    public Result followedBy(Result next) {
+        tally.add(next.tally);
+        return new Result(plan, next.failure, traceHash ^ next.traceHash, simulatedNs + next.simulatedNs, tally);
+    }
+
     public boolean isOk() {
         return failure == null;
+    }
+
+    /**
+     * The run of the smallest plan that was found to fail in the same way.
+     *
+     * @param runner plays a plan, as {@link Run#of} does
+     * @param progress hears a line whenever the plan became smaller
+     * @throws IllegalArgumentException when this run did not fail
+     */
+    public Result shrunk(Function<Plan, Result> runner, int mostRuns, Consumer<String> progress) {
+        if (failure == null) {
+            throw new IllegalArgumentException("there is nothing to shrink: the run did not fail");
+        }
+        Result[] smallest = {this};
+        Predicate<Plan> failsAlike = candidate -> {
+            Result other = runner.apply(candidate);
+            boolean isSame = other.failure != null && other.failure.kind().equals(failure.kind());
+            smallest[0] = isSame ? other : smallest[0];
+            return isSame;
+        };
+        new Shrinker(plan, failsAlike, mostRuns, progress).shrink();
+        return smallest[0];
     }
 }

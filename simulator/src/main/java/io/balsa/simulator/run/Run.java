@@ -3,14 +3,21 @@ package io.balsa.simulator.run;
 import io.balsa.simulator.BrokenNodeException;
 import io.balsa.simulator.NondeterminismError;
 import io.balsa.simulator.Simulation;
+import io.balsa.simulator.check.Checkers;
+import io.balsa.simulator.check.OneHistoryServes;
+import io.balsa.simulator.check.OperatorRecord;
 import io.balsa.simulator.check.Violation;
-import io.balsa.simulator.nemesis.Action;
-import io.balsa.simulator.nemesis.LivenessException;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Parameters;
-import io.balsa.simulator.nemesis.Plan;
-import io.balsa.simulator.nemesis.Stage;
-import io.balsa.simulator.nemesis.Wording;
+import io.balsa.simulator.generate.Generators;
+import io.balsa.simulator.operator.NodeRecovery;
+import io.balsa.simulator.operator.Recovery;
+import io.balsa.simulator.plan.Action;
+import io.balsa.simulator.plan.LivenessException;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Parameters;
+import io.balsa.simulator.plan.Plan;
+import io.balsa.simulator.plan.Sites;
+import io.balsa.simulator.plan.Stage;
+import io.balsa.simulator.plan.Wording;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,47 +92,67 @@ public final class Run {
         return new Run(plan, Jury.EVERYBODY, simulation -> {}, onBegin).play();
     }
 
+    /** The hosts on which a plan is played. */
+    public interface Hosts extends Recovery.Tool {
+        Simulation catalogue();
+
+        /** Each has its own clients and checks. */
+        List<Simulation> groups();
+
+        /** @return false if there is no such host */
+        boolean drain(int id);
+
+        /** Runs after the healing, until the hosts have started their replicas. @return false if they are beyond repair */
+        boolean awaitReplicas(Stage stage);
+
+        /** Once the checkers are watching. */
+        void start();
+    }
+
     /**
-     * Plays a plan on groups that have the same hosts, and throws what fails. Each group has its own clients and checks.
+     * Plays a plan on groups that have the same hosts, and throws what fails.
      *
      * @param judge as for {@link #judgedBy}; empty for all
-     * @param awaitReplicas runs after the healing, until the hosts have started their replicas; false if they are beyond repair
      */
-    public static void onGroups(
-            Plan plan, String judge, List<Simulation> groups, Tally tally, Predicate<Stage> awaitReplicas) {
+    public static void onHosts(Plan plan, String judge, Hosts hosts, Tally tally) {
         Run run = new Run(plan, Jury.of(judge), simulation -> {}, simulation -> {});
-        run.play(groups, awaitReplicas);
-        tally.add(run.tally);
+        List<OperatorRecord> records = new ArrayList<>();
+        // A single judge does not watch the catalogue.
+        records.add(Checkers.watch(hosts.catalogue(), _ -> judge.isEmpty()));
+        hosts.start();
+        hosts.groups().forEach(group -> records.add(run.watch(group)));
+        Sites sites = new Sites(records, hosts, run.watchHistories(hosts.catalogue()), hosts::drain);
+        try {
+            run.play(records.subList(1, records.size()), sites, hosts::awaitReplicas);
+        } finally {
+            tally.add(run.tally);
+        }
     }
 
     private Result play() {
+        Result result = playOnNodes();
+        for (Plan next : Generators.sequelsOf(plan)) {
+            if (result.isOk()) {
+                Consumer<Simulation> announce =
+                        simulation -> simulation.tell(() -> "--- another cluster plays " + next);
+                result = result.followedBy(new Run(next, jury, tell.andThen(announce), _ -> {}).playOnNodes());
+            }
+        }
+        return result;
+    }
+
+    private Result playOnNodes() {
         try (Simulation simulation =
                 new Simulation(plan.seed(), plan.parameters().options())) {
             List<Simulation> all = new ArrayList<>(List.of(simulation));
-            Consumer<Simulation> onAnother = tell.andThen(all::add);
             Result.Failure failure = null;
             long mistakeHash = 0;
             try {
-                play(List.of(simulation), stage -> true);
+                List<OperatorRecord> records = List.of(watch(simulation));
+                Recovery.Tool tool = new NodeRecovery(simulation.options().cluster());
+                play(records, new Sites(records, tool, watchHistories(simulation), _ -> false), _ -> true);
                 if (plan.parameters().get(Parameter.PROVISIONING) != 0) {
-                    mistakeHash = ProvisioningMistakes.play(plan.seed(), plan.parameters(), onAnother);
-                }
-                if (plan.parameters().get(Parameter.RECOVERY) != 0) {
-                    mistakeHash ^= NodeRecovery.play(plan, onAnother);
-                }
-                if (plan.parameters().get(Parameter.SLOWNESS) != 0 && jury.includes(MajorityServes.NAME)) {
-                    mistakeHash ^= SlowMembers.playOnNodes(plan, onAnother);
-                }
-                if (plan.parameters().get(Parameter.UPGRADE) != 0) {
-                    mistakeHash ^= ReleaseUpgrade.play(plan, jury, onAnother);
-                }
-                if (plan.parameters().get(Parameter.SLOWNESS) != 0
-                        && ConstantConditions.JUDGES.stream().anyMatch(jury::includes)) {
-                    mistakeHash ^= ConstantConditions.playOnNodes(plan, onAnother);
-                }
-                if (plan.parameters().get(Parameter.STANDBY) != 0) {
-                    mistakeHash ^= jury.includes(StandbyTruth.NAME) ? StandbySite.play(plan, onAnother) : 0;
-                    mistakeHash ^= jury.includes(OneHistoryServes.NAME) ? RivalHistory.play(plan, onAnother) : 0;
+                    mistakeHash = ProvisioningMistakes.play(plan.seed(), plan.parameters(), tell.andThen(all::add));
                 }
             } catch (RuntimeException | AssertionError e) {
                 failure = failureOf(e);
@@ -133,6 +160,17 @@ public final class Run {
             all.forEach(played -> tally.judgements().add(played.judgements));
             return new Result(plan, failure, simulation.traceHash() ^ mistakeHash, simulation.nowNs(), tally);
         }
+    }
+
+    private OperatorRecord watch(Simulation simulation) {
+        useFeatures(simulation, plan.parameters());
+        tell.andThen(onBegin).accept(simulation);
+        simulation.observe(tally);
+        return jury.watch(simulation);
+    }
+
+    private OneHistoryServes watchHistories(Simulation simulation) {
+        return new OneHistoryServes(simulation, jury.includes(OneHistoryServes.NAME));
     }
 
     private static void useFeatures(Simulation simulation, Parameters parameters) {
@@ -148,24 +186,21 @@ public final class Run {
         simulation.divergences.begin(Duration.ofMillis(parameters.get(Parameter.CHECK_MS)));
     }
 
-    private void play(List<Simulation> simulations, Predicate<Stage> awaitReplicas) {
+    private void play(List<OperatorRecord> records, Sites sites, Predicate<Stage> awaitReplicas) {
         List<Workload> groups = new ArrayList<>();
-        for (Simulation simulation : simulations) {
-            useFeatures(simulation, plan.parameters());
-            tell.andThen(onBegin).accept(simulation);
-            groups.add(new Workload(simulation, plan, jury, tally, groups));
-        }
-        Simulation first = simulations.getFirst();
+        records.forEach(record -> groups.add(new Workload(record, plan, jury, sites, groups.size())));
+        Simulation first = records.getFirst().simulation();
         Stage stage = groups.getFirst().stage;
         plan.actions().forEach(timed -> first.at(timed.atMs() * Stage.MS, () -> perform(groups, timed.action())));
         first.advance(Duration.ofMillis(plan.parameters().get(Parameter.SAFETY_MS)));
-        groups.forEach(Workload::endChurn);
+        groups.forEach(Workload::endActions);
         if (stage.isStanding()) {
             groups.forEach(Workload::checkLastingFault);
         }
         groups.forEach(Workload::end);
         first.tell(() -> "--- everything is healed");
         groups.forEach(group -> group.stage.heal());
+        new OlderHistory(stage).end();
         if (!awaitReplicas.test(stage) || !groups.stream().allMatch(Workload::checkLiveness)) {
             tally.onBeyondRepair();
         }
@@ -178,8 +213,9 @@ public final class Run {
 
     private void perform(List<Workload> groups, Action action) {
         groups.getFirst().stage.simulation().tell(() -> "--- " + Wording.print(action));
+        groups.forEach(group -> group.onAction(action));
         for (Workload group : action.isPerGroup() ? groups : groups.subList(0, 1)) {
-            if (action.perform(group.stage)) {
+            if (group.stage.perform(action)) {
                 tally.hit(action);
             }
         }

@@ -7,11 +7,11 @@ import io.balsa.simulator.Operation;
 import io.balsa.simulator.Seconds;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
-import io.balsa.simulator.nemesis.Demand;
-import io.balsa.simulator.nemesis.LivenessException;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Parameters;
-import io.balsa.simulator.nemesis.Stage;
+import io.balsa.simulator.plan.Demand;
+import io.balsa.simulator.plan.LivenessException;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Parameters;
+import io.balsa.simulator.plan.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,12 +163,23 @@ final class Standing {
                     // A snapshot syncs with page-cache too, so its pause would never end (Rule 74).
                     return false;
                 }
+                if (hasPriorities(leader)) {
+                    // It may have handed over to a preferred member.
+                    return false;
+                }
                 throw new LivenessException(
                         Demand.A_LEADER_STAYS,
                         leader + " led in term " + term + ", and a majority saw it, but it was deposed; " + describe());
             }
         }
         return true;
+    }
+
+    private static boolean hasPriorities(Node leader) {
+        Member own = leader.membership().find(leader.id());
+        return leader.options().raft().changes().priorityDelayNs() > 0
+                && own != null
+                && leader.membership().voters().stream().anyMatch(voter -> voter.priority() > own.priority());
     }
 
     /** Whoever comes to lead. */

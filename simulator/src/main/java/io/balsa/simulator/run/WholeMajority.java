@@ -2,7 +2,7 @@ package io.balsa.simulator.run;
 
 import io.balsa.simulator.Network;
 import io.balsa.simulator.Node;
-import io.balsa.simulator.nemesis.Stage;
+import io.balsa.simulator.plan.Stage;
 import java.util.List;
 import java.util.StringJoiner;
 

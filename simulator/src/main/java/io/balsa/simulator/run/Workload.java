@@ -2,12 +2,18 @@ package io.balsa.simulator.run;
 
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
+import io.balsa.simulator.check.OperatorRecord;
+import io.balsa.simulator.check.ReplayTruth;
 import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Parameters;
-import io.balsa.simulator.nemesis.Plan;
-import io.balsa.simulator.nemesis.Stage;
-import java.util.List;
+import io.balsa.simulator.plan.Action;
+import io.balsa.simulator.plan.DemandAction;
+import io.balsa.simulator.plan.LoadAction;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Parameters;
+import io.balsa.simulator.plan.Plan;
+import io.balsa.simulator.plan.SiteAction;
+import io.balsa.simulator.plan.Sites;
+import io.balsa.simulator.plan.Stage;
 import org.jspecify.annotations.Nullable;
 
 /** The clients and checks of a plan for one Raft group: a cluster of nodes, or one group of hosts. */
@@ -26,33 +32,47 @@ final class Workload {
     private final FormerMembers former;
     private final FeedReaders readers;
     private final ClientChurn churn;
+    private final SteadyLoad steady;
     private final @Nullable ReplayTruth replays;
 
-    /** @param earlier those of the other groups on the same hosts */
-    Workload(Simulation simulation, Plan plan, Jury jury, Tally tally, List<Workload> earlier) {
+    /** @param number of the group among those on the same hosts, from 0 */
+    Workload(OperatorRecord record, Plan plan, Jury jury, Sites sites, int number) {
         this.plan = plan;
+        Simulation simulation = record.simulation();
         Parameters parameters = plan.parameters();
-        long seed = earlier.isEmpty() ? plan.seed() : Chance.mix(plan.seed()) + earlier.size();
-        jury.watch(simulation);
+        long seed = number == 0 ? plan.seed() : Chance.mix(plan.seed()) + number;
         replays = jury.includes(ReplayTruth.NAME) ? ReplayTruth.watch(simulation) : null;
-        judge = new Judge(simulation, jury);
-        simulation.observe(tally);
+        judge = new Judge(record, jury);
         former = new FormerMembers(simulation);
         load = new Load(simulation, judge, parameters, new Chance(seed).branch(LOAD));
-        load.begin();
+        load.begin(plan.actions().stream().noneMatch(timed -> timed.action() instanceof SiteAction));
         Bursts bursts = new Bursts(simulation, judge, plan, new Chance(seed).branch(BURSTS));
         load.include(bursts.clients());
         // All groups of a host switch to TLS together.
         CertificateChanges.schedule(simulation, parameters, new Chance(plan.seed()).branch(CERTIFICATES));
         readers = new FeedReaders(simulation, parameters, jury, new Chance(seed).branch(FEED));
         churn = new ClientChurn(simulation, plan, new Chance(seed).branch(CHURN));
-        stage = new Stage(simulation, parameters, earlier.isEmpty() ? null : earlier.getFirst().stage);
-        stage.onBurst(burst -> bursts.perform(burst, stage));
+        steady = new SteadyLoad(simulation, judge, plan, jury);
+        stage = new Stage(record, parameters, sites);
+        stage.onClientAction(action -> switch (action) {
+            case LoadAction.Burst burst -> bursts.perform(burst, stage);
+            case DemandAction.KeepServing demand -> steady.keepServing(stage, demand);
+            case DemandAction.KeepConditions demand -> steady.keepConditions(stage, demand);
+            default -> false;
+        });
         stage.restartNodes();
         stage.slowSnapshots();
+        stage.addLearners();
     }
 
-    void endChurn() {
+    /** Before each action of the plan, also one that another group performs. */
+    void onAction(Action action) {
+        steady.onAction(action);
+    }
+
+    /** The time of the plan's actions is over. */
+    void endActions() {
+        steady.end();
         churn.end();
     }
 

@@ -306,7 +306,7 @@ class CheckersTest {
             simulation.leader();
             simulation.advance(Duration.ofSeconds(1));
             Operation query = simulation.await(simulation.client(one.id()).query(Registers.read(1)));
-            long index = FreshReads.indexOf(query);
+            long index = SurvivingHistory.indexOf(query);
             one.stepped(1);
             assertThatCode(() -> checker.onEnded(query)).doesNotThrowAnyException();
             assertThat(checker.count.exempted()).isEqualTo(1);

@@ -2,8 +2,8 @@ package io.balsa.simulator.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.generate.Generators;
+import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.run.Result;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class PlanOnHostsTest {
     @Tag("thorough")
     void theFirstSeedsPass() {
         for (long seed = 1; seed <= 50; seed++) {
-            play(HostPlans.applicable(seed % 5 == 0 ? Nemesis.drawWithIdentities(seed) : Nemesis.draw(seed)));
+            play(HostPlans.applicable(seed % 5 == 0 ? Generators.drawWithIdentities(seed) : Generators.draw(seed)));
         }
     }
 

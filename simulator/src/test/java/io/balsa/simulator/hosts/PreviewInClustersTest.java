@@ -11,7 +11,7 @@ import io.balsa.simulator.Node;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -9,7 +9,7 @@ import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.machine.VirtualClock;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

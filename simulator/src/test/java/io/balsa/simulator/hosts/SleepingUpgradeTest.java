@@ -9,7 +9,7 @@ import io.balsa.config.RaftConfig;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import java.time.Duration;
 import java.util.List;
 import org.agrona.DirectBuffer;

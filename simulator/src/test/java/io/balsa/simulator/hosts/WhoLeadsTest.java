@@ -11,10 +11,8 @@ import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
-import io.balsa.simulator.run.ConstantConditions;
-import io.balsa.simulator.run.ConstantConditions.Change;
-import io.balsa.simulator.run.ConstantConditions.Report;
-import io.balsa.simulator.run.SlowMembers;
+import io.balsa.simulator.check.LeadSettles.Change;
+import io.balsa.simulator.hosts.ConstantConditions.Report;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -245,7 +243,7 @@ class WhoLeadsTest {
         int[] priorities =
                 IntStream.range(0, cluster.size).map(i -> i == 0 ? 2 : 1).toArray();
         SimulationOptions options =
-                SlowMembers.options(electionNs, RaftConfig.Changes.USUAL.priorityDelayNs(), priorities);
+                ConstantConditions.options(electionNs, RaftConfig.Changes.USUAL.priorityDelayNs(), priorities);
         SlowHosts hosts = cluster.isHosted ? new SlowHosts(1, options, null) : null;
         simulation.close();
         simulation = hosts == null ? new Simulation(1, options) : hosts.simulation();

@@ -1,6 +1,6 @@
 package io.balsa.simulator.mutant;
 
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import io.balsa.simulator.check.Violation;
 import io.balsa.simulator.hosts.HostPlans;
 import io.balsa.simulator.hosts.HostRun;
 import io.balsa.simulator.hosts.PlanOnHosts;
-import io.balsa.simulator.nemesis.LivenessException;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.LivenessException;
+import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.run.HistoryException;
 import io.balsa.simulator.run.Jury;
 import io.balsa.simulator.run.Result;
@@ -34,6 +34,15 @@ public final class SeedRun {
         }
         Plan played = Mutant.planOf(seed, plan);
         return describe(judge.isEmpty() ? Run.of(played).failure() : noticedBy(judge, played));
+    }
+
+    /** How many actions are left of a seed's plan after so many runs of the shrinker. */
+    public static int actionsAfterShrinking(long seed, String plan, int mostRuns) {
+        return Run.of(Mutant.planOf(seed, plan))
+                .shrunk(Run::of, mostRuns, _ -> {})
+                .plan()
+                .actions()
+                .size();
     }
 
     /** Whether a recorded plan ends in a failure. A text that is no longer a valid plan does not. */

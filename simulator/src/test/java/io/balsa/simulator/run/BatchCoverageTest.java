@@ -16,11 +16,11 @@ import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.simulator.frame.SentFrame.CommandName;
+import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.machine.Message;
-import io.balsa.simulator.nemesis.LoadAction;
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.LoadAction;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Plan;
 import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
@@ -67,7 +67,7 @@ class BatchCoverageTest {
         Map<Case, Integer> seeds = new EnumMap<>(Case.class);
         LongStream.rangeClosed(1, SEEDS)
                 .parallel()
-                .mapToObj(Nemesis::draw)
+                .mapToObj(Generators::draw)
                 .filter(plan -> plan.actions().stream().anyMatch(timed -> timed.action() instanceof LoadAction.Burst))
                 .map(BatchCoverageTest::casesOf)
                 .forEachOrdered(cases -> cases.forEach(reached -> seeds.merge(reached, 1, Integer::sum)));

@@ -2,9 +2,9 @@ package io.balsa.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.generate.Generators;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -19,7 +19,7 @@ class ClientRestartsTest {
 
     private static Stream<Plan> plans() {
         return LongStream.iterate(1, seed -> seed + 1)
-                .mapToObj(Nemesis::draw)
+                .mapToObj(Generators::draw)
                 .filter(plan -> plan.parameters().get(Parameter.CLIENT_RESTARTS) != 0);
     }
 

@@ -3,7 +3,7 @@ package io.balsa.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.simulator.DisputeOperator;
-import io.balsa.simulator.nemesis.Nemesis;
+import io.balsa.simulator.generate.Generators;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +19,7 @@ class DisputeSeedsTest {
         List<DisputeOperator> operators = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             Result result = Run.watched(
-                    Nemesis.drawWithDispute(seed), simulation -> operators.add(simulation.divergences.operator));
+                    Generators.drawWithDispute(seed), simulation -> operators.add(simulation.divergences.operator));
             assertThat(result.failure()).as("seed %d", seed).isNull();
         }
 

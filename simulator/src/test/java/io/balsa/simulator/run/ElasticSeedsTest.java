@@ -2,9 +2,9 @@ package io.balsa.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.generate.Generators;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Plan;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class ElasticSeedsTest {
     }
 
     private static Plan elastic(long seed) {
-        Plan plan = Nemesis.draw(seed);
+        Plan plan = Generators.draw(seed);
         int percent = RELEASE_PERCENTS[(int) (seed % RELEASE_PERCENTS.length)];
         return plan.with(plan.parameters().with(Parameter.RELEASE_PERCENT, percent));
     }

@@ -2,8 +2,8 @@ package io.balsa.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Parameter;
+import io.balsa.simulator.generate.Generators;
+import io.balsa.simulator.plan.Parameter;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class EvictionSeedsTest {
     @Test
     void everySeedHolds() {
         assertThat(LongStream.iterate(1, seed -> seed + 1)
-                        .mapToObj(Nemesis::draw)
+                        .mapToObj(Generators::draw)
                         .filter(plan -> plan.parameters().get(Parameter.EVICTED_PERCENT) != 0)
                         .limit(SEEDS)
                         .map(Run::of)

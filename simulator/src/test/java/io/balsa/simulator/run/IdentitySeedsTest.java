@@ -2,7 +2,7 @@ package io.balsa.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.simulator.nemesis.Nemesis;
+import io.balsa.simulator.generate.Generators;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class IdentitySeedsTest {
     void everySeedHolds() {
         assertThat(LongStream.rangeClosed(1, SEEDS)
                         .parallel()
-                        .mapToObj(seed -> Run.of(Nemesis.drawWithIdentities(seed)))
+                        .mapToObj(seed -> Run.of(Generators.drawWithIdentities(seed)))
                         .filter(result -> !result.isOk())
                         .map(result -> result.failure() + "\n" + result.plan()))
                 .isEmpty();

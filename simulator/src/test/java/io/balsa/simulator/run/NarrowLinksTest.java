@@ -2,7 +2,7 @@ package io.balsa.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

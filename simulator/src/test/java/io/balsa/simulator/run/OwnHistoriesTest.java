@@ -3,14 +3,15 @@ package io.balsa.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.simulator.Simulation;
+import io.balsa.simulator.check.Checkers;
 import io.balsa.simulator.history.History;
 import io.balsa.simulator.history.Linearizability;
 import io.balsa.simulator.history.Operation;
 import io.balsa.simulator.history.RegisterModel;
 import io.balsa.simulator.history.Verdict;
 import io.balsa.simulator.machine.Chance;
-import io.balsa.simulator.nemesis.Parameters;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Parameters;
+import io.balsa.simulator.plan.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -97,8 +98,8 @@ class OwnHistoriesTest {
 
     private static History recordAnew(long seed) {
         try (Simulation simulation = new Simulation(seed, PARAMETERS.options())) {
-            Judge judge = new Judge(simulation, Jury.EVERYBODY);
-            new Load(simulation, judge, PARAMETERS, new Chance(seed)).begin();
+            Judge judge = new Judge(Checkers.watch(simulation, _ -> false), Jury.EVERYBODY);
+            new Load(simulation, judge, PARAMETERS, new Chance(seed)).begin(true);
             simulation.network().everyLink(link -> link.loss(0.05));
             simulation.in(Duration.ofSeconds(5), () -> simulation.node(1).powerCut());
             simulation.in(Duration.ofSeconds(8), () -> simulation.node(1).start());

@@ -2,11 +2,11 @@ package io.balsa.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.hosts.HostPlans;
 import io.balsa.simulator.hosts.PlanOnHosts;
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Plan;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +31,7 @@ class PauseSeedsTest {
 
     private static Stream<Plan> plans() {
         return LongStream.iterate(1, seed -> seed + 1)
-                .mapToObj(Nemesis::drawWithPauses)
+                .mapToObj(Generators::drawWithPauses)
                 .filter(plan -> plan.parameters().get(Parameter.SNAPSHOT_PAUSES) != 0);
     }
 }

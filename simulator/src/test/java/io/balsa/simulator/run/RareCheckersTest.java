@@ -2,7 +2,7 @@ package io.balsa.simulator.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import org.junit.jupiter.api.Test;
 
 /** The checkers that few seeds reach count what they judge, and nothing in a run that does not reach them. */

@@ -1,6 +1,6 @@
 package io.balsa.simulator.run;
 
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

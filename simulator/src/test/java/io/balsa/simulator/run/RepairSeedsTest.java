@@ -7,11 +7,11 @@ import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.StepObserver;
-import io.balsa.simulator.nemesis.DiskAction;
-import io.balsa.simulator.nemesis.LifeAction;
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Parameter;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.generate.Generators;
+import io.balsa.simulator.plan.DiskAction;
+import io.balsa.simulator.plan.LifeAction;
+import io.balsa.simulator.plan.Parameter;
+import io.balsa.simulator.plan.Plan;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -73,7 +73,7 @@ class RepairSeedsTest {
 
     private static void assertReached(Predicate<Plan> isCandidate, Predicate<List<Node>> state) {
         boolean isReached = LongStream.rangeClosed(1, SEEDS)
-                .mapToObj(Nemesis::draw)
+                .mapToObj(Generators::draw)
                 .filter(isCandidate)
                 .anyMatch(plan -> recoversFrom(plan, state));
         assertThat(isReached).as("some seed reaches that state and recovers").isTrue();

@@ -3,9 +3,9 @@ package io.balsa.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.hosts.PlanOnHosts;
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,20 +27,21 @@ class SeedsTest {
     @Tag("thorough")
     @Test
     void everySeedHolds() {
-        assertThat(complaints(LongStream.rangeClosed(SEEDS_RUN_TWICE + 1, SEEDS).mapToObj(Nemesis::draw), Run::of))
+        assertThat(complaints(LongStream.rangeClosed(SEEDS_RUN_TWICE + 1, SEEDS).mapToObj(Generators::draw), Run::of))
                 .isEmpty();
     }
 
     @Test
     void aSeedHoldsTwiceInTheSameWay() {
-        assertThat(complaints(LongStream.rangeClosed(1, SEEDS_RUN_TWICE).mapToObj(Nemesis::draw)))
+        assertThat(complaints(LongStream.rangeClosed(1, SEEDS_RUN_TWICE).mapToObj(Generators::draw)))
                 .isEmpty();
     }
 
     @Tag("thorough")
     @Test
     void everySeedHoldsWithAnotherNumberOfNodes() {
-        assertThat(complaints(LongStream.rangeClosed(1, SEEDS_OF_THREE_NODES).mapToObj(seed -> Nemesis.draw(seed, 3))))
+        assertThat(complaints(
+                        LongStream.rangeClosed(1, SEEDS_OF_THREE_NODES).mapToObj(seed -> Generators.draw(seed, 3))))
                 .isEmpty();
     }
 

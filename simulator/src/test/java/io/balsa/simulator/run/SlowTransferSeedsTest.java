@@ -3,7 +3,7 @@ package io.balsa.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.simulator.hosts.PlanOnHosts;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.simulator.Node;
 import io.balsa.simulator.StepObserver;
-import io.balsa.simulator.nemesis.DiskAction;
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.generate.Generators;
+import io.balsa.simulator.plan.DiskAction;
+import io.balsa.simulator.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -21,7 +21,7 @@ class SnapshotLossSeedsTest {
     @Test
     void theNodeRecoversItsState() {
         List<Plan> plans = LongStream.rangeClosed(1, 100L * SEEDS)
-                .mapToObj(Nemesis::draw)
+                .mapToObj(Generators::draw)
                 .filter(plan ->
                         plan.actions().stream().anyMatch(timed -> timed.action() instanceof DiskAction.LoseSnapshots))
                 .limit(SEEDS)

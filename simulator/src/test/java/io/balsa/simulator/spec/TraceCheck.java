@@ -4,8 +4,8 @@ import static io.balsa.simulator.spec.Trace.Verdict.EXPLAINED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.simulator.ProtocolTrace;
-import io.balsa.simulator.nemesis.Nemesis;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.generate.Generators;
+import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.run.Run;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ class TraceCheck {
     void whatTheSimulatorDrawsFollowsTheSpecification() throws IOException, InterruptedException {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + DRAWN; seed++) {
             List<String> lines = new ArrayList<>();
-            Plan plan = Nemesis.drawWholeLogs(seed);
+            Plan plan = Generators.drawWholeLogs(seed);
             Run.told(plan, false, told -> {}, simulation -> ProtocolTrace.begin(simulation, lines::add));
             List<String> first = lines.stream()
                     .takeWhile(line -> !line.contains("\"damaged\":true"))

@@ -3,7 +3,7 @@ package io.balsa.simulator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.harness.Program;
-import io.balsa.simulator.nemesis.Nemesis;
+import io.balsa.simulator.generate.Generators;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class OtherJvmTest {
 
     private static List<String> hashes() {
         return LongStream.rangeClosed(1, SEEDS)
-                .mapToObj(seed -> Run.of(Nemesis.draw(seed)))
+                .mapToObj(seed -> Run.of(Generators.draw(seed)))
                 .map(result -> Long.toHexString(result.traceHash()) + " " + result.isOk())
                 .toList();
     }

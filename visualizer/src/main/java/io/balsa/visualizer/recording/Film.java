@@ -1,7 +1,7 @@
 package io.balsa.visualizer.recording;
 
 import io.balsa.simulator.Simulation;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
 import io.balsa.simulator.script.Scenario;
@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plays a run and records it. A run is a text: a scenario, or a plan of the nemesis. Equal texts give equal films, so a text that goes
+ * Plays a run and records it. A run is a text: a scenario, or a plan of the simulator. Equal texts give equal films, so a text that goes
  * on gives a film that begins with the same events.
  */
 public final class Film {

@@ -63,7 +63,7 @@ class ScenarioRun {
   }
 }
 
-/** What the nemesis calls the commands of a scenario. */
+/** What the simulator calls the commands of a scenario. */
 const ACTIONS = [
   [/^(crash|start|stop|wipe|isolate) (\d+)$/, '$1 node=$2'],
   [/^take-snapshot (\d+)$/, 'take-snapshot node=$1'],
@@ -77,7 +77,7 @@ const ACTIONS = [
   [/^join \d+\nchange \d+ add=(\d+)$/, 'add node=$1'],
 ];
 
-/** A plan of the nemesis, on one line: `seed=7 nodes=5; 0.350s crash node=2`. Its end is part of it. */
+/** A plan of the simulator, on one line: `seed=7 nodes=5; 0.350s crash node=2`. Its end is part of it. */
 class PlanRun {
   constructor(text) {
     this.text = text;

@@ -3,7 +3,7 @@ package io.balsa.visualizer.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.simulator.mutant.Mutant;
-import io.balsa.simulator.nemesis.Plan;
+import io.balsa.simulator.plan.Plan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -1,0 +1,114 @@
+package io.balsa.simulator.operator;
+
+import io.balsa.api.Membership;
+import io.balsa.internal.membership.Intent;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.Provisioning;
+import io.balsa.simulator.SimClient;
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.SimulationOptions;
+import io.balsa.simulator.check.OneHistoryServes;
+import io.balsa.simulator.check.OperatorRecord;
+import io.balsa.simulator.machine.PageCache;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member is recovered alone while its cluster goes on: as a drill, as a copy, or as a replacement that stops the cluster. The checkers stay with the
+ * original, and its clients do not know the machine. After the healing the operator undoes it.
+ */
+public final class MistakenRecovery {
+    private final Simulation simulation;
+    private final OperatorRecord record;
+    private final OneHistoryServes checker;
+    private @Nullable Node rival;
+    private @Nullable Replacement replacement;
+
+    public MistakenRecovery(OperatorRecord record, OneHistoryServes checker) {
+        this.simulation = record.simulation();
+        this.record = record;
+        this.checker = checker;
+    }
+
+    /** @return false if there was a recovery before, or the node is not running on a sound log */
+    public boolean begin(Node node, Intent intent, boolean isPromotion) {
+        if (simulation.network().histories().hasForked()
+                || !node.isUp()
+                || node.commitIndex() == 0
+                || node.membership().find(node.id()) == null
+                || node.storage().isDamaged()
+                || node.storage().harmedSnapshotCount() > 0) {
+            return false;
+        }
+        node.storage().heal();
+        Recovery.switchOff(node, PageCache.KEPT);
+        rival = node;
+        record.onApart(node.id(), true);
+        keepClientsAway();
+        if (intent == Intent.REPLACE) {
+            replacement = Replacement.of(simulation, List.of(node));
+            checker.onReplaced(simulation.nodes().stream()
+                    .filter(other -> !other.isApart())
+                    .map(Node::id)
+                    .toList());
+        }
+        try {
+            Membership file = Membership.of(List.of(SimulationOptions.member(node.id())));
+            Provisioning.recoveryOf(node).recoverAlone(file, intent, isPromotion);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return true;
+    }
+
+    /** After links were repaired. */
+    public void keepClientsAway() {
+        if (rival != null) {
+            cutClients(rival, true);
+        }
+    }
+
+    private void cutClients(Node node, boolean isCut) {
+        for (SimClient client : simulation.clients()) {
+            if (client.isRemote()) {
+                simulation.network().link((int) -client.id(), node.id()).cut(isCut);
+                simulation.network().link(node.id(), (int) -client.id()).cut(isCut);
+            }
+        }
+    }
+
+    /** Null unless the recovery was meant to replace the original. */
+    public @Nullable Replacement replacement() {
+        return replacement;
+    }
+
+    /**
+     * Stops the recovered machine, and runs {@code recover --resume} on the others if it has stopped them.
+     *
+     * @return that machine, whose data the caller has to wipe; null if there was no such recovery
+     */
+    public @Nullable Node undo() {
+        Node undone = rival;
+        if (undone == null) {
+            return null;
+        }
+        simulation.tell(() -> "--- the recovery of " + undone + " is undone");
+        rival = null;
+        undone.crash();
+        simulation.network().drop(message -> message.from() == undone.id());
+        record.onApart(undone.id(), false);
+        cutClients(undone, false);
+        if (replacement != null) {
+            for (Node node : simulation.nodes()) {
+                node.crash();
+                if (node.id() != undone.id()) {
+                    Provisioning.recoveryOf(node).resume();
+                }
+            }
+            checker.onResumed();
+        }
+        return undone;
+    }
+}
