@@ -238,7 +238,7 @@ final class Contacts {
         if (own != 0 && theirs != 0) {
             return own != theirs;
         }
-        return isOfOlderHistory(from, message.index(), message.term()) || isOfNewerHistory(theirs != 0, message);
+        return isOfOlderHistory(from, message.term()) || isOfNewerHistory(theirs != 0, message);
     }
 
     /**
@@ -253,12 +253,12 @@ final class Contacts {
         return (isNamed && state.term() < message.firstTerm()) || (isNewer && !isLongWithoutLeader());
     }
 
-    /** Terms never fall along a log, so a later index with a term from before a recovery is of the members that were given up. */
-    private boolean isOfOlderHistory(int from, long index, long term) {
+    /** Terms never fall along a log, so a configuration from before a recovery says nothing about this one, whatever its index. */
+    private boolean isOfOlderHistory(int from, long term) {
         long present = state.configurations.index();
         long ownTerm = state.log.termAt(Math.clamp(present, state.log.firstIndex() - 1, state.log.lastIndex()));
         boolean isOlder = Timeline.compareLive(term, ownTerm) == Timeline.Order.OLDER;
-        return state.membership().find(from) == null && index > present && isOlder;
+        return state.membership().find(from) == null && isOlder;
     }
 
     /** Answers a node that takes itself for a member by an older configuration than the committed one, or by its file alone. */
