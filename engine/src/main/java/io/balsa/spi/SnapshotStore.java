@@ -252,5 +252,14 @@ public interface SnapshotStore extends Closeable {
          * @throws IOException if it is corrupt or cannot be made durable; it is then discarded, and may be received again from the start
          */
         void finish() throws IOException;
+
+        /**
+         * As {@link #finish()}. A store may run the callback before each short step on its disk, so that a hang differs from a long verification.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        default void finish(Runnable beforeStep) throws IOException {
+            finish();
+        }
     }
 }

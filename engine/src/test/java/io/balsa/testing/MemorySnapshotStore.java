@@ -282,6 +282,11 @@ public final class MemorySnapshotStore implements SnapshotStore {
         }
     }
 
+    /** Whether a snapshot has arrived whole, and is not finished yet. */
+    public synchronized boolean hasReceivedAll() {
+        return received != null && received.position == received.bytes.length;
+    }
+
     private record Sent(byte[] bytes) implements Sending {
         @Override
         public long length() {

@@ -100,7 +100,7 @@ public final class SnapshotFetch {
     private long installedAtNs;
 
     /** What is fetched, and from whom. */
-    private record Fetched(SnapshotHead head, long length, int source, SnapshotStore.Receiving file) {}
+    private record Fetched(SnapshotHead head, long length, int source, SnapshotStore.Receiving file, RestoreProgress progress) {}
 
     /** Where a snapshot is put in place. */
     public interface Target {
@@ -170,7 +170,7 @@ public final class SnapshotFetch {
         }
         if (present != null && present.head().id() == offer.snapshotId()) {
             // Whoever fetched the same snapshot has the same bytes.
-            fetched = new Fetched(present.head(), present.length(), leader, present.file());
+            fetched = new Fetched(present.head(), present.length(), leader, present.file(), present.progress());
             if (pieces != null && leader != present.source()) {
                 pieces.continueWith(windows.open(leader, nowNs));
             }
@@ -210,7 +210,7 @@ public final class SnapshotFetch {
         log("begins to fetch", head, " from node " + source + ": " + length + " bytes");
         awaitDisk();
         tasks.submit(
-                () -> new Fetched(head, length, source, store.receive(head, length)),
+                () -> new Fetched(head, length, source, store.receive(head, length), new RestoreProgress(length)),
                 opened -> {
                     fetched = opened;
                     pieces = new IncomingPieces(
@@ -254,9 +254,10 @@ public final class SnapshotFetch {
         return installedIndex > 0 && target.nowNs() - installedAtNs < patienceNs / STALE_OFFER_SHARE;
     }
 
-    /** Whether new bytes have arrived or gone to the disk since the last call, or the snapshot is being verified or restored. */
+    /** Whether new bytes have arrived or gone to the disk since the last call, or verifying or restoring has advanced. */
     boolean takeProgress() {
-        boolean isAtWork = awaitsDisk ? !isWaitCounted : state == State.BUSY || state == State.VERIFIED;
+        Fetched whole = state == State.BUSY || state == State.VERIFIED ? fetched : null;
+        boolean isAtWork = awaitsDisk ? !isWaitCounted : whole != null && whole.progress().take(target.nowNs());
         boolean isProgress = hasAdvanced || isAtWork;
         hasAdvanced = false;
         isWaitCounted = true;
@@ -338,6 +339,7 @@ public final class SnapshotFetch {
         }
         state = State.BUSY;
         closePieces();
+        present.progress().beginDiskWait();
         if (!service.isOutdated() && service.canRestoreBeside(present.length())) {
             restoreBeside(present);
         } else {
@@ -348,8 +350,8 @@ public final class SnapshotFetch {
     private void restoreBeside(Fetched present) {
         tasks.submit(
                 () -> {
-                    present.file().finish();
-                    return SnapshotRestore.restore(store, present.head(), service);
+                    present.progress().finish(present.file());
+                    return restore(present);
                 },
                 restored -> install(present, restored),
                 e -> {
@@ -361,6 +363,15 @@ public final class SnapshotFetch {
                     appliedAtFailure = target.appliedIndex();
                     failed(e);
                 });
+    }
+
+    private Runnable restore(Fetched present) throws IOException {
+        RestoreProgress progress = present.progress();
+        progress.beginDiskWait();
+        try (SnapshotStore.Content content = progress.watch(store.open(present.head()))) {
+            progress.endDiskWait();
+            return service.restore(content);
+        }
     }
 
     /** After a failed restore: whether the snapshot itself is intact, and this replica outdated. */
@@ -434,7 +445,7 @@ public final class SnapshotFetch {
     private void verify(Fetched present) {
         tasks.submit(
                 () -> {
-                    present.file().finish();
+                    present.progress().finish(present.file());
                     return present;
                 },
                 verified -> state = service.isOutdated() ? State.STORED : State.VERIFIED,
@@ -450,7 +461,8 @@ public final class SnapshotFetch {
         }
         state = State.BUSY;
         service.discardState();
-        tasks.submit(() -> restoreOrReject(head), restored -> install(present, restored), e -> {
+        present.progress().beginDiskWait();
+        tasks.submit(() -> restoreOrReject(present), restored -> install(present, restored), e -> {
             ProcessErrors.rethrow(e);
             if (isTooNew(present, e)) {
                 state = State.STORED;
@@ -468,9 +480,10 @@ public final class SnapshotFetch {
         });
     }
 
-    private Runnable restoreOrReject(SnapshotHead head) throws IOException {
+    private Runnable restoreOrReject(Fetched present) throws IOException {
+        SnapshotHead head = present.head();
         try {
-            return SnapshotRestore.restore(store, head, service);
+            return restore(present);
         } catch (IOException failure) {
             if (UsableSnapshots.isLoss(failure)) {
                 usable.onFailure(head, failure);

@@ -48,7 +48,7 @@ public final class SnapshotRestore {
     }
 
     /** Reads a snapshot beside the present state. @return puts it in place */
-    static Runnable restore(SnapshotStore store, SnapshotHead head, Service service) throws IOException {
+    private static Runnable restore(SnapshotStore store, SnapshotHead head, Service service) throws IOException {
         try (SnapshotStore.Content content = store.open(head)) {
             return service.restore(content);
         }

@@ -12,6 +12,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.Consumer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,8 @@ final class Adder implements StateMachine {
     boolean failsToRestore;
 
     int failedRestores;
+    /** Runs within every restore, and may read the padding. */
+    Consumer<InputStream> restoring = _ -> {};
     /** Whether it has room for one state only. */
     boolean discards;
 
@@ -218,6 +221,7 @@ final class Adder implements StateMachine {
         DataInputStream data = new DataInputStream(state);
         long sumThen = data.readLong();
         long indexThen = data.readLong();
+        restoring.accept(state);
         return () -> {
             sum = sumThen;
             lastIndex = indexThen;

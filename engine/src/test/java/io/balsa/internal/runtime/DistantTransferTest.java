@@ -1,6 +1,7 @@
 package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
@@ -206,6 +207,58 @@ class DistantTransferTest {
         cluster.until("some chunks", () -> link(back).chunkBytes >= afterBytes);
         holdsTasks = true;
         cluster.turns(2000);
+        assertReleasedAfter30Seconds(back, snapshotIndex);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLogIsReleasedWhenTheFinalSyncHangs(boolean discards) {
+        Node back = returning(8 * MIB);
+        back.adder.discards = discards;
+        long snapshotIndex = cluster.store(leader().id).list().getFirst().index();
+        holdFinalSync(back);
+        cluster.turns(2000);
+        assertReleasedAfter30Seconds(back, snapshotIndex);
+    }
+
+    @Test
+    void aRestoreKeepsTheLogWhileItReadsAndForASecondPerMegabyteAfterwards() {
+        Node back = returning(8 * MIB);
+        long snapshotIndex = cluster.store(leader().id).list().getFirst().index();
+        holdFinalSync(back);
+        List<Node> others = othersWithNewerSnapshots(back);
+        List<Long> firstIndexes = new ArrayList<>();
+        back.adder.restoring = state -> {
+            for (int i = 0; i < 3; i++) {
+                cluster.turns(20_000);
+                assertThatNoException().isThrownBy(() -> state.readNBytes(MIB));
+            }
+            cluster.turns(36_000);
+            others.forEach(node -> firstIndexes.add(node.loop.raft().firstIndex()));
+            cluster.turns(4000);
+            others.forEach(node -> firstIndexes.add(node.loop.raft().firstIndex()));
+        };
+
+        heldTasks.removeFirst().run();
+
+        assertThat(firstIndexes).hasSize(4);
+        assertThat(firstIndexes.subList(0, 2)).containsOnly(snapshotIndex + 1);
+        assertThat(firstIndexes.subList(2, 4)).allMatch(index -> index > snapshotIndex + 1);
+    }
+
+    /** Runs the member's tasks until it has written all bytes, and holds the next. */
+    private void holdFinalSync(Node back) {
+        holdsTasks = true;
+        cluster.until("the last write", () -> {
+            while (!heldTasks.isEmpty()) {
+                heldTasks.removeFirst().run();
+            }
+            return cluster.store(back.id).hasReceivedAll();
+        });
+        cluster.until("the final sync", () -> !heldTasks.isEmpty());
+    }
+
+    private List<Node> othersWithNewerSnapshots(Node back) {
         List<Node> others =
                 cluster.nodes.values().stream().filter(node -> node != back).toList();
         for (int i = 0; i < 3; i++) {
@@ -214,7 +267,11 @@ class DistantTransferTest {
             others.forEach(node -> node.loop.wantSnapshot());
             cluster.turns(10);
         }
+        return others;
+    }
 
+    private void assertReleasedAfter30Seconds(Node back, long snapshotIndex) {
+        List<Node> others = othersWithNewerSnapshots(back);
         cluster.turns(24_000);
         assertThat(others)
                 .allSatisfy(node -> assertThat(node.loop.raft().firstIndex()).isEqualTo(snapshotIndex + 1));

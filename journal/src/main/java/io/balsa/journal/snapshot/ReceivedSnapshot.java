@@ -88,14 +88,20 @@ final class ReceivedSnapshot implements SnapshotStore.Receiving {
 
     @Override
     public void finish() throws IOException {
+        finish(() -> {});
+    }
+
+    @Override
+    public void finish(Runnable beforeStep) throws IOException {
         if (position() != length) {
             throw new IllegalStateException(
                     "of the snapshot " + file.path() + " " + position() + " of " + length + " bytes are here");
         }
         Path whole = folder.file(SnapshotName.of(head) + SnapshotName.WHOLE);
         try {
+            beforeStep.run();
             file.sync();
-            requireIntact();
+            requireIntact(beforeStep);
             file.close();
             folder.rename(file.path(), whole);
         } catch (IOException failure) {
@@ -107,9 +113,12 @@ final class ReceivedSnapshot implements SnapshotStore.Receiving {
         onWhole.accept(head, whole);
     }
 
-    private void requireIntact() throws IOException {
+    private void requireIntact(Runnable beforeStep) throws IOException {
         try (SnapshotInUse received = file.readBack()) {
-            received.blocksAfter(head).readToEnd();
+            BlockReader blocks = received.blocksAfter(head);
+            do {
+                beforeStep.run();
+            } while (blocks.next() != SnapshotFormat.END);
         }
     }
 

@@ -106,6 +106,29 @@ class SnapshotFilesTest extends SnapshotStoreContract {
     }
 
     @Test
+    void theVerificationOfAReceivedFileReportsItsSteps() throws IOException {
+        SnapshotFiles store = open();
+        try (SnapshotStore.Writing writing = store.write(head(20))) {
+            writing.state().write(new byte[20 * SnapshotFormat.MAX_CONTENT]);
+            writing.finish();
+        }
+        Path file = directory.resolve("one/snapshots/" + names()[0]);
+        byte[] bytes = Files.readAllBytes(file);
+        store.close();
+        Files.delete(file);
+        int[] steps = {0};
+
+        SnapshotFiles other = open();
+        try (SnapshotStore.Receiving receiving = other.receive(head(20), bytes.length)) {
+            receiving.write(bytes, 0, bytes.length);
+            receiving.finish(() -> steps[0]++);
+        }
+
+        assertThat(steps[0]).isGreaterThan(20);
+        assertThat(other.list()).hasSize(1);
+    }
+
+    @Test
     void aReceivedFileThatSomebodyDeletedBeginsAnew() throws IOException {
         SnapshotFiles store = open();
         try (SnapshotStore.Receiving receiving = store.receive(head(20), 1000)) {
