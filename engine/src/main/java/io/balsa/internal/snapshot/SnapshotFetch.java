@@ -100,7 +100,8 @@ public final class SnapshotFetch {
     private long installedAtNs;
 
     /** What is fetched, and from whom. */
-    private record Fetched(SnapshotHead head, long length, int source, SnapshotStore.Receiving file, RestoreProgress progress) {}
+    private record Fetched(
+            SnapshotHead head, long length, int source, SnapshotStore.Receiving file, RestoreProgress progress) {}
 
     /** Where a snapshot is put in place. */
     public interface Target {
@@ -257,7 +258,8 @@ public final class SnapshotFetch {
     /** Whether new bytes have arrived or gone to the disk since the last call, or verifying or restoring has advanced. */
     boolean takeProgress() {
         Fetched whole = state == State.BUSY || state == State.VERIFIED ? fetched : null;
-        boolean isAtWork = awaitsDisk ? !isWaitCounted : whole != null && whole.progress().take(target.nowNs());
+        boolean isAtWork =
+                awaitsDisk ? !isWaitCounted : whole != null && whole.progress().take(target.nowNs());
         boolean isProgress = hasAdvanced || isAtWork;
         hasAdvanced = false;
         isWaitCounted = true;
