@@ -5,6 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.internal.membership.Notes;
 import io.balsa.spi.Journal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +28,8 @@ final class TakenIds {
     private static final String NOWHERE = "gone:1";
 
     private final @Nullable Journal journal;
-    private final TreeSet<Integer> ids = new TreeSet<>();
+    /** Ascending. A host has thousands of these, and a set would be several times as large. */
+    private int[] ids = {};
     /** Of the latest configuration that named them. */
     private long latestIndex;
 
@@ -37,10 +39,10 @@ final class TakenIds {
         if (note != null && note.length > 0) {
             Map<String, String> lines = Notes.read(NOTE, note);
             latestIndex = Long.parseLong(lines.getOrDefault(INDEX, "0"));
-            Stream.of(lines.getOrDefault(IDS, "").split(" "))
+            addAll(Stream.of(lines.getOrDefault(IDS, "").split(" "))
                     .filter(id -> !id.isEmpty())
                     .map(Integer::valueOf)
-                    .forEach(ids::add);
+                    .collect(Collectors.toSet()));
         }
     }
 
@@ -55,24 +57,31 @@ final class TakenIds {
     /** As {@link #add(long, Membership)}, with the ids that a committed configuration names. */
     void add(long index, Set<Integer> named) {
         latestIndex = Math.max(latestIndex, index);
-        boolean isNew = ids.addAll(named);
+        boolean isNew = addAll(named);
         if (isNew && journal != null) {
             Map<String, String> lines = new TreeMap<>();
             lines.put(INDEX, Long.toString(latestIndex));
-            lines.put(IDS, ids.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+            lines.put(IDS, Arrays.stream(ids).mapToObj(String::valueOf).collect(Collectors.joining(" ")));
             journal.keepNote(NOTE, Notes.write(lines));
         }
     }
 
+    /** Returns whether one of them is new. */
+    private boolean addAll(Set<Integer> named) {
+        int before = ids.length;
+        ids = with(named).stream().mapToInt(Integer::intValue).toArray();
+        return ids.length > before;
+    }
+
     /** These, and those that the log names. */
     Set<Integer> with(Set<Integer> logged) {
-        Set<Integer> all = new TreeSet<>(ids);
-        all.addAll(logged);
+        Set<Integer> all = new TreeSet<>(logged);
+        Arrays.stream(ids).forEach(all::add);
         return all;
     }
 
     boolean has(int id) {
-        return ids.contains(id);
+        return Arrays.binarySearch(ids, id) >= 0;
     }
 
     /**

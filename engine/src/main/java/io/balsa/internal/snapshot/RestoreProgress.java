@@ -8,24 +8,16 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Whether a snapshot that has arrived is still being verified or restored, or that work hangs. Each step on the disk counts once. Other work
- * cannot be observed, such as a state machine that builds an index after its last read, so it counts for a time that grows with the snapshot.
+ * cannot be observed, such as a state machine that builds an index after its last read. It counts for as long as it lasts: otherwise a member with a
+ * slow restore would lose the log during each one, and never catch up. {@code snapshots.max-catch-up-log} bounds what a hang there costs.
  *
  * <p>One thread at a time reports steps, and the loop thread calls {@link #take}.
  */
 final class RestoreProgress {
-    /** A second for each MB. */
-    private static final long UNOBSERVED_NS_PER_BYTE = 1_000;
-
     /** Grows with each step, and is odd during a wait for the disk. */
     private final AtomicLong steps = new AtomicLong();
 
-    private final long unobservedLimitNs;
     private long seenSteps;
-    private long seenAtNs;
-
-    RestoreProgress(long snapshotBytes) {
-        unobservedLimitNs = snapshotBytes * UNOBSERVED_NS_PER_BYTE;
-    }
 
     /** Also while a task waits for its thread, which an earlier task may block on the same disk. */
     void beginDiskWait() {
@@ -37,14 +29,11 @@ final class RestoreProgress {
     }
 
     /** Whether there was progress since the last call. */
-    boolean take(long nowNs) {
+    boolean take() {
         long present = steps.getOpaque();
-        if (present != seenSteps) {
-            seenSteps = present;
-            seenAtNs = nowNs;
-            return true;
-        }
-        return (present & 1) == 0 && nowNs - seenAtNs < unobservedLimitNs;
+        boolean hasStepped = present != seenSteps;
+        seenSteps = present;
+        return hasStepped || (present & 1) == 0;
     }
 
     /** The work of a store that reports no steps is unobserved. */

@@ -211,7 +211,7 @@ public final class SnapshotFetch {
         log("begins to fetch", head, " from node " + source + ": " + length + " bytes");
         awaitDisk();
         tasks.submit(
-                () -> new Fetched(head, length, source, store.receive(head, length), new RestoreProgress(length)),
+                () -> new Fetched(head, length, source, store.receive(head, length), new RestoreProgress()),
                 opened -> {
                     fetched = opened;
                     pieces = new IncomingPieces(
@@ -259,7 +259,7 @@ public final class SnapshotFetch {
     boolean takeProgress() {
         Fetched whole = state == State.BUSY || state == State.VERIFIED ? fetched : null;
         boolean isAtWork =
-                awaitsDisk ? !isWaitCounted : whole != null && whole.progress().take(target.nowNs());
+                awaitsDisk ? !isWaitCounted : whole != null && whole.progress().take();
         boolean isProgress = hasAdvanced || isAtWork;
         hasAdvanced = false;
         isWaitCounted = true;

@@ -222,7 +222,7 @@ class DistantTransferTest {
     }
 
     @Test
-    void aRestoreKeepsTheLogWhileItReadsAndForASecondPerMegabyteAfterwards() {
+    void aRestoreKeepsTheLogWhileItReadsAndWhileItComputes() {
         Node back = returning(8 * MIB);
         long snapshotIndex = cluster.store(leader().id).list().getFirst().index();
         holdFinalSync(back);
@@ -233,17 +233,13 @@ class DistantTransferTest {
                 cluster.turns(20_000);
                 assertThatNoException().isThrownBy(() -> state.readNBytes(MIB));
             }
-            cluster.turns(36_000);
-            others.forEach(node -> firstIndexes.add(node.loop.raft().firstIndex()));
-            cluster.turns(4000);
+            cluster.turns(50_000);
             others.forEach(node -> firstIndexes.add(node.loop.raft().firstIndex()));
         };
 
         heldTasks.removeFirst().run();
 
-        assertThat(firstIndexes).hasSize(4);
-        assertThat(firstIndexes.subList(0, 2)).containsOnly(snapshotIndex + 1);
-        assertThat(firstIndexes.subList(2, 4)).allMatch(index -> index > snapshotIndex + 1);
+        assertThat(firstIndexes).containsExactly(snapshotIndex + 1, snapshotIndex + 1);
     }
 
     /** Runs the member's tasks until it has written all bytes, and holds the next. */

@@ -158,7 +158,7 @@ class SlowTransferTest {
     @Test
     void theLogIsKeptDuringASlowRestore() {
         Node back = stalledAfterTransfer();
-        write(LONG_TURNS);
+        back.adder.restoring = _ -> write(LONG_TURNS);
         runHeldTasks();
 
         assertCatchesUpWith(back, 1);
