@@ -308,8 +308,9 @@ final class SiteTrouble {
             int last = survivors.getLast();
             added.at(atMs, new ClockAction.Jump(last, chance.between(1, MOST_CLOCK_AHEAD_MS)));
             added.at(doneMs, new LifeAction.Start(last));
-            doneMs += added.timeouts(2, 6);
+            doneMs += added.timeouts(4, 10);
             startMs = doneMs;
+            keepQuiet(atMs, doneMs);
             added.at(doneMs, new LifeAction.Wipe(last));
         }
         for (int node : survivors) {
@@ -319,6 +320,13 @@ final class SiteTrouble {
             added.at(atMs + added.timeouts(0, 16), new SiteAction.ReturnSite());
         }
         return doneMs;
+    }
+
+    /** No other fault begins in that time, and no node is started. */
+    private void keepQuiet(long fromMs, long untilMs) {
+        drop(timed -> timed.atMs() >= fromMs
+                && timed.atMs() <= untilMs
+                && (!timed.action().repairs() || timed.action() instanceof LifeAction.Start));
     }
 
     /** The machines return empty under new ids, and take over. */
