@@ -135,7 +135,7 @@ class ManagedSessionsDriverTest {
     void aQueryCannotEndASession() {
         var session = driver.openSession();
 
-        assertThatThrownBy(() -> driver.query(new byte[0])).hasMessageContaining("sessions ended only while");
+        assertThatThrownBy(() -> driver.query(new byte[0])).hasMessageContaining("sessions ended only from apply");
         assertThat(session.isOpen()).isTrue();
     }
 

@@ -157,7 +157,7 @@ class NetworkTest {
         network.everyLink(link -> link.bandwidth(20_000, Duration.ofMillis(100).toNanos()));
         SimClient client = simulation.client(leader.id());
         List<Operation> writes = new ArrayList<>();
-        for (int i = 0; i < 100; i++) {
+        for (int i = 0; i < 200; i++) {
             writes.add(client.propose(Registers.write(1, i)));
         }
         simulation.until("all writes have outcomes", () -> client.open().isEmpty());

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * Plans about who leads: members are dead, slow, or have slow or full disks, under a steady load. The bounds of such a plan hold only for ordinary
- * settings, so it replaces the parameters that were drawn. Some keep the first faults that were drawn, and the conditions follow those.
+ * settings, so it replaces the parameters that were drawn, unless they are the defaults. Some keep the first faults that were drawn, and the conditions follow those.
  */
 final class Conditions {
     private static final long MS = Stage.MS;
@@ -85,14 +85,15 @@ final class Conditions {
     }
 
     private Plan toPlan(int priorities) {
-        Parameters parameters = Parameters.SIMPLEST
-                .with(Parameter.NODES, nodes)
+        Parameters settings = drawn.parameters().hasDefaultSettings()
+                ? Parameters.SIMPLEST.withDefaultSettings()
+                : Parameters.SIMPLEST.with(Parameter.SEGMENT_BYTES, Parameter.SEGMENT_BYTES.most());
+        Parameters parameters = settings.with(Parameter.NODES, nodes)
                 .with(Parameter.SAFETY_MS, (int) nowMs)
                 .with(Parameter.ELECTION_MS, (int) electionMs)
                 .with(Parameter.PRIORITIES, priorities)
                 .with(Parameter.PRIORITY_DELAY_MS, (int) priorityDelayMs)
                 .with(Parameter.SNAPSHOT_LOG_BYTES, NO_SNAPSHOT_BYTES)
-                .with(Parameter.SEGMENT_BYTES, Parameter.SEGMENT_BYTES.most())
                 .with(Parameter.SESSIONS, 1)
                 .with(Parameter.CLIENTS, 1)
                 .with(Parameter.READ_PERCENT, Parameter.READ_PERCENT.most())

@@ -88,6 +88,20 @@ public final class Parameters {
         return new Parameters(drawn);
     }
 
+    /** Whether times, windows and limits are those of the default configuration. */
+    public boolean hasDefaultSettings() {
+        return Reference.SETTINGS.entrySet().stream().allMatch(setting -> get(setting.getKey()) == setting.getValue());
+    }
+
+    /** These parameters, with the times, windows and limits of the default configuration. */
+    public Parameters withDefaultSettings() {
+        Parameters changed = this;
+        for (Map.Entry<Parameter, Integer> setting : Reference.SETTINGS.entrySet()) {
+            changed = changed.with(setting.getKey(), setting.getValue());
+        }
+        return changed;
+    }
+
     /** The value of a parameter. */
     public int get(Parameter parameter) {
         return values.getOrDefault(parameter, parameter.simplest());

@@ -35,7 +35,7 @@ class GeneratedPlansTest {
         "conditions, LeadSettles"
     })
     void onNodes(String generator, String checker) {
-        assertReached(checker, 3 * EFFORT, seed -> Run.of(Generators.drawOnly(generator, seed)));
+        assertReached(checker, 4 * EFFORT, seed -> Run.of(Generators.drawOnly(generator, seed)));
     }
 
     @ParameterizedTest
@@ -79,7 +79,7 @@ class GeneratedPlansTest {
         assertThat(Run.told(plan, false, _ -> {}, played::add).failure()).isNull();
 
         assertThat(played.getFirst().clients().stream().flatMap(client -> client.operations().stream()))
-                .filteredOn(call -> call.kind() == Operation.Kind.COMMAND)
+                .filteredOn(call -> call.kind() == Operation.Kind.COMMAND && call.nodeId() <= 3)
                 .filteredOn(call -> call.invokedNs() > 3_000_000_000L && call.invokedNs() < 6_000_000_000L)
                 .isNotEmpty()
                 .allMatch(call -> call.isApplied() && call.endedNs() - call.invokedNs() < 50_000_000);

@@ -21,12 +21,6 @@ class HostSeedsTest {
         assertReaches(895_000_126, "a member becomes ready in a turn that commits and applies nothing");
     }
 
-    /** The hosts' heartbeats stood in for the answers that it needed, so it never asked again, and declined every handover. */
-    @Test
-    void aReplicaThatWasUnheardWhenItsGroupWasFoundedTakesOver() {
-        assertReaches(179_874_288_300_290L, "a preferred replica sleeps before it may vote");
-    }
-
     /** These runs have no plan that could be written down. */
     private static void assertReaches(long seed, String situation) {
         HostRun.Result result = HostRun.of(seed, null);

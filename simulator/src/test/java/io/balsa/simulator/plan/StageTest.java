@@ -85,7 +85,8 @@ class StageTest {
     @Test
     void noPlanThatWipesANodeOrLeavesAFaultDamagesMoreThanAMinority() {
         for (long seed = 1; seed <= 300; seed++) {
-            Plan plan = Generators.draw(seed);
+            // A recovery changes the members, so the stage decides during the run what they can survive.
+            Plan plan = Generators.drawUpTo("upgrade", seed);
             if (plan.actions().stream()
                     .map(Plan.Timed::action)
                     .noneMatch(action -> action instanceof LifeAction.Wipe || action instanceof DemandAction.Stand)) {
