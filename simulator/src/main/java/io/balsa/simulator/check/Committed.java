@@ -29,15 +29,6 @@ final class Committed {
         return seenAtNs[(int) index];
     }
 
-    /** The last index up to which a log has these entries. */
-    long sharedWith(Terms log) {
-        long index = Math.min(last, log.last());
-        while (index > 0 && log.termAt(index) != termAt(index)) {
-            index--;
-        }
-        return index;
-    }
-
     /** A recovery has lost the later entries. */
     void truncateAfter(long index) {
         last = Math.min(last, index);

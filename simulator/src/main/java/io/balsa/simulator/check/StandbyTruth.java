@@ -46,7 +46,7 @@ final class StandbyTruth extends Checker {
         measurement.hasRunSlow |= offsetNs < measurement.clockOffsetNs;
         measurement.clockOffsetNs = offsetNs;
         StandbyLag.Reading lag = measurement.lag.read();
-        long missing = cluster.committed().sharedWith(view.journal().written().log()) + 1;
+        long missing = view.journal().written().log().sharedWith(cluster.committed()) + 1;
         if (!lag.isLearner() || missing > cluster.committed().last()) {
             return;
         }

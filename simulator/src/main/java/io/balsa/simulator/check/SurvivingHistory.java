@@ -68,7 +68,7 @@ final class SurvivingHistory {
     /** Before the committed entries are truncated. */
     void onRecovery(Terms log) {
         chosen.set(log);
-        sharedIndex = committed.sharedWith(log);
+        sharedIndex = log.sharedWith(committed);
         for (long index = sharedIndex + 1; index <= Math.max(committed.last(), log.last()); index++) {
             if (ledger.find(index, committed.termAt(index)) instanceof Ledger.Entry lost) {
                 appliedElsewhere.put(new Placed(index, lost.payload), lost.term);

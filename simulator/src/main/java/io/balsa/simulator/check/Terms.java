@@ -73,6 +73,15 @@ final class Terms {
         last = other.last;
     }
 
+    /** The last index up to which this log has the committed entries. */
+    long sharedWith(Committed committed) {
+        long index = Math.min(last, committed.last());
+        while (index > 0 && termAt(index) != committed.termAt(index)) {
+            index--;
+        }
+        return index;
+    }
+
     /** Becomes what is committed up to an index, and nothing more. */
     void set(Committed committed, long upTo) {
         truncateFrom(1);
