@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Member;
+import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.spi.EntryFrame;
 
@@ -37,6 +38,11 @@ final class BatchesAgreed extends Checker {
             count.judge();
         }
         for (Member member : node.membership().all()) {
+            // One that only catches up for a change is in no configuration yet. The leader refuses it if it lacks
+            // support.
+            if (node.raft() instanceof Raft raft && !raft.members().isConfigured(member.id())) {
+                continue;
+            }
             Node peer = cluster.has(member.id()) ? cluster.node(member.id()).node() : null;
             boolean stores = peer == null || peer.storage().storesBatches();
             require(stores, writer, violation, index, member.id());
