@@ -52,10 +52,16 @@ final class SessionsLast extends Checker {
 
     SessionsLast(ClusterView cluster) {
         super(cluster);
+        // The founders have started before any checker exists.
+        cluster.nodes().forEach(this::watch);
     }
 
     @Override
     void onStart(NodeView view, Recovered recovered) {
+        watch(view);
+    }
+
+    private void watch(NodeView view) {
         Process process = new Process();
         Node node = view.node();
         process.offsetNs = node == null ? 0 : node.monotonicNs() - node.virtualTimeNs();
