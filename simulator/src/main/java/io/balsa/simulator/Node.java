@@ -271,6 +271,15 @@ public final class Node {
         return host.clock.wallMs();
     }
 
+    /**
+     * Whether its state machine has spent time in this step, so that its clock is past the step's decisions.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean hasSpentTime() {
+        return host.clock.isAhead();
+    }
+
     /** The time of the simulation, which no node knows. */
     public long virtualTimeNs() {
         return simulation.nowNs();

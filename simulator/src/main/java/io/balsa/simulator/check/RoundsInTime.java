@@ -35,10 +35,12 @@ final class RoundsInTime extends Checker {
                             node.monotonicNs(),
                             view.before().commit() == next - 1));
         } else {
-            count.judge();
+            count.judgeUnless(node.hasSpentTime());
             require(!known.isAlone, view, "holds a lone entry");
             long heldNs = node.monotonicNs() - known.sinceNs;
-            require(heldNs < node.storage().maxSyncDelayNs(), view, "has held entry %d for %d ns", next, heldNs);
+            // The leader cannot release an entry while its state machine applies a command. The next turn is judged.
+            boolean isInTime = node.hasSpentTime() || heldNs < node.storage().maxSyncDelayNs();
+            require(isInTime, view, "has held entry %d for %d ns", next, heldNs);
         }
     }
 }

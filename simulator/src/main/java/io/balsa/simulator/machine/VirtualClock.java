@@ -73,6 +73,11 @@ public final class VirtualClock {
         return busyUntilNs - time.nowNs();
     }
 
+    /** Whether work has put the clocks ahead of virtual time. */
+    public boolean isAhead() {
+        return busyUntilNs > time.nowNs();
+    }
+
     private long nowNs() {
         return Math.max(time.nowNs(), busyUntilNs);
     }

@@ -328,8 +328,19 @@ final class Liveness {
         for (int key = OWN_KEY; key <= keys; key++) {
             int read = key;
             judged(Demand.A_READ_ANSWERED);
-            within(WRITE_WITHIN * electionNs, Demand.A_READ_ANSWERED, succeeds(() -> judge.read(client, read)));
+            long readNs = WRITE_WITHIN * electionNs + snapshotNs(client);
+            within(readNs, Demand.A_READ_ANSWERED, succeeds(() -> judge.read(client, read)));
         }
+    }
+
+    /** A short log can be purged before a follower has its last entries. A read there waits for a snapshot, at the plan's rate. */
+    private long snapshotNs(SimClient client) {
+        Node leader = stage.leading();
+        if (leader == null || client.isRemote()) {
+            return 0;
+        }
+        Node node = simulation.node(client.nodeId());
+        return node.lastIndex() + 1 < leader.firstIndex() ? backlog.patienceNs(leader, List.of(node)) : 0;
     }
 
     /** A call that is made again whenever the client was told no. */
