@@ -5,8 +5,11 @@ import io.balsa.api.OutcomeException;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.internal.client.SessionWatch;
+import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.typed.MergedRows.Range;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Queue;
@@ -32,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> values
  */
 public final class TableCopy<K, V> {
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.typed");
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Source<?, ?, ?, K, V> source;
@@ -46,8 +50,12 @@ public final class TableCopy<K, V> {
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile int maxQueuedMessages = 1 << 20;
 
-    private @Nullable Call<?> inFlight;
-    private boolean isSubscribed;
+    private @Nullable Splitter<?, ?, K> splitter;
+
+    /** The subscription, the query for split keys, or one page of each unread range. They are finished together. */
+    private List<Call<?>> inFlight = List.of();
+
+    private Step step = Step.SUBSCRIBE;
     private long nextCallNs = System.nanoTime();
 
     /**
@@ -69,6 +77,14 @@ public final class TableCopy<K, V> {
             C subscribe,
             Function<Optional<K>, Q> pageQuery,
             Function<R, TablePage<K, V>> pageOf) {}
+
+    private record Splitter<Q, R, K>(Protocol<?, Q, R> protocol, Q query, Function<R, List<K>> keysOf) {}
+
+    private enum Step {
+        SUBSCRIBE,
+        SPLIT,
+        READ
+    }
 
     /** @param session null for a query, which needs none */
     private record Call<R>(
@@ -109,6 +125,20 @@ public final class TableCopy<K, V> {
     }
 
     /**
+     * Reads several ranges of the table at once. Each page begins after the last key of the one before, so without this a copy reads one
+     * page in each round trip. With it, one page of each range is in flight. If the state machine rejects the query, as an earlier release
+     * of the service does, the copy logs that and reads one range.
+     *
+     * @param query answer it with {@link TablePage#splitKeys}. It is sent before the first page, and again after each gap
+     * @param keysOf takes the keys out of that answer
+     * @return this copy
+     */
+    public <Q, R> TableCopy<K, V> inRanges(Protocol<?, Q, R> protocol, Q query, Function<R, List<K>> keysOf) {
+        splitter = new Splitter<>(protocol, query, keysOf);
+        return this;
+    }
+
+    /**
      * The listener for the builder's {@code messages}. It does not wait for {@link #poll}, so it suits ordered delivery too.
      * {@link MessageListener#all} joins it with those of other copies.
      */
@@ -132,7 +162,7 @@ public final class TableCopy<K, V> {
     }
 
     /**
-     * Merges what has arrived, and subscribes or requests the next page if that is due. A call that fails for a passing reason, such as a
+     * Merges what has arrived, and subscribes or requests the next pages if that is due. A call that fails for a passing reason, such as a
      * failover, is repeated. Other failures are thrown, as is an exception of the functions; the next poll then tries again.
      *
      * @param cluster the client or node that has the {@link #listener}
@@ -158,46 +188,76 @@ public final class TableCopy<K, V> {
     private boolean advance(ReplicatedStateMachine cluster) {
         boolean hasNews = hasGap.getAndSet(false);
         if (hasNews) {
-            inFlight = null; // its outcome may be from before the gap
-            isSubscribed = false;
+            inFlight = List.of(); // their outcomes may be from before the gap
+            step = Step.SUBSCRIBE;
             merged.onGap();
         }
-        if (inFlight instanceof Call<?> call && call.outcome.isDone()) {
-            inFlight = null;
+        if (!inFlight.isEmpty() && inFlight.stream().allMatch(call -> call.outcome.isDone())) {
             hasNews = true;
-            finish(call);
+            finishAll();
         }
         // Only the index of a page in flight tells whether it is older than a message, so messages wait for it.
-        if (inFlight == null || !isSubscribed) {
+        if (inFlight.isEmpty() || step != Step.READ) {
             hasNews |= mergeMessages();
         }
         if (needsCall() && System.nanoTime() - nextCallNs >= 0) {
             inFlight = start(source, cluster);
-            var _ = inFlight.outcome.whenComplete((_, _) -> wakeUp());
+            for (Call<?> call : inFlight) {
+                var _ = call.outcome.whenComplete((_, _) -> wakeUp());
+            }
         }
         return hasNews;
     }
 
     private boolean needsCall() {
-        return inFlight == null && !merged.isComplete();
+        return inFlight.isEmpty() && !merged.isComplete();
     }
 
     /** A page is read linearizably, so it reflects every message that was merged or dropped before. */
-    private <C, Q, R> Call<R> start(Source<C, Q, R, K, V> from, ReplicatedStateMachine cluster) {
+    private <C, Q, R> List<Call<?>> start(Source<C, Q, R, K, V> from, ReplicatedStateMachine cluster) {
         TypedClient<C, Q, R> client = from.protocol.client(cluster);
-        if (!isSubscribed) {
+        if (step == Step.SUBSCRIBE) {
             SessionWatch session = new SessionWatch(cluster);
-            return new Call<>(client.submit(from.subscribe), session, _ -> isSubscribed = true);
+            Step next = splitter == null ? Step.READ : Step.SPLIT;
+            return List.of(new Call<>(client.submit(from.subscribe), session, _ -> step = next));
         }
-        return new Call<>(
-                client.query(from.pageQuery.apply(merged.position())),
-                null,
-                answer -> merged.onPage(answer.index(), from.pageOf.apply(answer.result())));
+        if (step == Step.SPLIT && splitter != null) {
+            return List.of(split(splitter, cluster));
+        }
+        return merged.unread().stream()
+                .<Call<?>>map(range -> read(range, from, client))
+                .toList();
     }
 
-    private <R> void finish(Call<R> call) {
+    private <Q, R> Call<R> split(Splitter<Q, R, K> by, ReplicatedStateMachine cluster) {
+        return new Call<>(by.protocol.client(cluster).query(by.query), null, answer -> {
+            merged.split(by.keysOf.apply(answer.result()));
+            step = Step.READ;
+        });
+    }
+
+    private <C, Q, R> Call<R> read(Range<K> range, Source<C, Q, R, K, V> from, TypedClient<C, Q, R> client) {
+        return new Call<>(
+                client.query(from.pageQuery.apply(Optional.ofNullable(range.after()))),
+                null,
+                answer -> merged.onPage(range, answer.index(), from.pageOf.apply(answer.result())));
+    }
+
+    /** If one throws, the ranges of the later ones stay unread. */
+    private void finishAll() {
+        List<Call<?>> calls = inFlight;
+        inFlight = List.of();
         long nowNs = System.nanoTime();
         nextCallNs = nowNs + RETRY_NS;
+        boolean mustPause = false;
+        for (Call<?> call : calls) {
+            mustPause |= !finish(call);
+        }
+        nextCallNs = mustPause ? nextCallNs : nowNs;
+    }
+
+    /** @return false if it has to be repeated */
+    private <R> boolean finish(Call<R> call) {
         TypedOutcome<R> outcome;
         try {
             outcome = call.outcome.join();
@@ -205,17 +265,27 @@ public final class TableCopy<K, V> {
             throw e.getCause() instanceof RuntimeException undecodable ? undecodable : e;
         }
         if (call.session != null && !call.session.confirm()) {
-            return; // subscribes again, in the session
+            return false; // subscribes again, in the session
         }
         switch (outcome) {
             case TypedOutcome.Applied<R> applied -> {
                 call.onApplied.accept(applied);
-                nextCallNs = nowNs;
+                return true;
+            }
+            case TypedOutcome.Rejected<R> rejected
+            when step == Step.SPLIT -> {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "a TableCopy reads one page at a time, because its query for split keys was rejected: "
+                                + rejected.message());
+                step = Step.READ;
+                return true;
             }
             case TypedOutcome.NotAppended<R>(Reason reason) when isTransient(reason) -> {}
             case TypedOutcome.Unknown<R> _ -> {} // if the cause lasts, the next call is refused for it
             default -> outcome.result(); // throws
         }
+        return false;
     }
 
     private static boolean isTransient(Reason reason) {

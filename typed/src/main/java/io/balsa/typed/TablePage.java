@@ -1,7 +1,9 @@
 package io.balsa.typed;
 
 import io.balsa.typed.internal.model.KeyComparator;
+import io.balsa.typed.internal.table.SplitKeys;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -50,5 +52,21 @@ public record TablePage<K, V>(Table<K, V> rows, boolean isLast) {
             rows.put(previous, row.getValue());
         }
         return new TablePage<>(rows, !rest.hasNext());
+    }
+
+    /**
+     * Keys that divide a table into ranges of similar size, for {@link TableCopy#inRanges}. It reads only those rows. Replicas may give
+     * different keys for the same rows, so call it only in a query.
+     *
+     * @param ranges how many pages a copy is to keep in flight; a table with fewer rows gets fewer
+     * @return at most {@code ranges - 1} keys, in ascending order
+     * @throws IllegalArgumentException if {@code ranges} is not positive
+     */
+    @SuppressWarnings("unchecked") // the table holds only such keys
+    public static <K> List<K> splitKeys(Table<K, ?> table, int ranges) {
+        if (ranges < 1) {
+            throw new IllegalArgumentException("ranges must be positive, but is " + ranges);
+        }
+        return (List<K>) SplitKeys.of(table, ranges);
     }
 }

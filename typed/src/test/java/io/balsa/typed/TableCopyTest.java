@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -23,6 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The test decides when each call is executed, and when its outcome and each message arrive. */
@@ -44,7 +46,13 @@ class TableCopyTest {
     /** A value of 0 removes the row. */
     record Write(Key key, long value) implements Request, Reply {}
 
-    record Read(Optional<Key> after) {}
+    sealed interface Query {}
+
+    record Read(Optional<Key> after) implements Query {}
+
+    record Split(int ranges) implements Query {}
+
+    record Keys(List<Key> keys) implements Reply {}
 
     record Page(TablePage<Key, Long> page) implements Reply {}
 
@@ -52,7 +60,7 @@ class TableCopyTest {
 
     private record Call(boolean isQuery, byte[] bytes, CompletableFuture<Outcome> outcome) {}
 
-    private final Protocol<Request, Read, Reply> protocol;
+    private final Protocol<Request, Query, Reply> protocol;
     private final TestDriver<byte[], byte[], byte[]> driver;
     private final TableCopy<Key, Long> copy;
     private final Table<Key, Long> expected = new Table<>();
@@ -70,8 +78,8 @@ class TableCopyTest {
 
     TableCopyTest(boolean isBinary) {
         protocol = isBinary
-                ? Protocol.binary(Request.class, Read.class, Reply.class)
-                : Protocol.of(Request.class, Read.class, Reply.class);
+                ? Protocol.binary(Request.class, Query.class, Reply.class)
+                : Protocol.of(Request.class, Query.class, Reply.class);
         driver = TestDriver.of(() -> new Shelves(protocol));
         copy = new TableCopy<>(
                 protocol, new Subscribe(), Read::new, answer -> ((Page) answer).page, (message, changes) -> {
@@ -86,8 +94,12 @@ class TableCopyTest {
                 });
     }
 
-    @Test
-    void inAnyOrderOfArrivalNoRowGoesBackAndTheCopyEndsEqual() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3, 40})
+    void inAnyOrderOfArrivalNoRowGoesBackAndTheCopyEndsEqual(int ranges) throws InterruptedException {
+        if (ranges > 0) {
+            readInRanges(ranges);
+        }
         Random random = new Random(1);
         for (int round = 0; round < 100; round++) {
             for (int step = 0; step < 100; step++) {
@@ -109,6 +121,72 @@ class TableCopyTest {
                 }
             }
             assertEndsEqual();
+        }
+    }
+
+    @Test
+    void eachRoundTripCarriesAPageOfEveryRange() throws InterruptedException {
+        int pages = 400;
+        for (int item = 0; item < pages * PAGE_ROWS; item++) {
+            write(item, 1);
+        }
+        readInRanges(8);
+
+        int roundTrips = 0;
+        for (poll(); !copy.isComplete(); poll()) {
+            assertThat(calls).hasSizeBetween(1, 8);
+            answerAll();
+            roundTrips++;
+        }
+
+        assertThat(roundTrips).isBetween(pages / 8, pages / 4);
+        assertThat(copy.rows()).isEqualTo(expected);
+    }
+
+    @Test
+    void aRangeWhosePageFailedIsReadAgainWithTheChangesOfThatTime() throws InterruptedException {
+        for (int item = 0; item < 30; item++) {
+            write(item, 1);
+        }
+        readInRanges(3);
+        for (int call = 0; call < 2; call++) {
+            awaitCall();
+            answerAll();
+        }
+        awaitCall();
+        assertThat(calls).hasSize(3);
+
+        calls.remove().outcome.complete(new Outcome.NotAppended(Reason.NO_LEADER));
+        answerAll();
+        for (int item = 0; item < 30; item++) {
+            write(item, item % 3);
+            deliver(messages);
+        }
+
+        assertEndsEqual();
+    }
+
+    @Test
+    void aServiceThatLacksTheQueryForSplitKeysIsReadInOneRange() throws InterruptedException {
+        record Earlier() {}
+        for (int item = 0; item < 10; item++) {
+            write(item, 1);
+        }
+        copy.inRanges(Protocol.of(Request.class, Earlier.class, Reply.class), new Earlier(), _ -> {
+            throw new AssertionError("the query was answered");
+        });
+
+        assertEndsEqual();
+    }
+
+    private void readInRanges(int ranges) {
+        copy.inRanges(protocol, new Split(ranges), answer -> ((Keys) answer).keys);
+    }
+
+    private void answerAll() {
+        while (!calls.isEmpty()) {
+            executeCall();
+            deliver(outcomes);
         }
     }
 
@@ -176,9 +254,10 @@ class TableCopyTest {
         Table<Long, Long> table = new Table<>(Map.of(1L, 1L, 2L, 2L));
         MergedRows<Long, Long> merged = new MergedRows<>();
         TablePage<Long, Long> first = TablePage.of(table, Optional.empty(), 1);
-        merged.onPage(1, first);
+        merged.onPage(merged.unread().getFirst(), 1, first);
 
-        assertThatThrownBy(() -> merged.onPage(2, first)).hasMessageContaining("only later keys");
+        assertThatThrownBy(() -> merged.onPage(merged.unread().getFirst(), 2, first))
+                .hasMessageContaining("only later keys");
         assertThatThrownBy(() -> TablePage.of(table.descendingMap(), Optional.empty(), 2))
                 .hasMessageContaining("the order of a Table");
         assertThatThrownBy(() -> TablePage.of(table, Optional.empty(), 0)).hasMessageContaining("maxRows");
@@ -243,8 +322,8 @@ class TableCopyTest {
         assertThat(copy.rows()).isEqualTo(expected);
     }
 
-    private static final class Shelves extends TypedStateMachine<Request, Read, Reply, State> {
-        Shelves(Protocol<Request, Read, Reply> protocol) {
+    private static final class Shelves extends TypedStateMachine<Request, Query, Reply, State> {
+        Shelves(Protocol<Request, Query, Reply> protocol) {
             super(protocol, State.class, new State(new Table<>()));
         }
 
@@ -257,8 +336,11 @@ class TableCopyTest {
         }
 
         @Override
-        protected Reply query(Read read) {
-            return new Page(TablePage.of(state.rows, read.after, PAGE_ROWS));
+        protected Reply query(Query query) {
+            return switch (query) {
+                case Read(var after) -> new Page(TablePage.of(state.rows, after, PAGE_ROWS));
+                case Split(int ranges) -> new Keys(TablePage.splitKeys(state.rows, ranges));
+            };
         }
     }
 }

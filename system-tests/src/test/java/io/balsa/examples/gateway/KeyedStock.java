@@ -11,6 +11,7 @@ import io.balsa.typed.TableCopy;
 import io.balsa.typed.TablePage;
 import io.balsa.typed.TypedStateMachine;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -29,7 +30,11 @@ final class KeyedStock extends TypedStateMachine<Stock.Request, KeyedStock.Read,
 
     record ReadPlaces(Optional<Place> after) implements Read {}
 
+    record SplitIds() implements Read {}
+
     sealed interface Reply {}
+
+    record IdKeys(List<UUID> keys) implements Reply {}
 
     record Done() implements Reply {}
 
@@ -85,6 +90,7 @@ final class KeyedStock extends TypedStateMachine<Stock.Request, KeyedStock.Read,
     protected Reply query(Read read) {
         return switch (read) {
             case ReadIds(var after) -> new Ids(TablePage.of(state.byId, after, Stock.PAGE_ROWS));
+            case SplitIds() -> new IdKeys(TablePage.splitKeys(state.byId, 4));
             case ReadPlaces(var after) -> new Places(TablePage.of(state.byPlace, after, Stock.PAGE_ROWS));
         };
     }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -53,8 +54,19 @@ class SubscriptionTest {
     }
 
     @Test
-    void uuidKeys() throws Exception {
-        runKeyed(KeyedStock::idOf, KeyedStock.ReadIds::new, answer -> ((KeyedStock.Ids) answer).page());
+    void uuidKeysInRanges() throws Exception {
+        Function<KeyedStock.Reply, TablePage<UUID, Long>> pageOf = answer -> ((KeyedStock.Ids) answer).page();
+        TableCopy<UUID, Long> copy = KeyedStock.newCopy(KeyedStock::idOf, KeyedStock.ReadIds::new, pageOf)
+                .inRanges(
+                        KeyedStock.PROTOCOL, new KeyedStock.SplitIds(), answer -> ((KeyedStock.IdKeys) answer).keys());
+        new Run<>(
+                        Math.max(ROWS / 20, 30 * Stock.PAGE_ROWS),
+                        KeyedStock.PROTOCOL,
+                        KeyedStock::idOf,
+                        KeyedStock.ReadIds::new,
+                        pageOf,
+                        copy)
+                .endsEqualAfterTwoKilledLeadersAndAfterAnEviction(KeyedStock.class);
     }
 
     @Test
