@@ -400,7 +400,7 @@
     <!-- The feed: from clients to nodes, and between members -->
 
     <sbe:message name="FeedRequest" id="62" sinceVersion="8" description="Answered by the parts of one FeedPage, once there are entries. Repeated until then; replaces the reader's earlier request">
-        <field name="reader" id="1" type="int64" description="Unique in the sender's process. Bit 62 is not part of that number: with it, a client also takes the following pages unasked"/>
+        <field name="reader" id="1" type="int64" description="Unique in the sender's process. Bit 62 is not part of that number: with it, a client or a relaying member also takes the following pages unasked"/>
         <field name="fromIndex" id="2" type="int64" description="-1: the end of the log. Of a snapshot: the offset in its state"/>
         <field name="previousTerm" id="3" type="int64" description="Of the entry before fromIndex; 0: not known. Of a snapshot, since version 16: -1 if it is relayed for an earlier reader, which gets tables as sorted maps"/>
         <field name="historyId" id="4" type="int64" description="Of the log that was read so far; 0: not known"/>

@@ -78,6 +78,15 @@ public interface Transport extends Arrivals, AutoCloseable {
     }
 
     /**
+     * As {@link #bulkRoom}, for the link to a member.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default long bulkRoomTo(int nodeId) {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * The limit for which frames to that member are queued at this moment, in words that follow "is held back by". The same limit has the
      * same words. May allocate.
      *

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the requests of feed readers from memory, from the journal, or through another member. A reader has at most one request here and gets
- * one page for it. For a client that is behind, the server makes the following requests itself, as far as its {@link PageWindow} admits. So
+ * one page for it. For a client or member that is behind, the server makes the following requests itself, as far as its {@link PageWindow} admits. So
  * it holds one page for a reader, and one that stalls costs nothing. A turn copies and sends a bounded amount for all readers together, and one read from the
  * journal is in flight at a time. Loop thread.
  */
@@ -80,7 +80,7 @@ final class FeedServer {
 
         FeedSnapshots.@Nullable Transfer transfer;
 
-        /** Null unless it is a client that reads ahead. */
+        /** Null unless it is a remote reader that reads ahead. */
         @Nullable
         PageWindow window;
 
@@ -92,7 +92,7 @@ final class FeedServer {
         }
 
         boolean isInTransfer() {
-            return transfer != null || (window != null && window.isInUse());
+            return transfer != null || (window != null && window.isInUse()) || (relay != null && relay.isInUse());
         }
     }
 
@@ -167,9 +167,8 @@ final class FeedServer {
         receivedPart.wrap(bytes, received.bodyOffset(), received.blockLength(), received.version());
         for (int i = 0; i < readers.size(); i++) {
             Reader reader = readers.get(i);
-            if (reader.state == State.RELAYING
-                    && reader.relay != null
-                    && reader.relay.onPart(received.sender(), receivedPart, reader.fetch)) {
+            FeedFetch waiting = reader.state == State.RELAYING ? reader.fetch : null;
+            if (reader.relay != null && reader.relay.onPart(received.sender(), receivedPart, waiting)) {
                 answer(reader, reader.fetch.status);
             }
         }
@@ -177,7 +176,7 @@ final class FeedServer {
 
     private void onRemoteRequest(int kind, long source) {
         long id = request.reader() & ~FeedFetch.READS_AHEAD;
-        boolean readsAhead = kind == Requester.CLIENT && id != request.reader();
+        boolean readsAhead = id != request.reader();
         Reader reader = find(kind, source, id);
         if (reader == null) {
             if (readers.size() >= context.limits().maxClients() && !makeRoom()) {
@@ -303,6 +302,9 @@ final class FeedServer {
                 reader.fetch.clear();
                 reader.fetch.releaseBuffers();
             }
+            if (reader.relay != null && !context.clientMemory().allows(READ_BYTES)) {
+                reader.relay.dropPages();
+            }
             bytes += pageBytesOf(reader);
             memberPageBytes += reader.kind == Requester.MEMBER ? pageBytesOf(reader) : 0;
         }
@@ -311,9 +313,10 @@ final class FeedServer {
 
     private static long pageBytesOf(Reader reader) {
         boolean awaitsPage = reader.state == State.READING || reader.state == State.RELAYING;
+        long ahead = reader.relay == null ? 0 : reader.relay.heldBytes();
         return reader.kind == Requester.LOCAL
-                ? 0
-                : Math.max(reader.fetch.page().capacity(), awaitsPage ? READ_BYTES : 0);
+                ? ahead
+                : ahead + Math.max(reader.fetch.page().capacity(), awaitsPage ? READ_BYTES : 0);
     }
 
     private void addPageBytes(long bytes) {
@@ -399,8 +402,8 @@ final class FeedServer {
 
     private void awaitCommands(Reader reader) {
         if (reader.kind != Requester.MEMBER && isOutOfReach(reader.fetch)) {
-            askOthers(reader);
             reader.isAhead = true;
+            askOthers(reader);
         }
     }
 
@@ -519,8 +522,10 @@ final class FeedServer {
             return;
         }
         reader.relay = reader.relay == null ? feed.newRelay() : reader.relay;
-        reader.relay.begin(reader.fetch);
         reader.state = State.RELAYING;
+        if (reader.relay.begin(reader.fetch)) {
+            answer(reader, reader.fetch.status);
+        }
     }
 
     private void answerGap(Reader reader, long readableFrom) {
@@ -572,6 +577,9 @@ final class FeedServer {
     }
 
     private void answer(Reader reader, FeedStatus status) {
+        if (reader.relay != null && reader.state != State.RELAYING) {
+            reader.relay.dropPages();
+        }
         if (status == FeedStatus.COMMANDS) {
             reader.timedIndex = reader.fetch.next - 1;
             reader.timeMs = reader.fetch.timeMs;
@@ -600,8 +608,7 @@ final class FeedServer {
         int most = Math.min(Envelope.USUAL_FRAME_LENGTH, context.transport().maxFrameLength()) - PART_OVERHEAD;
         boolean hasSent = false;
         do {
-            // A reply to the client would have to wait behind whatever its link has queued.
-            long room = reader.kind == Requester.CLIENT ? context.transport().bulkRoom(reader.source) : most;
+            long room = roomFor(reader);
             int count =
                     Math.min((int) Math.min(most, Math.max(room, SHORTEST_PART)), reader.fetch.length() - reader.sent);
             if (room <= 0 || !sendPart(reader, count)) {
@@ -614,6 +621,15 @@ final class FeedServer {
         } while (reader.sent < reader.fetch.length() && budget > 0);
         reader.state = reader.sent < reader.fetch.length() ? State.SENDING : State.ANSWERED;
         return true;
+    }
+
+    /** Replies and heartbeats would have to wait behind whatever the link has queued. The log must not starve a page that a member waits for. */
+    private long roomFor(Reader reader) {
+        if (reader.kind == Requester.CLIENT) {
+            return context.transport().bulkRoom(reader.source);
+        }
+        boolean isUnasked = reader.window != null && reader.window.isAhead();
+        return isUnasked ? context.transport().bulkRoomTo((int) reader.source) : Long.MAX_VALUE;
     }
 
     private boolean sendPart(Reader reader, int count) {

@@ -3,7 +3,7 @@ package io.balsa.internal.feed;
 import java.util.ArrayDeque;
 
 /**
- * The pages that a client is sent before it asks for them, so that a round trip carries more than one. The request for such a page
+ * The pages that a client or a relaying member is sent before it asks for them, so that a round trip carries more than one. The request for such a page
  * acknowledges it, and widens the window by a page. Any other request closes the window, so a loss is made up for by sending again from there,
  * and a reader of a single page gets no more than that. Only positions are kept, not pages. Loop thread.
  */
@@ -53,7 +53,7 @@ final class PageWindow {
         hasMore = false;
     }
 
-    /** The client takes no further pages unasked for now. */
+    /** The reader takes no further pages unasked for now. */
     void close() {
         maxPages = 0;
     }
@@ -68,6 +68,11 @@ final class PageWindow {
 
     boolean admitsNextPage() {
         return hasMore && unasked.size() < maxPages && bytes < maxBytes;
+    }
+
+    /** Whether the newest page has not been asked for yet. */
+    boolean isAhead() {
+        return !unasked.isEmpty();
     }
 
     void add(long from) {

@@ -6,18 +6,22 @@ import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.codec.FeedStatus;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.feed.FeedFetch;
+import io.balsa.internal.client.feed.PagesAhead;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import java.util.ArrayDeque;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches a page that this node cannot serve from the other members, one after the other. A member that caught up from a snapshot never had
  * the log that a cursor holds, and members purge at different times, so one member's gap need not be the cluster's. A fenced node also
- * fetches the parts of a snapshot in this way. Loop thread.
+ * fetches the parts of a snapshot in this way. The member that answers sends the following pages unasked, as to a client, and they wait here
+ * for the reader. Loop thread.
  */
 final class Relay {
     /** Election timeouts for which a member that does not answer is asked again, before the reader is told of a gap. */
@@ -29,6 +33,10 @@ final class Relay {
     private final LoopContext context;
     private final MemberVersions versions;
     private final long id;
+    private final PagesAhead.Budget budget;
+
+    /** From the preferred member. */
+    private @Nullable PagesAhead ahead;
 
     /** The member that answered last with commands is asked first. */
     private int preferred;
@@ -47,12 +55,24 @@ final class Relay {
         this.context = context;
         this.versions = versions;
         this.id = id;
+        this.budget = new PagesAhead.Budget(
+                context.limits().maxFeedAheadBytes(), context.limits().clientBufferShare());
     }
 
-    void begin(FeedFetch fetch) {
+    /** @return whether the fetch has its answer already */
+    boolean begin(FeedFetch fetch) {
         neededVersion = fetch.neededVersion();
         beganNs = context.clock().nowNs();
         beginRound();
+        if (ahead == null || !unasked.remove(preferred)) {
+            dropPages();
+            return false;
+        }
+        // For a page that has come ahead, the request is the acknowledgement.
+        ask(preferred, fetch);
+        boolean isAnswered = ahead.answer(fetch, beganNs);
+        asked = isAnswered ? 0 : asked;
+        return isAnswered;
     }
 
     private void beginRound() {
@@ -114,7 +134,8 @@ final class Relay {
         link.envelope(frame, FeedRequestEncoder.TEMPLATE_ID, FeedRequestEncoder.BLOCK_LENGTH);
         fetch.clear();
         fetch.writeRequest(request.wrap(frame, Envelope.LENGTH));
-        request.reader(id).historyId(context.raft().envelope().history().id());
+        request.reader(readsAheadFrom(member) ? id | FeedFetch.READS_AHEAD : id)
+                .historyId(context.raft().envelope().history().id());
         if (link.send(frame, 0, frame.capacity())) {
             asked = member;
             heardNs = context.clock().nowNs();
@@ -123,9 +144,25 @@ final class Relay {
         }
     }
 
-    /** @return whether the fetch has its answer now */
-    boolean onPart(int member, FeedPageDecoder part, FeedFetch fetch) {
-        if (part.reader() != id || member != asked || !fetch.readPart(part)) {
+    /** An earlier release would take the two forms of the id for two readers. */
+    private boolean readsAheadFrom(int member) {
+        return versions.of(member, context.raft()) >= Features.RELAY_WINDOWS
+                && budget.hasRoom()
+                && !context.clientMemory().isScarce();
+    }
+
+    /**
+     * @param fetch null while the reader does not wait for this relay
+     * @return whether the fetch has its answer now
+     */
+    boolean onPart(int member, FeedPageDecoder part, @Nullable FeedFetch fetch) {
+        if ((part.reader() & ~FeedFetch.READS_AHEAD) != id) {
+            return false;
+        }
+        if (fetch == null || member != asked || !fetch.readPart(part)) {
+            if (member == preferred && ahead != null) {
+                ahead.onPart(part);
+            }
             return false;
         }
         heardNs = context.clock().nowNs();
@@ -135,6 +172,8 @@ final class Relay {
         asked = 0;
         if (fetch.status == FeedStatus.COMMANDS || fetch.status == FeedStatus.SNAPSHOT) {
             preferred = member;
+            ahead = ahead == null ? new PagesAhead(fetch, budget) : ahead;
+            ahead.onAnswered(fetch, heardNs);
             return true;
         }
         if (fetch.status == FeedStatus.OTHER_LOG || fetch.status == FeedStatus.CURSOR_LOST) {
@@ -147,6 +186,24 @@ final class Relay {
         }
         isAnySilent |= fetch.status == FeedStatus.BEHIND || fetch.status == FeedStatus.BUSY;
         return false;
+    }
+
+    /** The heap that is held for pages which the reader has not asked for yet. */
+    long heldBytes() {
+        return ahead == null ? 0 : ahead.heldBytes();
+    }
+
+    /** Whether forgetting it would cost pages or round trips. */
+    boolean isInUse() {
+        return ahead != null && ahead.isInUse();
+    }
+
+    /** If the reader asks for them after all, the member counts as silent once, and then sends them again. */
+    void dropPages() {
+        if (ahead != null) {
+            ahead.clear();
+            ahead = null;
+        }
     }
 
     /** The lowest index that any other member has offered; {@link Long#MAX_VALUE} for none. */

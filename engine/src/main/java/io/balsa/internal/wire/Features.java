@@ -118,6 +118,9 @@ public final class Features {
     /** {@code HistoryNotice}, and the recovery in introductions and welcomes. */
     public static final int HISTORY_NOTICES = 17;
 
+    /** A member that relays a feed is sent pages before it asks for them. */
+    public static final int RELAY_WINDOWS = 17;
+
     /** A voter can become a learner, and campaigns until that is committed. */
     public static final int DEMOTION = 17;
 

@@ -300,6 +300,13 @@ public final class AeronTransport implements Transport {
 
     /** @hidden Internal, not part of the API. */
     @Override
+    public long bulkRoomTo(int nodeId) {
+        MemberLink link = membersById.get(nodeId);
+        return link == null ? 0 : link.outbound.bulkRoom();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
     public @Nullable String sendLimit(int nodeId) {
         MemberLink link = membersById.get(nodeId);
         return link == null ? null : link.outbound.limit();

@@ -31,7 +31,7 @@ public final class FeedFetch {
     /** In place of {@link #wantedSnapshot}. */
     public static final long NEWEST_SNAPSHOT = -1;
 
-    /** A bit of {@code reader} on the wire: the client takes pages that it has not asked for yet. Releases before 0.7.0 only echo it. */
+    /** A bit of {@code reader} on the wire: the client or relaying member takes pages that it has not asked for yet. Releases before 0.7.0 only echo it. */
     public static final long READS_AHEAD = 1L << 62;
 
     /** In a relayed request for a snapshot, which has no {@link #previousTerm}, that field carries {@link #isWithoutPages}. */

@@ -100,6 +100,18 @@ public final class PagesAhead {
         return false;
     }
 
+    /** The heap that it holds, if no other reader shares its budget. */
+    public long heldBytes() {
+        return budget.used
+                + next.page().capacity()
+                + (spare == null ? 0 : spare.page().capacity());
+    }
+
+    /** Whether the reader is in the middle of a transfer. */
+    public boolean isInUse() {
+        return isExpecting || !whole.isEmpty();
+    }
+
     public boolean isAbandoned(long nowNs) {
         return latest.isCancelled() || nowNs - usedAtNs >= KEEP_NS;
     }

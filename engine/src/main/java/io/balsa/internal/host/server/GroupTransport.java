@@ -180,6 +180,11 @@ final class GroupTransport implements Transport {
     }
 
     @Override
+    public long bulkRoomTo(int nodeId) {
+        return shared.bulkRoomTo(nodeId);
+    }
+
+    @Override
     public @Nullable String sendLimit(int nodeId) {
         return shared.sendLimit(nodeId);
     }
