@@ -108,14 +108,27 @@ final class Contacts {
         if (members.all().stream().noneMatch(ancestry::avoids)) {
             return members;
         }
-        boolean isReplaying =
-                state.configurations.index() <= ancestry.forks().getLast().lastIndex();
+        boolean isReplaying = isReplaying();
         UnaryOperator<List<Member>> kept = part -> part.stream()
                 .filter(one -> !ancestry.avoids(one)
                         || (!isReplaying && state.membership().find(one.id()) != null))
                 .toList();
         return new Membership(
                 kept.apply(members.voters()), kept.apply(members.outgoing()), kept.apply(members.learners()));
+    }
+
+    private boolean isReplaying() {
+        List<Timeline.Fork> forks = state.history.ancestry().forks();
+        return !forks.isEmpty()
+                && state.configurations.index() <= forks.getLast().lastIndex();
+    }
+
+    /**
+     * Whether that node is heard only by a configuration from before a recovery. The note of the recovery need not name it, because the log of
+     * this survivor may have ended before it joined.
+     */
+    boolean mayBeOfOlderHistory(int id) {
+        return isReplaying() || (state.history.ancestry().name() != 0 && latest().find(id) == null);
     }
 
     private Membership with(List<Member> others) {

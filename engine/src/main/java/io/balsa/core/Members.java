@@ -363,6 +363,11 @@ public final class Members implements RaftView.Configuration {
         return state.contacts.isDismissing(id);
     }
 
+    /** Whether that node is heard only by a configuration from before a recovery. */
+    public boolean mayBeOfOlderHistory(int id) {
+        return state.contacts.mayBeOfOlderHistory(id);
+    }
+
     /** A frame came from a node that is no member. */
     public void onStranger(int id) {
         state.contacts.onStranger(id);
