@@ -351,6 +351,7 @@
         <field name="subscribes" id="6" type="BooleanType" sinceVersion="14" description="Whether it stops saying hello while idle, and so wants a Welcome when the members change or the leader is lost"/>
         <field name="seenIndex" id="7" type="int64" sinceVersion="16" description="Above 0: asks a leader for a SurvivingEntry. Of the newest result or message that the client got before a recovery"/>
         <field name="seenTerm" id="8" type="int64" sinceVersion="16"/>
+        <field name="seenInTerm" id="9" type="int64" sinceVersion="17" description="Of the node that gave it, so the entry was committed in this term at the latest"/>
     </sbe:message>
     <sbe:message name="SurvivingEntry" id="104" sinceVersion="16" description="The leader's last entry whose index and term are at most those in a ClientHello; 0 and 0 if its log no longer shows that (Rule 82)">
         <field name="nonce" id="1" type="int64" description="Of that hello"/>

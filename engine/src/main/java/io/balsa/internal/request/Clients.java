@@ -138,8 +138,11 @@ public final class Clients implements LoopPart {
         if (client.isSubscriber && reportedMembers == null) {
             reportedMembers = context.raft().membership();
         }
-        if (blockLength >= ClientHelloDecoder.BLOCK_LENGTH && hello.seenIndex() > 0 && context.isLeader()) {
-            reportSurvivingEntry(link, hello);
+        if (blockLength >= ClientHelloDecoder.seenInTermEncodingOffset()
+                && hello.seenIndex() > 0
+                && context.isLeader()) {
+            long seenInTerm = blockLength >= ClientHelloDecoder.BLOCK_LENGTH ? hello.seenInTerm() : 0;
+            reportSurvivingEntry(link, hello, Math.max(hello.seenTerm(), seenInTerm));
         }
         client.nonce = hello.nonce();
         client.answeredAtNs = context.clock().nowNs();
@@ -149,7 +152,7 @@ public final class Clients implements LoopPart {
     }
 
     /** Rule 82. The client repeats its question until it has an answer. */
-    private void reportSurvivingEntry(long link, ClientHelloDecoder hello) {
+    private void reportSurvivingEntry(long link, ClientHelloDecoder hello, long committedByTerm) {
         Raft raft = context.raft();
         long purged = raft.firstIndex() - 1;
         long index = raft.lastIndexWithTermAtMost(hello.seenTerm(), hello.seenIndex());
@@ -161,8 +164,9 @@ public final class Clients implements LoopPart {
             reply.index(index).term(raft.termAt(index));
         } else if (hello.seenIndex() < purged
                 && hello.seenTerm() > 0
+                && committedByTerm <= raft.termAt(purged)
                 && Timeline.compareLive(hello.seenTerm(), raft.termAt(purged)) == Timeline.Order.SAME) {
-            // A snapshot from before the recovery holds everything that was committed up to its index.
+            // A leader from before the recovery wrote that entry, so its log had all that was committed by its term.
             reply.index(hello.seenIndex()).term(hello.seenTerm());
         } else {
             reply.index(0).term(0);

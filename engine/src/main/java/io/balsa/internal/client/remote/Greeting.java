@@ -105,6 +105,7 @@ final class Greeting {
                 .session(session())
                 .seenIndex(seen.isInDoubt() ? seen.index() : 0)
                 .seenTerm(seen.isInDoubt() ? seen.term() : 0)
+                .seenInTerm(seen.isInDoubt() ? seen.inTerm() : 0)
                 .heard(messages.heard())
                 .subscribes(transport.monitorsLink() ? BooleanType.TRUE : BooleanType.FALSE)
                 .ordered(messages.ordered() == null ? BooleanType.FALSE : BooleanType.TRUE);

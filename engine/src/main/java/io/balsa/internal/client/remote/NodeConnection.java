@@ -413,14 +413,14 @@ final class NodeConnection implements Sender.Listener {
 
     /** The client has received a message of that entry. */
     void onMessage(long index) {
-        greeting.seen.add(index, Math.max(search.term(), nodeTerm));
+        greeting.seen.add(index, Math.max(search.term(), nodeTerm), nodeTerm);
     }
 
     /** A node of the cluster before a recovery may still answer stale reads, which say nothing about the present log. */
     @Override
     public void onResult(Request request, long index, long term) {
         if (SessionCalls.revealsState(request) && !(request.isRead() && isOlder(term))) {
-            greeting.seen.add(index, term);
+            greeting.seen.add(index, term, nodeTerm);
         }
     }
 

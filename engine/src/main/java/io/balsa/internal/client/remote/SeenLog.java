@@ -13,6 +13,9 @@ public final class SeenLog {
     private final @Nullable Listener listener;
     private long index;
     private long term;
+    /** Of the node that gave it. An entry can be committed in a later term than its own. */
+    private long inTerm;
+
     private boolean isInDoubt;
 
     /** Receives the values of a {@code RaftClient.LostResults}. */
@@ -26,10 +29,11 @@ public final class SeenLog {
     }
 
     /** A query or a message comes with the term of its node, which can be above that of its entry. */
-    void add(long seenIndex, long seenTerm) {
+    void add(long seenIndex, long seenTerm, long nodeTerm) {
         if (!isInDoubt && (seenIndex > index || (seenIndex == index && seenTerm < term))) {
             index = seenIndex;
             term = seenTerm;
+            inTerm = Math.max(seenTerm, nodeTerm);
         }
     }
 
@@ -39,6 +43,10 @@ public final class SeenLog {
 
     long term() {
         return term;
+    }
+
+    long inTerm() {
+        return inTerm;
     }
 
     void doubt() {
