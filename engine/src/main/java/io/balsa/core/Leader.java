@@ -153,6 +153,10 @@ final class Leader extends Role {
         if (waiting > state.config.maxUncommittedBytes() || !log.hasRoom(length, commit)) {
             return Raft.BUSY;
         }
+        // A configuration waits for no room, and may have pushed uncommitted commands out of the count.
+        if (!log.isInTail(Math.max(commit, openingIndex) + 1)) {
+            return Raft.BUSY;
+        }
         return log.append(type, state.term(), payload, offset, length, replicator.isAgreementUnlogged());
     }
 

@@ -150,6 +150,11 @@ final class RaftLog {
         return tail.bytesFrom(index + 1);
     }
 
+    /** Whether {@link #bytesAfter} counts all entries from this one on. */
+    boolean isInTail(long index) {
+        return index >= tail.firstIndex();
+    }
+
     /** Whether an entry of this payload fits without pushing out anything after {@code keepAfter} that is in the tail. */
     boolean hasRoom(int payloadLength, long keepAfter) {
         long keepFrom = Math.max(keepAfter + 1, tail.firstIndex());
