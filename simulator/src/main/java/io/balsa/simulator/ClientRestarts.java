@@ -68,6 +68,7 @@ public final class ClientRestarts {
                 keepsAnswers = false;
                 lostAfter = Math.min(lostAfter, sharedIndex);
                 opened.removeIfLong(session -> session > sharedIndex);
+                keptAlive.removeIfLong(session -> session > sharedIndex);
             }
         });
     }
@@ -120,7 +121,8 @@ public final class ClientRestarts {
             SimClient client, Chance chance, @Nullable SessionTerms kept, boolean readsFromFollowers) {
         RemoteProcess earlier = (RemoteProcess) client.caller();
         SessionCalls.Name session = earlier.keptSession();
-        if (session != null) {
+        // The recovered cluster may yet give the id of a lost session to a process that does not keep it alive.
+        if (session != null && (session.id() <= lostAfter || opened.contains(session.id()))) {
             keptAlive.add(session.id());
         }
         RemoteProcess next = new RemoteProcess(
@@ -148,7 +150,7 @@ public final class ClientRestarts {
 
     /** Whether every session that a replaced process kept alive has ended. */
     public boolean haveSessionsEnded() {
-        return keptAlive.stream().allMatch(id -> ended.contains(id) || (id > lostAfter && !opened.contains(id)));
+        return keptAlive.stream().allMatch(ended::contains);
     }
 
     /** A remote client asks about a command of any process whose outcome was unknown. */

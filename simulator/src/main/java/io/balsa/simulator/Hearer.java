@@ -4,6 +4,7 @@ import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.simulator.machine.Chance;
 import java.nio.ByteOrder;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -26,6 +27,9 @@ public final class Hearer implements MessageTaker {
     private final Simulation simulation;
     private final String process;
     private final Chance chance;
+    /** The id by which the state machine knows the session, after the process has resumed its own; 0 for none. */
+    private LongSupplier publicSession = () -> 0;
+
     private long resumedSession;
     private long session;
     private long number;
@@ -45,6 +49,10 @@ public final class Hearer implements MessageTaker {
         session = lastNumber == 0 ? 0 : resumed;
         number = lastNumber;
         isResuming = true;
+    }
+
+    void followSession(LongSupplier publicId) {
+        publicSession = publicId;
     }
 
     /** Writes a message. */
@@ -80,6 +88,9 @@ public final class Hearer implements MessageTaker {
             return false;
         }
         int at = find(message.buffer(), message.offset(), message.session(), resumedSession);
+        if (sessionOf(message.buffer(), at) == BROADCAST) {
+            at = find(message.buffer(), message.offset(), message.session(), publicSession.getAsLong());
+        }
         long toSession = sessionOf(message.buffer(), at);
         long toNumber = numberOf(message.buffer(), at);
         simulation.note("%s hears message %d to session %d", process, toNumber, toSession);

@@ -319,6 +319,16 @@ public final class Node {
         return loop != null && loop.service().isOutdated();
     }
 
+    /**
+     * Whether it has heard that a recovery has replaced its history, and winds down.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean isReplaced() {
+        NodeLoop loop = loop();
+        return loop != null && loop.isReplaced();
+    }
+
     /** @hidden Internal, not part of the API. */
     public int declaredVersion() {
         return host.highestVersion;

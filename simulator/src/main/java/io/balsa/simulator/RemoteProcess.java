@@ -193,6 +193,7 @@ final class RemoteProcess implements Caller {
     public void hearMessages() {
         if (simulation.hearing.hasBegun()) {
             hearer = new Hearer(simulation, name, hearing);
+            hearer.followSession(() -> keptSession() instanceof SessionCalls.Name kept ? kept.id() : 0);
             own.deliverTo(hearer);
         } else if (simulation.options().testsStateMachine()) {
             own.deliverTo(inbox);

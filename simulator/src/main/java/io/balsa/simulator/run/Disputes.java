@@ -44,7 +44,7 @@ final class Disputes {
                 && !operator.isRunning()
                 && up.stream().allMatch(this::followsNewestDecision)
                 && up.stream().noneMatch(Divergences::isFenced)
-                && (up.size() < members() || up.stream().allMatch(node -> hasOwnVote(node) && !isDisputed(node)));
+                && (up.size() < members() || up.stream().allMatch(Disputes::isConfirmed));
     }
 
     /** Names a node with the right state. If the state that was chosen before is lost, any other will do. */
@@ -87,6 +87,11 @@ final class Disputes {
     private boolean followsNewestDecision(Node node) {
         Decision followed = DisputeOperator.followed(node);
         return up().stream().noneMatch(other -> DisputeOperator.newest(other).isAfter(followed));
+    }
+
+    /** No member compares its state with that of a node that has left, so its copy stays unconfirmed. */
+    private static boolean isConfirmed(Node node) {
+        return (hasOwnVote(node) || node.membership().find(node.id()) == null) && !isDisputed(node);
     }
 
     private static boolean hasOwnVote(Node node) {

@@ -53,7 +53,7 @@ final class FeedReaders {
     private final List<SimFeed> abandoned = new ArrayList<>();
 
     private boolean isOver;
-    private boolean isRecovered;
+    private int recoveries;
     private long confirmed = 1;
     /** The request for events is at or before this index. */
     private long eventsRequestedAt = Long.MAX_VALUE;
@@ -95,11 +95,20 @@ final class FeedReaders {
             reader.stored = null;
             reader.position = Math.min(reader.position, sharedIndex + 1);
         }
-        abandoned.clear();
+        recoveries++;
         owner = null;
         confirmed = 1;
         eventsRequestedAt = eventsRequestedAt > sharedIndex ? Long.MAX_VALUE : eventsRequestedAt;
-        isRecovered = true;
+    }
+
+    /** The outcome of a call from before a recovery may be of either history. */
+    private Runnable unlessRecovered(Runnable onOutcome) {
+        int before = recoveries;
+        return () -> {
+            if (recoveries == before) {
+                onOutcome.run();
+            }
+        };
     }
 
     private List<Node> ownNodes() {
@@ -206,7 +215,7 @@ final class FeedReaders {
         }
 
         void open(List<Node> nodes, Function<FeedCalls, CommandFeed> opener) {
-            open = !remote.isEmpty() && (!isRecovered || isOver) && chance.below(2) == 0
+            open = !remote.isEmpty() && (recoveries == 0 || isOver) && chance.below(2) == 0
                     ? SimFeed.open(remote.get(chance.below(remote.size())), opener)
                     : SimFeed.open(nodes.get(chance.below(nodes.size())), opener);
             stored = null;
@@ -301,7 +310,8 @@ final class FeedReaders {
 
         private void commitAsFormerOwner() {
             if (owner != null) {
-                var unused = owner.commit(owner.position()).thenRun(() -> hasFormerOwnerCommitted = true);
+                var unused =
+                        owner.commit(owner.position()).thenRun(unlessRecovered(() -> hasFormerOwnerCommitted = true));
             }
             owner = open == null ? null : open.feed();
         }
@@ -310,7 +320,9 @@ final class FeedReaders {
             if (hasCursor && open != null && position != CommandFeed.END && chance.below(40) == 0) {
                 long index = position;
                 truth.onCommitAsked(index);
-                var unused = open.feed().commit(index).thenRun(() -> confirmed = Math.max(confirmed, index));
+                var unused = open.feed()
+                        .commit(index)
+                        .thenRun(unlessRecovered(() -> confirmed = Math.max(confirmed, index)));
             }
         }
 
