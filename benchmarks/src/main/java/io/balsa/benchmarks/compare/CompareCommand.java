@@ -42,7 +42,7 @@ public final class CompareCommand extends MeasureCommand {
 
     private int measureFigures(PrintWriter out) throws Exception {
         Figures figures = new Figures(options.directory());
-        figures.begin(options.warmupS(), options.seconds(), options.isRough());
+        figures.begin(options.warmupS(), options.seconds(), options.isRough(), options.network());
         int failed = new Comparison(options, out).run();
         out.println(figures.report());
         out.println("results, tables and plot: " + options.directory().toAbsolutePath());

@@ -28,7 +28,7 @@ final class CompareOptions extends MeasureOptions {
     private static final int QUICK_FILL_S = 45;
     private static final int FILL_S = 600;
     private static final int REPETITIONS = 5;
-    private static final int FIGURES_WARMUP_S = 5;
+    private static final int FIGURES_WARMUP_S = 20;
     private static final int FIGURES_SECONDS = 5;
 
     @Option(
@@ -43,10 +43,10 @@ final class CompareOptions extends MeasureOptions {
     @Option(
             names = "--figures",
             description =
-                    "Measures the figures of docs/performance.md into target/figures, in about 30 minutes. It has its"
-                        + " own rows: ledger and default with 3 repetitions; ledger-uuid, failover, rolling-restart,"
-                        + " hosts and tls with a third as many; and on request cold, typed, idle-clients, page-cache"
-                        + " and many-groups.")
+                    "Measures the figures of docs/performance.md into target/figures, in about two hours. It has its"
+                        + " own rows: ledger, default and ledger-uuid with 5 repetitions; failover, rolling-restart,"
+                        + " hosts and tls with a fifth as many; and on request cold, typed, idle-clients, page-cache"
+                        + " and many-groups. The same command again repeats the runs that were still compiling.")
     private boolean figures;
 
     @Option(
@@ -54,7 +54,7 @@ final class CompareOptions extends MeasureOptions {
             paramLabel = "CHECKOUT",
             description =
                     "With --figures: measures nothing, and writes the saved results into the README and the manual of"
-                            + " that checkout (default: none).")
+                            + " that checkout. It refuses runs that were still compiling (default: none).")
     private @Nullable Path checkout;
 
     @Option(
@@ -132,8 +132,11 @@ final class CompareOptions extends MeasureOptions {
                         + " load how many times better this build is (default: none).")
     private @Nullable Path earlierJar;
 
-    @Option(names = "--network", paramLabel = "KIND", description = Network.HELP)
-    private String network = Network.LOOPBACK.word();
+    @Option(
+            names = "--network",
+            paramLabel = "KIND",
+            description = Network.HELP + " With --figures the default is ethernet.")
+    private @Nullable String network;
 
     @Option(
             names = "--set",
@@ -203,7 +206,7 @@ final class CompareOptions extends MeasureOptions {
     }
 
     Network network() {
-        return Network.of(network);
+        return network != null ? Network.of(network) : figures ? Network.ETHERNET : Network.LOOPBACK;
     }
 
     Machines machines() {
@@ -236,7 +239,7 @@ final class CompareOptions extends MeasureOptions {
     }
 
     int repetitions() {
-        return repetitions != null ? repetitions : quick || figures ? QUICK_REPETITIONS : REPETITIONS;
+        return repetitions != null ? repetitions : quick ? QUICK_REPETITIONS : REPETITIONS;
     }
 
     @Override

@@ -80,9 +80,7 @@ final class Comparison {
     /** Runs what was not run yet. @return how many failed, or did not fit into the time limit */
     int run() throws IOException, InterruptedException {
         List<Job> jobs = jobs();
-        List<Job> left = jobs.stream()
-                .filter(job -> !Files.exists(job.report(options.directory())))
-                .toList();
+        List<Job> left = due(jobs);
         Estimate estimate = new Estimate(left, this::expectedS, options.measuresMachine());
         say("%s%n", estimate.plan(jobs, left));
         if (left.isEmpty()) {
@@ -115,6 +113,19 @@ final class Comparison {
         }
         floor(Floors.AFTER);
         return failed;
+    }
+
+    /** Those without a report, and figures that were still compiling, which cannot be published. */
+    List<Job> due(List<Job> jobs) throws IOException {
+        List<Job> due = new ArrayList<>();
+        for (Job job : jobs) {
+            Path report = job.report(options.directory());
+            if (!Files.exists(report)
+                    || (job.row() instanceof FigureRow figure && FigureRuns.wasCompiling(figure.part(), report))) {
+                due.add(job);
+            }
+        }
+        return due;
     }
 
     /** Modes of a peer are many, and few are its best for anything: what was far behind once is not run again. */

@@ -27,8 +27,8 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     private static final int SUSTAINED_S = 60;
     private static final int KILLS = 7;
 
-    /** The published rows that the README does not compare have so many times fewer repetitions. */
-    private static final int FEWER_REPETITIONS = 3;
+    /** The published rows without a rival have so many times fewer repetitions. */
+    private static final int FEWER_REPETITIONS = 5;
 
     /** In the order in which they run. */
     enum Part {
@@ -81,9 +81,12 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     @Override
     public boolean isFor(Peer peer) {
-        boolean hasRival = EnumSet.of(Part.LEDGER, Part.LEDGER_UUID, Part.DEFAULT, Part.COLD, Part.PAGE_CACHE)
+        return isOurs(peer) || (hasRival() && peer.name().equals(AERON));
+    }
+
+    private boolean hasRival() {
+        return EnumSet.of(Part.LEDGER, Part.LEDGER_UUID, Part.DEFAULT, Part.COLD, Part.PAGE_CACHE)
                 .contains(part);
-        return isOurs(peer) || (hasRival && peer.name().equals(AERON));
     }
 
     private static boolean isOurs(Peer peer) {
@@ -95,7 +98,7 @@ record FigureRow(Part part, boolean isTiny) implements Row {
         if (isOurs(peer)) {
             return List.of(ProcessCluster.distributed(peer).usualMode());
         }
-        return part == Part.DEFAULT ? RIVAL_MODES : List.of(some.getFirst());
+        return runsByDefault() ? RIVAL_MODES : List.of(some.getFirst());
     }
 
     /** Huge pages speed up Aeron Cluster's ledger, so both systems get them there. */
@@ -184,8 +187,7 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     @Override
     public int repetitions(int asked) {
-        boolean isHeadline = part == Part.LEDGER || part == Part.DEFAULT;
-        return isHeadline || !runsByDefault() ? asked : Math.ceilDiv(asked, FEWER_REPETITIONS);
+        return hasRival() || !runsByDefault() ? asked : Math.ceilDiv(asked, FEWER_REPETITIONS);
     }
 
     /** The time to start and end, the longest warm-ups, and the measurements. */

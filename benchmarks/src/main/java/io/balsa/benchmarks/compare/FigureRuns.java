@@ -17,6 +17,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,9 +31,10 @@ import java.util.TreeMap;
 /**
  * The saved runs of one system in some {@link FigureRow}s, as named values: a column of a table.
  *
+ * @param byMode the runs of each mode, by their row and repetition
  * @param aborted runs that ended without a report, even if they were repeated later
  */
-record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, int aborted) {
+record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> byMode, int aborted) {
     static final String FAILED = "failed commands";
     static final String NONE = "–";
     static final String ACCOUNTS = "accounts";
@@ -43,7 +45,7 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
     private static final double US_PER_MS = 1000;
 
     static FigureRuns read(Path directory, List<Part> parts, String peer, String title) throws IOException {
-        Map<String, List<FindingsReport.Found>> byMode = new TreeMap<>();
+        Map<String, Map<String, FindingsReport.Found>> byMode = new TreeMap<>();
         int aborted = 0;
         for (Part part : parts) {
             Path folder = directory.resolve(part.id());
@@ -53,8 +55,10 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
             try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, peer + "-*.{json,failed}")) {
                 for (Path file : files) {
                     if (file.toString().endsWith(".json")) {
-                        String mode = file.getFileName().toString().replaceFirst("-\\d+\\.json$", "");
-                        byMode.computeIfAbsent(mode, _ -> new ArrayList<>()).add(read(part, file));
+                        String name = file.getFileName().toString().replace(".json", "");
+                        int dash = name.lastIndexOf('-');
+                        byMode.computeIfAbsent(name.substring(0, dash), _ -> new TreeMap<>())
+                                .put(part.id() + name.substring(dash), read(part, file));
                     } else {
                         aborted += Files.readAllLines(file).size();
                     }
@@ -62,6 +66,10 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
             }
         }
         return new FigureRuns(title, byMode, aborted);
+    }
+
+    static boolean wasCompiling(Part part, Path report) throws IOException {
+        return read(part, report).values().getOrDefault(COMPILING, 0.0) > 0;
     }
 
     private static FindingsReport.Found read(Part part, Path file) throws IOException {
@@ -135,14 +143,14 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
     }
 
     List<FindingsReport.Found> runs() {
-        return byMode.values().stream().flatMap(List::stream).toList();
+        return byMode.values().stream().flatMap(runs -> runs.values().stream()).toList();
     }
 
     boolean wasRun() {
         return !byMode.isEmpty() || aborted > 0;
     }
 
-    private static List<Double> values(List<FindingsReport.Found> runs, String name) {
+    private static List<Double> values(Collection<FindingsReport.Found> runs, String name) {
         return runs.stream()
                 .map(run -> run.values().get(name))
                 .filter(Objects::nonNull)
@@ -151,29 +159,58 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
 
     /** Of the best mode for that value: the median, and the range unless all runs agree. */
     String spread(String name) {
-        return best(name).map(FigureRuns::text).orElse(NONE);
+        return text(values(best(name).values(), name));
     }
 
-    /** Whether both have that value, and this median is the worse one. */
+    /** This system's value divided by the other's in each pair of runs, which are close in time: the median and the range. */
+    String ratio(FigureRuns other, String name) {
+        return text(ratios(other, name));
+    }
+
+    /** Whether this system has the worse value in the median pair. */
     boolean isBehind(FigureRuns other, String name) {
-        return best(name)
-                .flatMap(own -> other.best(name).map(theirs -> cost(name, own) > cost(name, theirs)))
-                .orElse(false);
+        List<Double> ratios = ratios(other, name);
+        return !ratios.isEmpty() && cost(name, Spread.of(ratios).median()) > cost(name, 1);
     }
 
-    private static double cost(String name, Spread spread) {
-        return name.endsWith("throughput") || name.endsWith("commands/s") ? -spread.median() : spread.median();
+    private List<Double> ratios(FigureRuns other, String name) {
+        Map<String, FindingsReport.Found> rivals = other.best(name);
+        List<Double> ratios = new ArrayList<>();
+        best(name).forEach((pair, own) -> {
+            if (own.values().get(name) instanceof Double value
+                    && rivals.get(pair) instanceof FindingsReport.Found rival
+                    && rival.values().get(name) instanceof Double theirs
+                    && theirs > 0
+                    && !Double.isNaN(value / theirs)) {
+                ratios.add(value / theirs);
+            }
+        });
+        return ratios;
     }
 
-    private Optional<Spread> best(String name) {
+    private static double cost(String name, double value) {
+        return name.endsWith("throughput") || name.endsWith("commands/s") ? -value : value;
+    }
+
+    /** The runs of the mode with the best median of that value; empty if none has it. */
+    private Map<String, FindingsReport.Found> best(String name) {
         return byMode.values().stream()
-                .map(runs -> values(runs, name))
-                .filter(values -> !values.isEmpty())
-                .map(Spread::of)
-                .min(Comparator.comparingDouble(spread -> cost(name, spread)));
+                .filter(runs -> !values(runs.values(), name).isEmpty())
+                .min(Comparator.comparingDouble(runs ->
+                        cost(name, Spread.of(values(runs.values(), name)).median())))
+                .orElse(Map.of());
     }
 
-    private static String text(Spread spread) {
+    /** The runs of the mode that is best in that value. */
+    List<FindingsReport.Found> bestRuns(String name) {
+        return List.copyOf(best(name).values());
+    }
+
+    private static String text(List<Double> values) {
+        if (values.isEmpty()) {
+            return NONE;
+        }
+        Spread spread = Spread.of(values);
         String range = " (" + number(spread.least()) + "–" + number(spread.most()) + ")";
         return number(spread.median()) + (spread.least() < spread.most() ? range : "");
     }
@@ -181,6 +218,10 @@ record FigureRuns(String title, Map<String, List<FindingsReport.Found>> byMode, 
     /** False for a benchmark that does not count failed commands, unless one of its runs was aborted. */
     boolean reportsFailures() {
         return aborted > 0 || !values(runs(), FAILED).isEmpty();
+    }
+
+    boolean hasFailures() {
+        return aborted > 0 || values(runs(), FAILED).stream().anyMatch(count -> count != 0);
     }
 
     /** The sum of all runs, because a median would hide the one that went wrong. */

@@ -34,8 +34,8 @@ record FigureTable(String page, String name, String title, List<Column> columns,
     private static final String LEDGER_LINES = """
         commands/s between snapshots, 4096 in flight = commands/s
         processor time of the leader, µs per command = leader, cpu us/command
-        of a follower = follower, cpu us/command
-        of the client = client, cpu us/command
+        processor time of a follower, µs per command = follower, cpu us/command
+        processor time of the client, µs per command = client, cpu us/command
         p50 at 20,000/s, ms = no snapshot, p50 ms
         p99 at 20,000/s, ms = no snapshot, p99 ms
         longest latency at 20,000/s, ms = no snapshot, max ms
@@ -60,17 +60,11 @@ record FigureTable(String page, String name, String title, List<Column> columns,
     static final List<FigureTable> ALL = List.of(
             new FigureTable(README, "headline", "with `fsync`", both(Part.LEDGER, Part.DEFAULT), """
                 ledger: transfers/s between snapshots = commands/s
-                ledger: transfers/s over a minute with automatic snapshots, one run = sustained, commands/s
-                ledger: processor time of the leader, µs per transfer = leader, cpu us/command
                 ledger: p99 at 20,000/s, ms = no snapshot, p99 ms
                 ledger: longest latency through a snapshot, ms = through a snapshot, max ms
-                ledger: restart of a follower, s = restart, s
                 ledger: heap, MiB = heap, MiB
+                ledger: restart of a follower, s = restart, s
                 256 bytes: commands/s = window-4096 throughput
-                256 bytes: commands/s in the first ten seconds = cold throughput
-                256 bytes: p50 with one in flight, ms = window-1 p50
-                256 bytes: p50 at 20,000/s, ms = rate-20000 p50
-                256 bytes: p99 at 20,000/s, ms = rate-20000 p99
                 """),
             LEDGER,
             new FigureTable(
@@ -79,18 +73,18 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                     "a million accounts with `UUID`s",
                     both(Part.LEDGER_UUID),
                     LEDGER_LINES),
-            new FigureTable(PERFORMANCE, "default", "`fsync`", both(Part.DEFAULT), LOAD_HEADLINE + """
+            new FigureTable(PERFORMANCE, "default", "256 bytes with `fsync`", both(Part.DEFAULT), LOAD_HEADLINE + """
                 p99.9 at 20,000/s, ms = rate-20000 p99.9
                 bytes written per command at 20,000/s, all nodes = rate-20000 written
                 syncs per command at 20,000/s, all nodes = rate-20000 syncs
                 processor time of the leader with 4096 in flight, µs per command = window-4096 leader
-                of a follower = window-4096 follower
-                of the client = window-4096 client
+                processor time of a follower, µs per command = window-4096 follower
+                processor time of the client, µs per command = window-4096 client
                 """),
             new FigureTable(
                     PERFORMANCE,
                     "cold",
-                    "new processes, `fsync`",
+                    "256 bytes in new processes",
                     both(Part.DEFAULT, Part.COLD),
                     "commands/s in the first ten seconds, 4096 in flight = cold throughput"),
             new FigureTable(PERFORMANCE, "tls", "`fsync` and TLS", ours(Part.TLS), PEAK),
@@ -153,40 +147,56 @@ record FigureTable(String page, String name, String title, List<Column> columns,
         if (all.stream().noneMatch(FigureRuns::wasRun)) {
             return "";
         }
-        StringBuilder text = new StringBuilder(line(title, all, FigureRuns::title));
-        text.append("|---".repeat(all.size() + 1)).append("|\n");
-        labelsAndNames().forEach(line -> text.append(line(line[0], all, runs -> runs.spread(line[1]))));
-        if (all.stream().anyMatch(FigureRuns::reportsFailures)) {
-            text.append(line("failed commands, all runs", all, FigureRuns::failures));
+        FigureRuns ours = all.getFirst();
+        FigureRuns rival = all.getLast();
+        StringBuilder text = new StringBuilder(line(title, all, FigureRuns::title, "Balsa / Aeron Cluster"));
+        text.append("|---".repeat(hasRival() ? all.size() + 2 : all.size() + 1)).append("|\n");
+        labelsAndNames()
+                .forEach(line ->
+                        text.append(line(line[0], all, runs -> runs.spread(line[1]), ours.ratio(rival, line[1]))));
+        if (page.equals(README)) {
+            return text + losses(directory);
         }
-        return text
-                + (page.equals(README) ? verdict(all.getFirst(), all.getLast()) : line("runs", all, FigureRuns::count));
+        if (all.stream().anyMatch(FigureRuns::reportsFailures)) {
+            text.append(line("failed commands, all runs", all, FigureRuns::failures, ""));
+        }
+        return text + line("runs", all, FigureRuns::count, "");
+    }
+
+    private boolean hasRival() {
+        return columns.size() > 1;
     }
 
     private Stream<String[]> labelsAndNames() {
         return lines.lines().map(line -> line.split(" = ", 2));
     }
 
-    /** Generated, because a sentence in the page would outlive the run that it describes. */
-    private String verdict(FigureRuns ours, FigureRuns rival) {
-        List<String> behind = labelsAndNames()
-                .filter(line -> ours.isBehind(rival, line[1]))
-                .map(line -> "*" + line[0].replaceFirst(", .*", "") + "*")
-                .toList();
-        String text = behind.isEmpty() ? "" : "\nBalsa has the worse median in " + String.join(", ", behind) + ".\n";
-        if (ours.compiling() + rival.compiling() == 0) {
-            return text;
+    /** Of all published tables. Generated, because a sentence in the page would outlive the run that it describes. */
+    private static String losses(Path directory) throws IOException {
+        StringBuilder list = new StringBuilder();
+        for (FigureTable table : ALL) {
+            List<String> lost = table.page.equals(PERFORMANCE) && table.hasRival() ? table.lost(directory) : List.of();
+            if (!lost.isEmpty()) {
+                list.append("- %s: %s.\n".formatted(table.title, String.join("; ", lost)));
+            }
         }
-        return text
-                + "\nThe JVMs were still compiling when the warm-up ended in %d of Balsa's %d runs, and in %d of Aeron Cluster's %d.\n"
-                        .formatted(
-                                ours.compiling(),
-                                ours.runs().size(),
-                                rival.compiling(),
-                                rival.runs().size());
+        return list.isEmpty()
+                ? ""
+                : "\nOf all comparisons in [Performance](" + PERFORMANCE
+                        + "), Balsa loses these in the median pair:\n\n" + list;
     }
 
-    private static String line(String label, List<FigureRuns> all, Function<FigureRuns, String> cell) {
-        return "| " + label + " | " + String.join(" | ", all.stream().map(cell).toList()) + " |\n";
+    private List<String> lost(Path directory) throws IOException {
+        List<FigureRuns> all = read(directory);
+        Stream<String> behind = labelsAndNames()
+                .filter(line -> all.getFirst().isBehind(all.getLast(), line[1]))
+                .map(line -> line[0].replaceFirst(", .*", ""));
+        return Stream.concat(behind, all.getFirst().hasFailures() ? Stream.of("failed commands") : Stream.empty())
+                .toList();
+    }
+
+    private String line(String label, List<FigureRuns> all, Function<FigureRuns, String> cell, String ratio) {
+        return "| " + label + " | " + String.join(" | ", all.stream().map(cell).toList())
+                + (hasRival() ? " | " + ratio : "") + " |\n";
     }
 }

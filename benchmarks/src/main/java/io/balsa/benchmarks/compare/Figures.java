@@ -4,6 +4,7 @@ import io.balsa.benchmarks.command.Machine;
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.command.ReportFiles;
 import io.balsa.benchmarks.load.Plateau;
+import io.balsa.benchmarks.peer.Network;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -19,11 +20,13 @@ record Figures(Path directory) {
     private static final String NOT_MEASURED = "The published run did not measure this.\n";
 
     /** Saved with the results, which may be published on another day or machine. */
-    record Setup(String machine, String version, int warmupS, int seconds, boolean isTiny) {
+    record Setup(String machine, String version, int warmupS, int seconds, boolean isTiny, boolean isEthernet) {
         String text() {
             int afterColdS = new FigureRow(FigureRow.Part.DEFAULT, isTiny).warmupS(warmupS);
             return """
                 All figures are of Balsa %s. %s
+
+                Each system used its default datagram size between machines, on the loopback interface, so no network card took part. Aeron Cluster's threads poll, which its processor time includes.
 
                 Each measurement took %d s, unless its line says otherwise. A warm-up took at most %d s, or %d s after the measured first ten seconds.
                 """.formatted(
@@ -31,11 +34,17 @@ record Figures(Path directory) {
         }
     }
 
-    void begin(int warmupS, int seconds, boolean isTiny) throws IOException {
+    void begin(int warmupS, int seconds, boolean isTiny, Network network) throws IOException {
         if (!Files.exists(directory.resolve(SETUP))) {
             ReportFiles.write(
                     directory.resolve(SETUP),
-                    new Setup(Machine.words(), Peers.of(Results.OURS).version(), warmupS, seconds, isTiny));
+                    new Setup(
+                            Machine.words(),
+                            Peers.of(Results.OURS).version(),
+                            warmupS,
+                            seconds,
+                            isTiny,
+                            network == Network.ETHERNET));
         }
     }
 
@@ -66,7 +75,9 @@ record Figures(Path directory) {
             if (text.isEmpty()) {
                 out.println("no results, so emptied: " + table.name() + " in " + table.page());
             } else if (table.read(directory).stream().anyMatch(runs -> runs.compiling() > 0)) {
-                out.println("marked as still compiling, which a longer --warmup avoids: " + table.name());
+                throw new IllegalArgumentException(
+                        "a run of the table " + table.name() + " was still compiling; run --figures"
+                                + " again to repeat it, or begin anew with a longer --warmup");
             }
             replace(pages, checkout.resolve(table.page()), table.name(), text.isEmpty() ? NOT_MEASURED : text);
         }
@@ -84,6 +95,9 @@ record Figures(Path directory) {
         Setup setup = ReportFiles.read(directory.resolve(SETUP), Setup.class);
         if (setup.isTiny) {
             throw new IllegalArgumentException("the results of --rough cannot be published");
+        }
+        if (!setup.isEthernet) {
+            throw new IllegalArgumentException("only the results of --network ethernet can be published");
         }
         if (FigureTable.LEDGER.read(directory).stream()
                 .allMatch(system -> system.runs().isEmpty())) {

@@ -8,8 +8,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Plots the ledger's latency through a snapshot: for each system, the run whose longest latency is the median. */
+/** Plots the ledger's latency through a snapshot: for each system, the run of its best mode whose longest latency is the median. */
 final class SnapshotChart {
+    private static final String LONGEST = "through a snapshot, max ms";
     private static final int BEFORE_S = 4;
     private static final int TICKS_AFTER = 8;
     private static final double US_PER_MS = 1000;
@@ -32,8 +33,9 @@ final class SnapshotChart {
                 new Chart(title, "seconds since the snapshot was requested", "longest latency in each 100 ms, in ms");
         double endS = 1;
         for (FigureRuns system : systems) {
-            if (!system.runs().isEmpty()) {
-                List<double[]> points = points(median(system.runs()));
+            List<Found> runs = system.bestRuns(LONGEST);
+            if (!runs.isEmpty()) {
+                List<double[]> points = points(median(runs));
                 chart.add(system.title(), points);
                 endS = Math.max(endS, points.getLast()[0]);
             }
@@ -48,7 +50,7 @@ final class SnapshotChart {
 
     private static Found median(List<Found> runs) {
         return runs.stream()
-                .sorted(Comparator.comparingDouble(run -> value(run, "through a snapshot, max ms")))
+                .sorted(Comparator.comparingDouble(run -> value(run, LONGEST)))
                 .toList()
                 .get(runs.size() / 2);
     }

@@ -6,6 +6,7 @@ import io.balsa.benchmarks.command.ReportFiles;
 import io.balsa.benchmarks.command.Subject;
 import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadReport;
+import io.balsa.benchmarks.peer.Network;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -85,7 +86,7 @@ class FiguresTest {
     }
 
     private Path prepare(String readme) throws IOException {
-        new Figures(directory).begin(5, 10, false);
+        new Figures(directory).begin(5, 10, false, Network.ETHERNET);
         ledger(1, 42, 0);
         Files.writeString(checkout.resolve("README.md"), readme);
         return Files.writeString(Files.createDirectory(checkout.resolve("docs")).resolve("performance.md"), PAGE);
@@ -96,15 +97,18 @@ class FiguresTest {
         CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--figures");
         List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
 
-        assertThat(jobs).hasSize(21).extracting(job -> job.row().id()).endsWith("hosts", "tls");
-        assertThat(jobs.subList(0, 19)).extracting(Job::repetition).isSorted();
+        assertThat(jobs).hasSize(49).extracting(job -> job.row().id()).endsWith("hosts", "tls");
+        assertThat(jobs.subList(0, 47)).extracting(Job::repetition).isSorted();
         assertThat(jobs)
                 .filteredOn(job -> job.arguments(directory, 1, 1).contains("--sustain"))
                 .containsExactly(jobs.getFirst());
         assertThat(jobs)
                 .filteredOn(job -> job.row().id().equals("ledger"))
                 .extracting(job -> job.peer().name())
-                .containsExactly("balsa", "aeron", "aeron", "balsa", "balsa", "aeron");
+                .hasSize(15)
+                .startsWith("balsa", "aeron", "aeron", "aeron", "aeron", "balsa", "balsa");
+        assertThat(new Comparison(options, new PrintWriter(out)).arguments(jobs.getFirst()))
+                .containsSequence("--network", "ethernet");
         assertThat(jobs.getFirst().arguments(directory, options.warmupS(), options.seconds()))
                 .containsSequence("--accounts", "10000000")
                 .containsSequence("--sustain", "60");
@@ -164,14 +168,42 @@ class FiguresTest {
     }
 
     @Test
-    void aRunThatWasStillCompilingIsMarkedInBothPages() throws IOException {
+    void aRunThatWasStillCompilingIsNotPublishedButRepeated() throws IOException {
         Path page = prepare(PAGE);
         load(1, 20_000, 1000);
+        load(2, 20_000, 1000);
 
-        assertThat(figures("--publish " + checkout)).isZero();
+        assertThat(figures("--publish " + checkout)).isEqualTo(2);
         assertThat(out.toString()).contains("still compiling", "--warmup");
-        assertThat(page).content().contains("| runs | 1, 1 still compiling |");
-        assertThat(checkout.resolve("README.md")).content().contains("still compiling", "1 of Balsa's 2 runs");
+        assertThat(page).hasContent(PAGE);
+        assertThat(checkout.resolve("README.md")).hasContent(PAGE);
+
+        CompareOptions options = CommandLine.populateCommand(
+                new CompareOptions(), "--figures", "--rows=default", "--peers=balsa", "--out=" + directory);
+        Comparison comparison = new Comparison(options, new PrintWriter(out));
+        assertThat(comparison.due(comparison.jobs()))
+                .extracting(Job::repetition)
+                .containsExactly(1, 3, 4, 5);
+    }
+
+    private void rivalsLedger(String mode, int repetition, double maxMs) throws IOException {
+        ledger(9, maxMs, 0);
+        Files.move(
+                directory.resolve("ledger/balsa-balanced-9.json"),
+                directory.resolve("ledger/aeron-" + mode + "-" + repetition + ".json"));
+    }
+
+    @Test
+    void ratiosAreOfTheSameRepetitionInTheRivalsBestMode() throws IOException {
+        double[] ours = {10, 100, 1000};
+        double[] theirs = {40, 2000, 500};
+        for (int pair = 0; pair < ours.length; pair++) {
+            ledger(pair + 1, ours[pair], 0);
+            rivalsLedger("shared", pair + 1, theirs[pair]);
+            rivalsLedger("dedicated", pair + 1, 9000);
+        }
+
+        assertThat(new Figures(directory).report()).contains("| 100 (10–1,000) | 500 (40–2,000) | 0.25 (0.05–2) |");
     }
 
     @Test
@@ -185,15 +217,22 @@ class FiguresTest {
     }
 
     @Test
-    void theReadmeNamesTheRowsInWhichBalsaIsBehind() throws IOException {
+    void theReadmeHasSixRowsAndNamesEveryLoss() throws IOException {
         prepare(PAGE);
-        ledger(2, 50, 0);
-        Files.move(directory.resolve("ledger/balsa-balanced-2.json"), directory.resolve("ledger/aeron-shared-1.json"));
+        rivalsLedger("shared", 1, 50);
+        Path uuid = Files.createDirectory(directory.resolve("ledger-uuid"));
+        Files.copy(directory.resolve("ledger/balsa-balanced-1.json"), uuid.resolve("aeron-shared-1.json"));
+        ledger(2, 60, 3);
+        Files.move(directory.resolve("ledger/balsa-balanced-2.json"), uuid.resolve("balsa-balanced-1.json"));
 
         assertThat(figures("--publish " + checkout)).isZero();
         assertThat(checkout.resolve("README.md"))
                 .content()
-                .contains("worse median in *ledger: transfers/s between snapshots*.");
+                .contains("- ten million accounts: commands/s between snapshots.")
+                .contains("- a million accounts with `UUID`s: longest latency through a snapshot; failed commands.");
+        assertThat(Files.readAllLines(checkout.resolve("README.md")))
+                .filteredOn(line -> line.startsWith("| "))
+                .hasSize(1 + 6);
     }
 
     @Test
@@ -217,9 +256,17 @@ class FiguresTest {
     void onlyTheDescribedSetupIsPublished() throws IOException {
         assertThat(figures("--set a=1")).isEqualTo(2);
         assertThat(figures("--publish " + checkout)).isEqualTo(2);
-        new Figures(directory).begin(1, 1, true);
+        new Figures(directory).begin(1, 1, true, Network.ETHERNET);
         assertThat(figures("--publish " + checkout)).isEqualTo(2);
-        assertThat(out.toString()).contains("cannot be combined", "has no results", "cannot be published");
+        Files.delete(directory.resolve("setup.json"));
+        new Figures(directory).begin(1, 1, false, Network.LOOPBACK);
+        assertThat(figures("--publish " + checkout)).isEqualTo(2);
+        assertThat(out.toString())
+                .contains(
+                        "cannot be combined",
+                        "has no results",
+                        "cannot be published",
+                        "only the results of --network ethernet");
     }
 
     @Tag("thorough")
