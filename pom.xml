@@ -66,6 +66,8 @@
     <test.effort>1</test.effort>
     <!-- Where the output of tests goes. With -Dtest.logs= it goes to the console. -->
     <test.logs>target/surefire-reports</test.logs>
+    <!-- The classes that a plain mvn verify leaves out. -Pci and -Pthorough run them, and so does -Dtest. -->
+    <balsa.test.slow>${maven.multiModuleProjectDirectory}/.ci/slow-tests.txt</balsa.test.slow>
     <!-- The second tier, which only -Pthorough runs: see docs/testing.md. -->
     <balsa.test.excluded>thorough</balsa.test.excluded>
     <!-- Tests and the nodes that they start live for seconds: the first compiler and the simplest collector cost least. -->
@@ -527,6 +529,7 @@
             <reuseForks>true</reuseForks>
             <!-- The longest classes of most modules come last in the alphabet, and would keep one process busy while the other rests. -->
             <runOrder>reversealphabetical</runOrder>
+            <excludesFile>${balsa.test.slow}</excludesFile>
             <excludedGroups>${balsa.test.excluded}</excludedGroups>
             <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
             <trimStackTrace>false</trimStackTrace>
@@ -759,6 +762,7 @@
       <id>thorough</id>
       <properties>
         <test.effort>10</test.effort>
+        <balsa.test.slow/>
         <balsa.test.jvm>${balsa.thorough.jvm}</balsa.test.jvm>
         <balsa.test.excluded>excluded-by-nothing</balsa.test.excluded>
       </properties>
@@ -826,14 +830,12 @@
       </build>
     </profile>
     <profile>
-      <!-- Bugs of Error Prone's level ERROR, and null where nothing says @Nullable. Not for ./balsa and others that only package:
-           they say -DskipTests. -->
-      <id>errorprone</id>
-      <activation>
-        <property>
-          <name>!skipTests</name>
-        </property>
-      </activation>
+      <!-- mvn -Pci verify: the whole first tier of tests. The compiler also finds bugs of Error Prone's level ERROR, and null where nothing
+           says @Nullable. -->
+      <id>ci</id>
+      <properties>
+        <balsa.test.slow/>
+      </properties>
       <build>
         <plugins>
           <plugin>

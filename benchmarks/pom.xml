@@ -24,6 +24,7 @@
     <jraft.version>1.3.15</jraft.version>
     <ratis.version>3.3.0</ratis.version>
     <microraft.version>0.7</microraft.version>
+    <balsa.unbuilt.peers>**/peer/jraft/**,**/peer/ratis/**,**/peer/microraft/**</balsa.unbuilt.peers>
     <balsa.main.class>io.balsa.benchmarks.Main</balsa.main.class>
     <!-- JMH generates sources that javac warns about. -->
     <balsa.warnings.fail>false</balsa.warnings.fail>
@@ -50,49 +51,6 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
-    <!-- The peers that Balsa is measured beside. -->
-    <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-core</artifactId>
-      <version>${jraft.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-netty</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-client</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.microraft</groupId>
-      <artifactId>microraft</artifactId>
-      <version>${microraft.version}</version>
-      <exclusions>
-        <exclusion>
-          <!-- A plugin of its build, declared as if it were needed to run. -->
-          <groupId>net.ju-n.maven.plugins</groupId>
-          <artifactId>checksum-maven-plugin</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-typed</artifactId>
@@ -110,6 +68,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <excludes>${balsa.unbuilt.peers}</excludes>
           <annotationProcessorPaths combine.children="append">
             <path>
               <groupId>org.openjdk.jmh</groupId>
@@ -125,4 +84,63 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- -Pci or -Dpeers: adds the other Raft libraries, which are large downloads. ./balsa bench does that when a command names one. -->
+      <id>ci</id>
+      <activation>
+        <property>
+          <name>peers</name>
+        </property>
+      </activation>
+      <properties>
+        <balsa.unbuilt.peers>none</balsa.unbuilt.peers>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>com.alipay.sofa</groupId>
+          <artifactId>jraft-core</artifactId>
+          <version>${jraft.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.ratis</groupId>
+          <artifactId>ratis-server</artifactId>
+          <version>${ratis.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.ratis</groupId>
+          <artifactId>ratis-grpc</artifactId>
+          <version>${ratis.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.ratis</groupId>
+          <artifactId>ratis-netty</artifactId>
+          <version>${ratis.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.ratis</groupId>
+          <artifactId>ratis-client</artifactId>
+          <version>${ratis.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.ratis</groupId>
+          <artifactId>ratis-metrics-default</artifactId>
+          <version>${ratis.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>io.microraft</groupId>
+          <artifactId>microraft</artifactId>
+          <version>${microraft.version}</version>
+          <exclusions>
+            <exclusion>
+              <!-- A plugin of its build, declared as if it were needed to run. -->
+              <groupId>net.ju-n.maven.plugins</groupId>
+              <artifactId>checksum-maven-plugin</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

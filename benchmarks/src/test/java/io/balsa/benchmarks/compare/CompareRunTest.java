@@ -3,6 +3,7 @@ package io.balsa.benchmarks.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.benchmarks.NeedsPeers;
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.peer.Peer;
 import java.io.File;
@@ -43,6 +44,7 @@ class CompareRunTest {
 
     @Tag("thorough")
     @Test
+    @NeedsPeers
     void loadAndOtherRowsRunOnceAndAreReportedTogether() throws Exception {
         assertThat(compare("--peers balsa --rows idle"))
                 .contains(

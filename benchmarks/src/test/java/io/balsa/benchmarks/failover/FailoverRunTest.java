@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.balsa.benchmarks.NeedsPeers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -68,6 +69,7 @@ class FailoverRunTest {
     }
 
     @Test
+    @NeedsPeers
     void whatMakesNoSenseIsSaid() {
         for (String wrong : List.of("--kind sleep", "--peer ratis", "--mode fast", "--times 0", "--durability none")) {
             assertThat(failover(wrong)).as(wrong).isEqualTo(2);

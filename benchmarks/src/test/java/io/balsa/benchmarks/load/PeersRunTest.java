@@ -2,6 +2,7 @@ package io.balsa.benchmarks.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.benchmarks.NeedsPeers;
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.command.ReportFiles;
 import java.io.PrintWriter;
@@ -104,6 +105,7 @@ class PeersRunTest {
         "ratis, grpc-wait, remote, page-cache",
         "ratis, netty, embedded, fsync"
     })
+    @NeedsPeers
     void everyModeAnswersEveryCommand(String peer, String mode, String place, String durability) throws Exception {
         requireAnswers(peer, mode, place, durability);
     }
@@ -143,6 +145,7 @@ class PeersRunTest {
     @Tag("thorough")
     @ParameterizedTest
     @CsvSource({"jraft, blocking-apply", "ratis, grpc-wait"})
+    @NeedsPeers
     void soDoThoseOfOtherLibraries(String peer, String mode) throws Exception {
         requireProcessorTime(peer, mode);
     }

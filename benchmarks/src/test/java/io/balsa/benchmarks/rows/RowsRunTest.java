@@ -2,6 +2,7 @@ package io.balsa.benchmarks.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.benchmarks.NeedsPeers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -88,6 +89,7 @@ class RowsRunTest {
     }
 
     @Test
+    @NeedsPeers
     void whatMakesNoSenseIsSaid() {
         for (String wrong : new String[] {
             "nap",

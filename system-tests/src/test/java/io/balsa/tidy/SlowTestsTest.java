@@ -1,0 +1,29 @@
+package io.balsa.tidy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Surefire ignores a line of its file of exclusions that matches nothing, so a renamed class would silently join the quick build. */
+class SlowTestsTest {
+    private static final Path ROOT = Path.of(System.getProperty("repository.root"));
+
+    @Test
+    void everyListedClassExists() throws IOException {
+        List<Path> sources;
+        try (Stream<Path> modules = Files.list(ROOT)) {
+            sources = modules.map(module -> module.resolve("src/test/java")).toList();
+        }
+
+        assertThat(Files.readAllLines(ROOT.resolve(".ci/slow-tests.txt")))
+                .filteredOn(line -> line.endsWith(".java"))
+                .isNotEmpty()
+                .doesNotHaveDuplicates()
+                .allMatch(file -> sources.stream().anyMatch(source -> Files.exists(source.resolve(file))));
+    }
+}
