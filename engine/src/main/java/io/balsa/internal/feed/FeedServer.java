@@ -404,6 +404,8 @@ final class FeedServer {
         if (reader.kind != Requester.MEMBER && isOutOfReach(reader.fetch)) {
             reader.isAhead = true;
             askOthers(reader);
+        } else if (reader.relay != null) {
+            reader.relay.dropPages();
         }
     }
 

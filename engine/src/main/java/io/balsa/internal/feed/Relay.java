@@ -38,6 +38,8 @@ final class Relay {
     /** From the preferred member. */
     private @Nullable PagesAhead ahead;
 
+    private boolean hasReadAhead;
+
     /** The member that answered last with commands is asked first. */
     private int preferred;
     /** 0 for none. */
@@ -64,12 +66,18 @@ final class Relay {
         neededVersion = fetch.neededVersion();
         beganNs = context.clock().nowNs();
         beginRound();
-        if (ahead == null || !unasked.remove(preferred)) {
+        if (!hasReadAhead || !unasked.remove(preferred)) {
             dropPages();
             return false;
         }
         // For a page that has come ahead, the request is the acknowledgement.
         ask(preferred, fetch);
+        if (ahead == null || !ahead.foresees(fetch)) {
+            // The member may have sent a page that was dropped here, and sends it again only for a second request.
+            dropPages();
+            ask(preferred, fetch);
+            return false;
+        }
         boolean isAnswered = ahead.answer(fetch, beganNs);
         asked = isAnswered ? 0 : asked;
         return isAnswered;
@@ -134,7 +142,9 @@ final class Relay {
         link.envelope(frame, FeedRequestEncoder.TEMPLATE_ID, FeedRequestEncoder.BLOCK_LENGTH);
         fetch.clear();
         fetch.writeRequest(request.wrap(frame, Envelope.LENGTH));
-        request.reader(readsAheadFrom(member) ? id | FeedFetch.READS_AHEAD : id)
+        boolean readsAhead = readsAheadFrom(member);
+        hasReadAhead |= readsAhead;
+        request.reader(readsAhead ? id | FeedFetch.READS_AHEAD : id)
                 .historyId(context.raft().envelope().history().id());
         if (link.send(frame, 0, frame.capacity())) {
             asked = member;
@@ -198,7 +208,6 @@ final class Relay {
         return ahead != null && ahead.isInUse();
     }
 
-    /** If the reader asks for them after all, the member counts as silent once, and then sends them again. */
     void dropPages() {
         if (ahead != null) {
             ahead.clear();

@@ -271,6 +271,43 @@ class RelayWindowTest {
     }
 
     @Test
+    void pagesThatWereDroppedForMemoryAreSentAgainAtOnce() {
+        writeLongLog();
+        CommandFeed feed = localFeed();
+        read(feed, COMMANDS - 500);
+        cluster.turns(2 * ROUND_TRIP_MS);
+        relay.loop.parts.context.clientMemory().add(LIMIT);
+        cluster.turn();
+        relay.loop.parts.context.clientMemory().add(-LIMIT);
+        assertThat(heldBytes()).isLessThan(MIB);
+
+        long timeoutMs = TestConfigs.raft().electionTimeoutNs() / MS;
+        assertThat((long) read(feed, read.size() + 140) * ROUND_TRIP_MS).isLessThan(timeoutMs);
+
+        read(feed, COMMANDS);
+        assertAllRead();
+    }
+
+    @Test
+    void aReaderThatWaitsBehindTheRelayedPagesLeavesItsNodeIdle() {
+        Node leader = cluster.leader();
+        for (int snapshots = 0; snapshots < 3; snapshots++) {
+            cluster.outcome(leader.submit(Arrays.copyOf(Adder.add(1), COMMAND_LENGTH)));
+            leader.loop.wantSnapshot();
+            cluster.turns(100);
+        }
+        assertThat(leader.loop.raft().firstIndex()).isGreaterThan(1);
+        CommandFeed feed = leader.calls.feeds().tail(1);
+        read(feed, 3);
+
+        feed.poll(this::note, Duration.ZERO);
+        cluster.turns(10);
+
+        assertThat(read).hasSize(3);
+        assertThat(leader.loop.parts.feed.isIdle()).isTrue();
+    }
+
+    @Test
     void aSeekDiscardsThePagesThatCameAhead() {
         writeLongLog();
         CommandFeed feed = localFeed();

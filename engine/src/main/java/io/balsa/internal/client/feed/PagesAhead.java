@@ -83,6 +83,13 @@ public final class PagesAhead {
         expectAfter(page);
     }
 
+    /** Whether the answer to that request has arrived, or is the next to come. */
+    public boolean foresees(FeedFetch fetch) {
+        return whole.isEmpty()
+                ? isExpecting && next.isSameRequest(fetch)
+                : whole.getFirst().isSameRequest(fetch);
+    }
+
     /** Gives a new fetch what has arrived of its answer. @return whether that is all */
     public boolean answer(FeedFetch fetch, long nowNs) {
         latest = fetch;
