@@ -757,7 +757,7 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pthorough verify: adds ten times as many hand-overs between threads, calls, crashes, kills and seeds, every peer,
+      <!-- mvn -Pci,thorough verify: adds ten times as many hand-overs between threads, calls, crashes, kills and seeds, every peer,
            mode and row of the benchmarks, and whatever else is tagged as thorough. -->
       <id>thorough</id>
       <properties>
@@ -838,6 +838,33 @@
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <!-- The compiler plugin would take the unchecked classes of a plain build for current. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compile-anew</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>test-classes/**</include>
+                        <include>generated-sources/annotations/**</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
