@@ -163,14 +163,17 @@ final class NodeView {
             return 0;
         }
         boolean mayHold = node.role() == RoleName.LEADER && node.storage().maxSyncDelayNs() > 0;
-        // A replaced node stores nothing more, not even the entries of the turn in which it has heard of that.
-        return mayHold || mayJournalRefuse() || node.isReplaced() ? node.lastIndex() : 0;
+        return mayHold || mayJournalRefuse() ? node.lastIndex() : 0;
     }
 
-    /** Whether other groups share the journal, its disk is full, or the first entries wait until their history is stored. */
+    /**
+     * Whether other groups share the journal, its disk is full, or the first entries wait until their history is stored. A node that a recovery
+     * has replaced stores nothing more, not even the entries of the turn in which it has heard of that.
+     */
     boolean mayJournalRefuse() {
         return node != null
                 && (node.isHosted()
+                        || node.isReplaced()
                         || node.storage().reserve().wasEverFull()
                         || journal.written().log().last() == 0);
     }
