@@ -80,7 +80,8 @@ final class SurvivingHistory {
     }
 
     void onApplyElsewhere(Command command) {
-        if (isRecovered() && command.index() > sharedIndex) {
+        // After a second recovery, the first history also differs below the shared index.
+        if (isRecovered() && (command.index() > sharedIndex || command.term() != committed.termAt(command.index()))) {
             int payload = ledger.hashOf(command.buffer(), command.offset(), command.length());
             appliedElsewhere.put(new Placed(command.index(), payload), command.term());
         }

@@ -2,6 +2,7 @@ package io.balsa.simulator.run;
 
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
+import io.balsa.internal.wire.Features;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
@@ -42,7 +43,10 @@ final class ClientChurn {
         if (isOn) {
             boolean lasts = plan.parameters().get(Parameter.SESSION_MS) == 0
                     && plan.parameters().get(Parameter.MAX_SESSIONS) == 0;
-            simulation.restarts.begin(SESSION_TIMEOUTS * electionMs, lasts);
+            // A cluster of an earlier version ages its sessions by the wall clocks.
+            long version = plan.parameters().get(Parameter.FIRST_VERSION);
+            boolean mayJumpAhead = !areClocksRight && version != 0 && version < Features.LEADER_EXPIRY;
+            simulation.restarts.begin(SESSION_TIMEOUTS * electionMs, lasts && !mayJumpAhead);
             stepLater();
         }
     }
