@@ -68,6 +68,18 @@ class WhoLeadsTest {
         assertThat(countSlowerThan(6 * SECOND, report)).isZero();
     }
 
+    /** After some pauses, the leader's write waits for its host's probe, and takes twice as long as the followers'. */
+    @Test
+    void theLeaderOfHostsStaysOnEquallySlowDisks() {
+        for (int pauseMs = 500; pauseMs < 1_200; pauseMs += 100) {
+            ConstantConditions conditions = start(Cluster.THREE_HOSTS);
+            simulation.nodes().forEach(node -> conditions.slowDisk(node, 836 * MS));
+            simulation.advance(Duration.ofMillis(pauseMs));
+
+            assertThat(conditions.hold(30 * SECOND, (pauseMs + 250) * MS).changes()).isEmpty();
+        }
+    }
+
     /** A host keeps its leaderships up to the stall limit. */
     @ParameterizedTest
     @CsvSource({
