@@ -49,15 +49,27 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <!-- The README, and what it links to outside docs. -->
+      <directory>..</directory>
+      <outputDirectory/>
+      <includes>
+        <include>README.md</include>
+        <include>ARCHITECTURE.md</include>
+        <include>CHANGELOG.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>examples/starter/pom.xml</include>
+        <include>examples/starter/node1.conf</include>
+        <include>examples/starter/src/**</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
 
   <files>
     <file>
       <source>../LICENSE</source>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>../README.md</source>
       <fileMode>0644</fileMode>
     </file>
     <file>

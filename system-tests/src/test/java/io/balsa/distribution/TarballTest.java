@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,16 @@ class TarballTest {
         String flags = "@" + home().resolve("jvm.args");
         assertThat(Program.of(java, flags, "-cp", home() + "/lib/*", program).run(0))
                 .contains("io.balsa.typed.Protocol");
+    }
+
+    @Test
+    void everyLinkOfTheReadmeLeadsToAFile() throws IOException {
+        assertThat(Pattern.compile("]\\(([^#):]+)[#)]")
+                        .matcher(Files.readString(home().resolve("README.md")))
+                        .results()
+                        .map(link -> link.group(1)))
+                .contains("CHANGELOG.md")
+                .allSatisfy(target -> assertThat(home().resolve(target)).exists());
     }
 
     @Test
