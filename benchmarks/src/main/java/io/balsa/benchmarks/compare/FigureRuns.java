@@ -26,7 +26,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.function.DoubleBinaryOperator;
 
 /**
  * The saved runs of one system in some {@link FigureRow}s, as named values: a column of a table.
@@ -162,29 +164,37 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
         return text(values(best(name).values(), name));
     }
 
-    /** This system's value divided by the other's in each pair of runs, which are close in time: the median and the range. */
-    String ratio(FigureRuns other, String name) {
-        return text(ratios(other, name));
+    /** Of the best mode for that value; empty if no run has it. */
+    OptionalDouble median(String name) {
+        List<Double> values = values(best(name).values(), name);
+        return values.isEmpty()
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(Spread.of(values).median());
     }
 
-    /** Whether this system has the worse value in the median pair. */
+    /** This system's value divided by the other's in each pair of runs, which are close in time: the median and the range. */
+    String ratio(FigureRuns other, String name) {
+        return text(pairs(other, name, (own, theirs) -> theirs > 0 ? own / theirs : Double.NaN));
+    }
+
+    /** Whether this system has the worse value in the median pair. A pair in which the other has 0 counts too. */
     boolean isBehind(FigureRuns other, String name) {
-        List<Double> ratios = ratios(other, name);
+        List<Double> ratios = pairs(other, name, (own, theirs) -> own == theirs ? 1 : own / theirs);
         return !ratios.isEmpty() && cost(name, Spread.of(ratios).median()) > cost(name, 1);
     }
 
-    private List<Double> ratios(FigureRuns other, String name) {
+    /** The ratio of each pair, except where that is NaN. */
+    private List<Double> pairs(FigureRuns other, String name, DoubleBinaryOperator ratio) {
         Map<String, FindingsReport.Found> rivals = other.best(name);
         List<Double> ratios = new ArrayList<>();
         best(name).forEach((pair, own) -> {
             if (own.values().get(name) instanceof Double value
                     && rivals.get(pair) instanceof FindingsReport.Found rival
-                    && rival.values().get(name) instanceof Double theirs
-                    && theirs > 0
-                    && !Double.isNaN(value / theirs)) {
-                ratios.add(value / theirs);
+                    && rival.values().get(name) instanceof Double theirs) {
+                ratios.add(ratio.applyAsDouble(value, theirs));
             }
         });
+        ratios.removeIf(value -> value.isNaN());
         return ratios;
     }
 

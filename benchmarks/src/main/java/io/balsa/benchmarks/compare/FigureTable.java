@@ -22,6 +22,9 @@ record FigureTable(String page, String name, String title, List<Column> columns,
     /** The page of a table that is only in {@code figures.md}. */
     static final String UNPUBLISHED = "";
 
+    /** It describes the run: Aeron Cluster takes snapshots only on request. */
+    private static final String NO_COMPARISON = "automatic snapshots";
+
     private static final String PEAK = "commands/s, 4096 in flight = window-4096 throughput";
 
     private static final String LOAD_HEADLINE = """
@@ -189,6 +192,7 @@ record FigureTable(String page, String name, String title, List<Column> columns,
     private List<String> lost(Path directory) throws IOException {
         List<FigureRuns> all = read(directory);
         Stream<String> behind = labelsAndNames()
+                .filter(line -> !line[1].equals(NO_COMPARISON))
                 .filter(line -> all.getFirst().isBehind(all.getLast(), line[1]))
                 .map(line -> line[0].replaceFirst(", .*", ""));
         return Stream.concat(behind, all.getFirst().hasFailures() ? Stream.of("failed commands") : Stream.empty())

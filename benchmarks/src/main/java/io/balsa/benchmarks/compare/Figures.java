@@ -57,6 +57,9 @@ record Figures(Path directory) {
                 tables.append('\n').append(text);
             }
         }
+        if (!ownLedger().runs().isEmpty()) {
+            tables.append('\n').append(RestartTable.markdown(ownLedger()));
+        }
         Files.writeString(directory.resolve("figures.md"), tables);
         plot(directory);
         return tables.toString();
@@ -81,10 +84,15 @@ record Figures(Path directory) {
             }
             replace(pages, checkout.resolve(table.page()), table.name(), text.isEmpty() ? NOT_MEASURED : text);
         }
+        replace(pages, checkout.resolve(RestartTable.PAGE), RestartTable.NAME, RestartTable.markdown(ownLedger()));
         for (Map.Entry<Path, String> page : pages.entrySet()) {
             out.println("wrote " + Files.writeString(page.getKey(), page.getValue()));
         }
         plot(checkout.resolve("docs"));
+    }
+
+    private FigureRuns ownLedger() throws IOException {
+        return FigureTable.LEDGER.read(directory).getFirst();
     }
 
     private Setup setup() throws IOException {

@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -45,20 +46,19 @@ class FiguresTest {
     }
 
     private void ledger(int repetition, double maxMs, double failed) throws IOException {
+        ledger(
+                "balsa-balanced-" + repetition,
+                maxMs,
+                Map.of("failed commands", failed, "commands/s", 1000.0 * repetition));
+    }
+
+    private void ledger(String name, double maxMs, Map<String, Double> others) throws IOException {
+        Map<String, Double> values = new HashMap<>(others);
+        values.putAll(Map.of("through a snapshot, max ms", maxMs, "snapshot at, s", 5.0));
         var run = new LedgerCommand.Run(
-                SUBJECT,
-                Map.of(
-                        "through a snapshot, max ms",
-                        maxMs,
-                        "snapshot at, s",
-                        5.0,
-                        "failed commands",
-                        failed,
-                        "commands/s",
-                        1000.0 * repetition),
-                Map.of("s", List.of(4.0, 6.0), "max us", List.of(1000.0, 1000 * maxMs)));
+                SUBJECT, values, Map.of("s", List.of(4.0, 6.0), "max us", List.of(1000.0, 1000 * maxMs)));
         ReportFiles.write(
-                directory.resolve("ledger/balsa-balanced-" + repetition + ".json"),
+                directory.resolve("ledger/" + name + ".json"),
                 new LedgerCommand.Report(Map.of(), 2, 1, Map.of("balsa fsync", List.of(run))));
     }
 
@@ -89,7 +89,9 @@ class FiguresTest {
         new Figures(directory).begin(5, 10, false, Network.ETHERNET);
         ledger(1, 42, 0);
         Files.writeString(checkout.resolve("README.md"), readme);
-        return Files.writeString(Files.createDirectory(checkout.resolve("docs")).resolve("performance.md"), PAGE);
+        Files.createDirectory(checkout.resolve("docs"));
+        Files.copy(Path.of("..", RestartTable.PAGE), checkout.resolve(RestartTable.PAGE));
+        return Files.writeString(checkout.resolve(FigureTable.PERFORMANCE), PAGE);
     }
 
     @Test
@@ -236,6 +238,32 @@ class FiguresTest {
     }
 
     @Test
+    void aLossAgainstZeroIsNamedToo() throws IOException {
+        prepare(PAGE);
+        ledger("balsa-balanced-1", 42, Map.of("elections", 1.0, "automatic snapshots", 1.0));
+        ledger("aeron-shared-1", 42, Map.of("elections", 0.0, "automatic snapshots", 0.0));
+
+        assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
+        assertThat(checkout.resolve("README.md")).content().contains("- ten million accounts: elections.");
+    }
+
+    @Test
+    void theStepsOfARestartArePublished() throws IOException {
+        prepare(PAGE);
+        ledger("balsa-balanced-1", 42, Map.of("restart: journal, ms", 9000.0, "restart: journal, classes", 77.0));
+        ledger("balsa-balanced-2", 42, Map.of("restart: journal, ms", 1234.0));
+        ledger("balsa-balanced-3", 42, Map.of("restart: journal, ms", 5.0));
+
+        assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
+        assertThat(Files.readAllLines(checkout.resolve(RestartTable.PAGE)))
+                .filteredOn(line -> line.matches(".*\\d \\|.*"))
+                .singleElement()
+                .asString()
+                .startsWith("| journal |")
+                .endsWith("| 1,230 | | 80 |");
+    }
+
+    @Test
     void aRunThatWouldExceedTheTimeLimitIsNeitherStartedNorCountedAsAborted() {
         assertThat(figures("--rows ledger --time-limit 1")).isEqualTo(1);
         assertThat(directory.resolve("ledger")).doesNotExist();
@@ -279,5 +307,12 @@ class FiguresTest {
         assertThat(out.toString())
                 .containsPattern("\\| runs \\| 1(, 1 still compiling)? \\|")
                 .doesNotContainPattern("(?m)^\\|[^|]+\\| – ");
+        if (row.equals("ledger")) {
+            assertThat(out.toString().lines())
+                    .as("the steps of start()")
+                    .filteredOn(line -> line.matches("(\\|[^|]+){2}(\\| [\\d,]+ ){3}\\|"))
+                    .hasSize(5);
+            assertThat(out.toString()).containsPattern("\\| catch-up \\|[^|]+\\| \\d");
+        }
     }
 }
