@@ -9,10 +9,7 @@ public abstract class MeasureOptions {
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
-            description =
-                    "The time before measuring begins. Loads are warmed up for up to six times as long, until their"
-                            + " rate has stopped rising and the JVMs no longer compile (default:"
-                            + " ${bundle:default-warmup}).")
+            description = "${bundle:meaning-warmup} (default: ${bundle:default-warmup}).")
     private @Nullable Integer warmupS;
 
     @Option(
@@ -25,6 +22,10 @@ public abstract class MeasureOptions {
     protected void describeDefaults(Map<String, String> texts) {
         texts.put("default-warmup", Integer.toString(untoldWarmupS()));
         texts.put("default-seconds", Integer.toString(untoldSeconds()));
+        texts.put(
+                "meaning-warmup",
+                "The time before measuring begins. Loads are warmed up for up to six times as long, until their"
+                        + " rate has stopped rising and the JVMs no longer compile");
         texts.put("meaning-seconds", "The length of each measurement");
     }
 

@@ -19,6 +19,7 @@ final class FailoverOptions extends ProcessOptions {
     protected void describeDefaults(Map<String, String> texts) {
         super.describeDefaults(texts);
         texts.put("default-settings", "the peer's default timeouts");
+        texts.put("meaning-warmup", "The time under load before measuring begins");
         texts.put("meaning-seconds", "The time under load before each fault");
         texts.put("meaning-times", "How often the leader fails");
     }

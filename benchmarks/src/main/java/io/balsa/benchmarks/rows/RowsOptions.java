@@ -6,6 +6,7 @@ import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.process.ProcessOptions;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
@@ -115,6 +116,14 @@ final class RowsOptions extends ProcessOptions {
     @Override
     protected String untoldDurability() {
         return isOnlyGroups() ? FSYNC : super.untoldDurability();
+    }
+
+    @Override
+    protected void describeDefaults(Map<String, String> texts) {
+        super.describeDefaults(texts);
+        texts.put(
+                "meaning-warmup",
+                "The time before measuring begins. The row groups extends it while its rate is rising");
     }
 
     @Override
