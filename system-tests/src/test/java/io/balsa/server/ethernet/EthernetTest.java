@@ -229,6 +229,8 @@ class EthernetTest {
             Path programs = Path.of(System.getProperty("repository.root"), "system-tests/target/test-classes");
             Path release = Path.of(System.getenv(RELEASE), "server/target/balsa-server.jar");
             command.set(command.indexOf("-cp") + 1, release + File.pathSeparator + programs);
+            // The archive holds this build's classes, and the JVM would refuse it on the standard output.
+            command.removeIf(flag -> flag.startsWith("-XX:SharedArchiveFile="));
         }
         return network.program(machine, command).piped().started();
     }
