@@ -266,8 +266,16 @@ final class Contacts {
         return (isNamed && state.term() < message.firstTerm()) || (isNewer && !isLongWithoutLeader());
     }
 
-    /** Terms never fall along a log, so a configuration from before a recovery says nothing about this one, whatever its index. */
+    /**
+     * Terms never fall along a log, so a configuration from before a recovery says nothing about this one, whatever its index. The note of the
+     * recovery decides, because a survivor's log lacks the recovery while it fetches the best log.
+     */
     private boolean isOfOlderHistory(int from, long term) {
+        return term < state.history.ancestry().firstTerm() || isBeforeUnnamedRecovery(from, term);
+    }
+
+    /** Only the log shows a recovery by an earlier release, or one whose name this node has not learned yet. */
+    private boolean isBeforeUnnamedRecovery(int from, long term) {
         long present = state.configurations.index();
         long ownTerm = state.log.termAt(Math.clamp(present, state.log.firstIndex() - 1, state.log.lastIndex()));
         boolean isOlder = Timeline.compareLive(term, ownTerm) == Timeline.Order.OLDER;
