@@ -82,9 +82,14 @@ public final class ObservedJournal implements Journal {
 
     @Override
     public long append(DirectBuffer frames, int offset, int length, long firstIndex, long lastIndex) {
-        long position = journal.append(frames, offset, length, firstIndex, lastIndex);
-        observer.onAppend(frames, offset, length, position);
-        return position;
+        long position = NEVER;
+        try {
+            position = journal.append(frames, offset, length, firstIndex, lastIndex);
+            return position;
+        } finally {
+            // One that failed may still be in the log after a restart.
+            observer.onAppend(frames, offset, length, position);
+        }
     }
 
     @Override
