@@ -76,7 +76,8 @@ class WhoLeadsTest {
             simulation.nodes().forEach(node -> conditions.slowDisk(node, 836 * MS));
             simulation.advance(Duration.ofMillis(pauseMs));
 
-            assertThat(conditions.hold(30 * SECOND, (pauseMs + 250) * MS).changes()).isEmpty();
+            assertThat(conditions.hold(30 * SECOND, (pauseMs + 250) * MS).changes())
+                    .isEmpty();
         }
     }
 
