@@ -269,7 +269,8 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
         /**
          * When the client fails over to another node. It resends unanswered calls to that node.
          *
-         * @param connect the connection timeout; 500 ms unless set. A node that has answered gets four times as long
+         * @param connect the connection timeout; 500 ms unless set. A node that has answered gets four times as long, and more if that
+         *     was too short
          * @param keepAlive the keep-alive interval of a client with recent calls or a listener; 100 ms unless set
          * @param answer how long a node may be silent; longer than keepAlive. 0, the default, means four fifths of the node's election
          *     timeout, and at least twice keepAlive. It grows for a while if an abandoned node was only slow

@@ -22,6 +22,9 @@ public final class MemoryClientTransport implements ClientTransport {
     private long framesSent;
     private int capacity = Integer.MAX_VALUE;
     private long delayNs;
+    private long handshakeNs;
+    private long dialedAtNs;
+    private boolean isStuck;
     private NanoClock clock = () -> 0;
 
     private record Arrival(long atNs, UnsafeBuffer frame) {}
@@ -34,6 +37,25 @@ public final class MemoryClientTransport implements ClientTransport {
     public void connect(String address) {
         unlink();
         this.address = address;
+        dialedAtNs = clock.nanoTime();
+        isStuck = false;
+    }
+
+    /** A node answers each attempt to connect at once, but needs so long to complete it. */
+    public MemoryClientTransport withHandshake(long ns, NanoClock by) {
+        handshakeNs = ns;
+        clock = by;
+        return this;
+    }
+
+    @Override
+    public boolean isHandshaking() {
+        return handshakeNs > 0 && node == null && address != null && network.node(address) != null;
+    }
+
+    /** The present link stays up, but delivers nothing more to the client. */
+    public void getStuck() {
+        isStuck = true;
     }
 
     @Override
@@ -84,17 +106,22 @@ public final class MemoryClientTransport implements ClientTransport {
         return frames.size() < capacity;
     }
 
-    boolean isLinkedTo(int nodeId) {
+    public boolean isLinkedTo(int nodeId) {
         return node != null && node.nodeId() == nodeId;
     }
 
     public boolean isQuiet() {
-        return frames.isEmpty() || clock.nanoTime() - frames.element().atNs() < 0;
+        return isStuck
+                || frames.isEmpty()
+                || clock.nanoTime() - frames.element().atNs() < 0;
     }
 
     @Override
     public int poll(FrameHandler handler, int limit) {
-        if (node == null && address != null && !closed) {
+        if (node == null
+                && address != null
+                && !closed
+                && (handshakeNs == 0 || clock.nanoTime() - dialedAtNs >= handshakeNs)) {
             node = network.node(address);
             if (node != null) {
                 link = network.linked(this);

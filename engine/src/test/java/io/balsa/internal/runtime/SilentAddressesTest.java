@@ -13,6 +13,7 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that are down do not lengthen a client's failover. A turn is a millisecond of simulated time. */
+/** Members that are down do not lengthen a client's failover, and slow ones are not taken for down. A turn is a millisecond of simulated time. */
 class SilentAddressesTest {
     private static final long MS = 1_000_000;
     private static final long ELECTION_NS = 500 * MS;
@@ -34,6 +35,7 @@ class SilentAddressesTest {
             0, TestConfigs.raft().toBuilder().electionTimeoutNs(ELECTION_NS).build(), TestConfigs.limits());
     private final PendingCalls calls =
             new PendingCalls(TestConfigs.limits(), cluster.clock::nowNs, -5, CallEvents.logged());
+    private final MemoryClientTransport link = cluster.network.client();
 
     private static List<Member> members(int first, int last) {
         return IntStream.rangeClosed(first, last)
@@ -62,7 +64,7 @@ class SilentAddressesTest {
                 readsFromFollowers,
                 false,
                 null);
-        return new ClientLoop(settings, cluster.network.client(), calls, cluster.clock::nowNs, 4711);
+        return new ClientLoop(settings, link, calls, cluster.clock::nowNs, 4711);
     }
 
     private void kill(int id) {
@@ -109,6 +111,16 @@ class SilentAddressesTest {
         cluster.leader();
 
         assertThat(await(client, add())).isLessThan(SLACK_NS + 50 * MS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2_100, 3_500})
+    void nodesWhoseHandshakesOutlastTheConnectTimeoutAreReached(int ms) {
+        start(3, 0);
+        link.withHandshake(ms * MS, cluster.clock::nowNs);
+
+        // One attempt that times out, and at most a follower and the leader.
+        assertThat(await(client(false, 1, 2, 3), add())).isLessThan(3 * ms * MS);
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.balsa.internal.client.remote;
 
 /**
- * Doubles a client's answer timeout each time it has abandoned a node that was only slow. A new link costs the node far more than an answer, so
- * with a fixed timeout many clients would keep it overloaded by reconnecting. Loop thread.
+ * Doubles a client's answer and handshake timeouts each time it has abandoned a node that was only slow. A new link costs the node far more than
+ * an answer, so with a fixed timeout many clients would keep it overloaded by reconnecting. Loop thread.
  */
 final class AnswerBackoff {
     private static final int MAX_DOUBLINGS = 3;

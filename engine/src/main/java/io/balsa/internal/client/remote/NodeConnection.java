@@ -490,10 +490,14 @@ final class NodeConnection implements Sender.Listener {
             sinceNs = nowNs;
             return sayHello(nowNs);
         }
-        long timeoutNs = transport.isHandshaking()
-                ? times.connectNs() * ClientSettings.Times.HANDSHAKE_FACTOR
-                : search.firstAnswerNs(times.connectNs());
+        long timeoutNs = transport.isHandshaking() ? handshakeNs() : search.firstAnswerNs(times.connectNs());
         return nowNs - sinceNs >= timeoutNs ? timeOut(nowNs) : 0;
+    }
+
+    /** Each attempt begins anew, so a fixed timeout would never let a slower handshake finish. */
+    private long handshakeNs() {
+        long limitNs = session.isOpen() ? session.keepAliveIntervalNs() : Long.MAX_VALUE;
+        return withBackoff(times.connectNs() * ClientSettings.Times.HANDSHAKE_FACTOR, limitNs);
     }
 
     private int greeting(long nowNs) {
@@ -572,10 +576,11 @@ final class NodeConnection implements Sender.Listener {
 
     /** {@link #answerNs} with its back-off, which must leave time to keep the session alive at a new leader. */
     private long timeoutNs() {
-        long ns = answerNs();
-        return backoff == null
-                ? ns
-                : Math.max(ns, Math.min(ns << backoff.doublings(drivenNs), session.keepAliveIntervalNs()));
+        return withBackoff(answerNs(), session.keepAliveIntervalNs());
+    }
+
+    private long withBackoff(long ns, long limitNs) {
+        return backoff == null ? ns : Math.max(ns, Math.min(ns << backoff.doublings(drivenNs), limitNs));
     }
 
     private void backOff(long nowNs) {

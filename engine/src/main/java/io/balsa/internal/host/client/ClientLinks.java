@@ -26,6 +26,8 @@ final class ClientLinks implements Arrivals {
     private static final long SLOW_FRAME_NS = 20_000_000;
     /** Each attempt to connect gets twice the time of the one before, up to so many timeouts, because a busy host needs long for each. */
     private static final int MAX_BACKOFF = 8;
+    /** A link that is up but silent for so many answer timeouts is opened again. */
+    private static final int SILENT_TIMEOUTS = 8;
     /** For so long a link is kept for the next {@link StatusCall}. */
     private static final long KEEP_NS = 30_000_000_000L;
 
@@ -76,6 +78,8 @@ final class ClientLinks implements Arrivals {
 
         private long probedAtNs;
         private boolean isDown;
+        /** Doubles each time the link is opened again for its silence. The host stays down until a frame arrives. */
+        private int silenceBackoff = 1;
 
         private Link(String address, ClientTransport transport, long nowNs) {
             this.address = address;
@@ -99,6 +103,7 @@ final class ClientLinks implements Arrivals {
         private void onHeard() {
             isUnanswered = false;
             isDown = false;
+            silenceBackoff = 1;
             silenceNs = 0;
         }
 
@@ -113,6 +118,20 @@ final class ClientLinks implements Arrivals {
                 probedAtNs = polledAtNs;
                 prober.probe(transport);
             }
+            // A damaged datagram can block a stream for good, while the transport's heartbeats keep it open.
+            if (wasConnected && silenceNs / SILENT_TIMEOUTS / silenceBackoff >= prober.answerTimeoutNs()) {
+                silenceBackoff = Math.min(2 * silenceBackoff, MAX_BACKOFF);
+                wasConnected = false;
+                generation++;
+                connect(polledAtNs);
+            }
+        }
+
+        private void connect(long nowNs) {
+            attemptBeganNs = nowNs;
+            attemptNs = backoff * connectNs;
+            backoff = Math.min(2 * backoff, MAX_BACKOFF);
+            transport.connect(address);
         }
 
         @Override
@@ -142,21 +161,22 @@ final class ClientLinks implements Arrivals {
                 isUnanswered = true;
                 isDown = true;
             } else if (isConnected && !wasConnected) {
-                onHeard();
+                silenceNs = 0;
+                if (silenceBackoff == 1) {
+                    onHeard();
+                }
             }
             wasConnected = isConnected;
             backoff = isConnected ? 1 : backoff;
             // Also without users: no group chooses a link while it is down.
             if (!isConnected && nowNs - attemptBeganNs >= withHandshake(attemptNs)) {
-                attemptBeganNs = nowNs;
-                attemptNs = backoff * connectNs;
-                backoff = Math.min(2 * backoff, MAX_BACKOFF);
-                transport.connect(address);
+                connect(nowNs);
             }
             int work = transport.poll(this, FRAMES_PER_POLL);
             calls.removeIf(call -> call.answer.isDone());
             for (int i = 0; i < calls.size(); i++) {
                 keptUntilNs = nowNs + KEEP_NS;
+                isUnanswered = true;
                 work += calls.get(i).send(transport, nowNs) ? 1 : 0;
             }
             return work;

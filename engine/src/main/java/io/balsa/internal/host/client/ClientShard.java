@@ -326,7 +326,8 @@ public final class ClientShard implements Loop {
         long nowNs = clock.nanoTime();
         int work = links.poll(nowNs) + runPosted();
         links.watch(catalogue.loop);
-        if (nowNs - tidiedAtNs >= TIDY_NS) {
+        // A search may leave a link before it is up, and return to it. Only its end shows which addresses are hosts.
+        if (nowNs - tidiedAtNs >= TIDY_NS && !catalogue.isSearching()) {
             tidiedAtNs = nowNs;
             links.closeUnused(catalogue.loop::isMemberAddress);
         }

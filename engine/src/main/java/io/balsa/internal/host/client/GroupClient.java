@@ -137,6 +137,11 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         return loop.needsConnection() || isConfirming || groupId == Catalogue.GROUP_ID;
     }
 
+    /** Whether it gets turns, and has not found its leader. */
+    boolean isSearching() {
+        return isSearching;
+    }
+
     private void countSearch(boolean searches) {
         if (searches != isSearching) {
             isSearching = searches;

@@ -41,6 +41,7 @@ class HostFailoverTest {
 
     private final List<MemoryClientTransport> links = new ArrayList<>();
     private int roundTripMs;
+    private int handshakeMs;
 
     @Test
     void aClientWaitsForASilentHostOnceAndNotInEachGroup() {
@@ -90,6 +91,50 @@ class HostFailoverTest {
         List.of(1, 2, 3).forEach(hosts::start);
 
         assertThat(msToCall(groups)).isLessThan(2 * FAILOVER_MS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2_100, 3_500})
+    void aNewClientReachesHostsWhoseHandshakesOutlastTheConnectTimeout(int ms) {
+        handshakeMs = ms;
+
+        assertEachIsFast(openAndUse(create(2)));
+        assertThat(links).hasSize(3);
+    }
+
+    @Test
+    void aLinkThatStaysUpButDeliversNothingIsOpenedAgain() {
+        List<ClientHandle> groups = openAndUse(create(2));
+        linkTo(1).getStuck();
+
+        msToCall(groups);
+
+        assertEachIsFast(groups);
+    }
+
+    @Test
+    void aHostThatAcceptsLinksButAnswersNothingStaysDown() {
+        List<ClientHandle> groups = openAndUse(create(20));
+        hosts.up.remove(1);
+        msToCall(groups.subList(0, 1));
+
+        for (ClientHandle group : groups) {
+            hosts.pass(250);
+            assertEachIsFast(List.of(group));
+        }
+    }
+
+    @Test
+    void aClientThatOnlyAsksForReportsReopensAndClosesItsLinks() {
+        create(1);
+        ClientShard client = client();
+        hosts.await(client.report(MemoryNetwork.address(1)));
+        linkTo(1).getStuck();
+
+        assertThat(hosts.await(client.report(MemoryNetwork.address(1))).id()).isOne();
+
+        hosts.pass(32_000);
+        assertThat(links).noneMatch(MemoryClientTransport::isConnected);
     }
 
     @Test
@@ -190,7 +235,11 @@ class HostFailoverTest {
     private MemoryClientTransport link() {
         links.add(
                 hosts.network.client().monitored().delayed(roundTripMs * 1_000_000L, () -> hosts.nowMs() * 1_000_000));
-        return links.getLast();
+        return links.getLast().withHandshake(handshakeMs * 1_000_000L, () -> hosts.nowMs() * 1_000_000);
+    }
+
+    private MemoryClientTransport linkTo(int host) {
+        return links.stream().filter(link -> link.isLinkedTo(host)).findAny().orElseThrow();
     }
 
     private long turns() {
@@ -212,7 +261,7 @@ class HostFailoverTest {
         return created.stream().map(hosts::await).toList();
     }
 
-    private List<ClientHandle> open(List<Catalogue.Entry> entries) {
+    private ClientShard client() {
         ClientSettings settings = new ClientSettings(
                 "hosts",
                 0,
@@ -222,8 +271,13 @@ class HostFailoverTest {
                 ClientSettings.Times.DEFAULT);
         ClientShard client = new ClientShard(settings, this::link, () -> hosts.nowMs() * 1_000_000);
         hosts.afterRound = client::turn;
+        return client;
+    }
+
+    private List<ClientHandle> open(List<Catalogue.Entry> entries) {
+        ClientShard client = client();
         CallForms catalogue = client.catalogue().pendingCalls().forms();
-        hosts.await(new ClusterCalls(catalogue).members(TIMEOUT));
+        assertThat(hosts.await(new ClusterCalls(catalogue).members(TIMEOUT))).isInstanceOf(ClusterOutcome.Done.class);
         return entries.stream()
                 .map(entry -> hosts.await(client.group(entry, null)))
                 .toList();
