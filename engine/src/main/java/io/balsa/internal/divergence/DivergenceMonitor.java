@@ -419,7 +419,9 @@ public final class DivergenceMonitor implements LoopPart {
         owesChecks |= needsChecks && !isAsleep;
         if (on.comparison.firstDiffering != Comparison.NONE) {
             on.reports.send(peer.id, checks.count() - on.comparison.firstDiffering, true);
-        } else if (needsChecks && isAsleep) {
+        } else if ((needsChecks || on.reports.isDisputed) && isAsleep) {
+            // A sleeping replica repeats no report, and a member that it has no check in common with may not know of
+            // its dispute.
             on.reports.send(peer.id, 0, true);
         }
     }
