@@ -51,7 +51,7 @@ final class ExactlyOnce extends Checker {
                 count.judge();
                 long before = indexes.put(keyOf(entry.session, entry.sequence), looked);
                 require(before == 0, node, "commits at %d the command that was committed at %d", looked, before);
-            } else if (entry != null && entry.settled != null) {
+            } else if (entry != null && entry.settled != null && !namesLostSession(entry, entry.settled.session())) {
                 long key = keyOf(entry.settled.session(), entry.settled.number());
                 count.judge();
                 settled.putIfAbsent(key, looked);
@@ -59,6 +59,18 @@ final class ExactlyOnce extends Checker {
                 require(applied.get(key) < looked, node, TOO_LATE, applied.get(key), looked);
             }
         }
+    }
+
+    /** After a recovery, another session may begin at the index of a lost one. Only their checks tell them apart. */
+    private boolean namesLostSession(Ledger.Entry settling, long session) {
+        if (session >= looked) {
+            return true;
+        }
+        Ledger.Entry opening =
+                cluster.ledger().find(session, cluster.committed().termAt(session));
+        return opening != null
+                && settling.sessionCheck.isPresent()
+                && settling.sessionCheck.getAsInt() != opening.sessionCheck.orElse(0);
     }
 
     @Override

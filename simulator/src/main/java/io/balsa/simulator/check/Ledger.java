@@ -4,6 +4,7 @@ import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
 import java.util.Arrays;
+import java.util.OptionalInt;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class Ledger {
         final @Nullable Batch batch;
         final boolean isOnce;
         final SentFrame.@Nullable CommandName settled;
+        final OptionalInt sessionCheck;
         final boolean isCommand;
         final boolean isConfiguration;
         final int payload;
@@ -46,6 +48,7 @@ final class Ledger {
                     batch == null ? frame.frameLength() : batch.firstIndex() == frame.index() ? batch.length() : 0;
             this.batch = batch;
             this.settled = SentFrame.settledBy(frame);
+            this.sessionCheck = SentFrame.sessionCheckOf(frame);
             this.isOnce = frame.isOnce();
             this.isCommand = frame.isCommand();
             this.isConfiguration = SentFrame.isConfiguration(frame);

@@ -25,6 +25,7 @@ import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.SilentMembers;
 import io.balsa.spi.EntryFrame;
 import java.nio.ByteOrder;
+import java.util.OptionalInt;
 import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -200,6 +201,21 @@ public final class SentFrame {
         return changesSessions(entry) && entry.length() >= at + Long.BYTES
                 ? entry.buffer().getLong(entry.offset() + at, ByteOrder.LITTLE_ENDIAN)
                 : 0;
+    }
+
+    /** The check of the session that an entry begins or names; empty if it has none. */
+    public static OptionalInt sessionCheckOf(EntryFrame entry) {
+        int at = SessionEntryDecoder.BLOCK_LENGTH;
+        boolean hasTerms = changesSessions(entry)
+                && entry.length() >= at + SessionTermsDecoder.BLOCK_LENGTH
+                && entry.buffer().getByte(entry.offset() + SessionEntryDecoder.changeEncodingOffset())
+                        >= SessionChange.BEGIN.value();
+        return hasTerms
+                ? OptionalInt.of(entry.buffer()
+                        .getInt(
+                                entry.offset() + at + SessionTermsDecoder.checkEncodingOffset(),
+                                ByteOrder.LITTLE_ENDIAN))
+                : OptionalInt.empty();
     }
 
     /** A command of a session. */
