@@ -6,22 +6,24 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
-/** A configuration section of the engine itself. Has the allowed range of each key. */
-record EngineSection<T extends Record>(String path, Class<T> type) implements ConfigSection<T> {
+/** A configuration section of the engine itself. Has the allowed range of each key. Several records may read keys of one path. */
+record EngineSection<T extends Record>(String path, Class<T> type, Function<SectionReader, T> reader)
+        implements ConfigSection<T> {
     static final List<ConfigSection<?>> ALL = List.of(
-            new EngineSection<>("balsa", ClusterConfig.class),
-            new EngineSection<>("balsa.raft", RaftConfig.class),
-            new EngineSection<>("balsa.limits", LimitsConfig.class),
-            new EngineSection<>("balsa.loop", LoopConfig.class),
-            new EngineSection<>("balsa.snapshots", SnapshotConfig.class),
-            new EngineSection<>("balsa.sessions", SessionConfig.class),
-            new EngineSection<>("balsa.divergence", DivergenceConfig.class),
-            new EngineSection<>("balsa.security", SecurityConfig.class),
-            new EngineSection<>("balsa.warm-up", WarmUpConfig.class),
-            new EngineSection<>("balsa.slow-commits", SlowCommitConfig.class),
-            new EngineSection<>("balsa.admin", AdminConfig.class),
-            new EngineSection<>("balsa.host", HostConfig.class));
+            new EngineSection<>("balsa", ClusterConfig.class, EngineSection::cluster),
+            new EngineSection<>("balsa.raft", RaftConfig.class, EngineSection::raft),
+            new EngineSection<>("balsa.limits", LimitsConfig.class, EngineSection::limits),
+            new EngineSection<>("balsa.loop", LoopConfig.class, EngineSection::loop),
+            new EngineSection<>("balsa.snapshots", SnapshotConfig.class, EngineSection::snapshots),
+            new EngineSection<>("balsa.sessions", SessionConfig.class, EngineSection::sessions),
+            new EngineSection<>("balsa.divergence", DivergenceConfig.class, EngineSection::divergence),
+            new EngineSection<>("balsa.security", SecurityConfig.class, SecurityConfig::read),
+            new EngineSection<>("balsa.warm-up", WarmUpConfig.class, WarmUpConfig::read),
+            new EngineSection<>("balsa.slow-commits", SlowCommitConfig.class, SlowCommitConfig::read),
+            new EngineSection<>("balsa.admin", AdminConfig.class, AdminConfig::read),
+            new EngineSection<>("balsa.host", HostConfig.class, EngineSection::host));
 
     private static final long US = 1_000;
     private static final long MS = 1_000 * US;
@@ -41,22 +43,7 @@ record EngineSection<T extends Record>(String path, Class<T> type) implements Co
 
     @Override
     public T read(SectionReader in) {
-        return type.cast(
-                switch (path) {
-                    case "balsa" -> cluster(in);
-                    case "balsa.admin" -> AdminConfig.read(in);
-                    case "balsa.raft" -> raft(in);
-                    case "balsa.limits" -> limits(in);
-                    case "balsa.loop" -> loop(in);
-                    case "balsa.snapshots" -> snapshots(in);
-                    case "balsa.sessions" -> sessions(in);
-                    case "balsa.divergence" -> divergence(in);
-                    case "balsa.security" -> SecurityConfig.read(in);
-                    case "balsa.warm-up" -> WarmUpConfig.read(in);
-                    case "balsa.slow-commits" -> SlowCommitConfig.read(in);
-                    case "balsa.host" -> host(in);
-                    default -> throw new IllegalStateException(path + " is not a section of the engine");
-                });
+        return reader.apply(in);
     }
 
     private static ClusterConfig cluster(SectionReader in) {

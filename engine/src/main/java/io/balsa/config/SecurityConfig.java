@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param password empty for none; {@link #toString} leaves it out
  * @param origin the configuration file; null if the values came from a text
+ * @param transport the transport's internal settings if this record is part of an {@code AeronConfig}, and otherwise null. That public
+ *     record is all that a client's transport receives, and this is its only component that may grow
  * @hidden Internal, not part of the API.
  */
 public record SecurityConfig(
@@ -22,14 +24,15 @@ public record SecurityConfig(
         @Nullable Path passwordFile,
         @Nullable Path authorities,
         long reloadEveryNs,
-        @Nullable Origin origin) {
+        @Nullable Origin origin,
+        @Nullable Record transport) {
     private static final String PATH = "balsa.security";
     private static final long MS = 1_000_000;
     private static final long DAY = 24 * 3_600_000 * MS;
 
     /** No TLS, and no file to follow. */
     public static final SecurityConfig OFF =
-            new SecurityConfig(Mode.OFF, null, null, null, "", null, null, 2000 * MS, null);
+            new SecurityConfig(Mode.OFF, null, null, null, "", null, null, 2000 * MS, null, null);
 
     /**
      * Whether links use TLS.
@@ -82,9 +85,16 @@ public record SecurityConfig(
                 path(in, "password-file"),
                 path(in, "authorities"),
                 in.durationNs("reload-every", 10 * MS, DAY),
-                in.origin());
+                in.origin(),
+                null);
         config.check(in);
         return config;
+    }
+
+    /** A copy with these settings of the transport. */
+    public SecurityConfig withTransport(Record settings) {
+        return new SecurityConfig(
+                mode, certificate, key, keyStore, password, passwordFile, authorities, reloadEveryNs, origin, settings);
     }
 
     private static @Nullable Path path(SectionReader in, String key) {
@@ -109,6 +119,7 @@ public record SecurityConfig(
     @Override
     public String toString() {
         return "SecurityConfig[mode=" + mode + ", certificate=" + certificate + ", key=" + key + ", keyStore="
-                + keyStore + ", authorities=" + authorities + "]";
+                + keyStore + ", authorities=" + authorities + (transport == null ? "" : ", transport=" + transport)
+                + "]";
     }
 }

@@ -107,6 +107,7 @@ final class TlsOptions {
                 isFilesPassword ? file.passwordFile() : passwordFile,
                 authorities == null ? file.authorities() : authorities,
                 file.reloadEveryNs(),
+                null,
                 null);
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.Rules;
 import io.balsa.config.SecurityConfig;
+import java.util.Objects;
 
 /**
  * {@code balsa.transport}: the settings of the Aeron transport. This module's {@code reference.conf} explains the defaults.
@@ -11,7 +12,8 @@ import io.balsa.config.SecurityConfig;
  * @param udp datagram sizes and socket buffers
  * @param links the links to members and clients
  * @param handshakes limits for links that have not authenticated yet
- * @param security {@code balsa.security}, for clients. Its type is internal: set it with {@link #of}
+ * @param security {@code balsa.security}, for clients, and the keys that the other components lack. Its type is internal: set it with
+ *     {@link #of}
  */
 public record AeronConfig(
         DriverConfig driver, UdpConfig udp, LinkConfig links, HandshakeConfig handshakes, SecurityConfig security) {
@@ -24,6 +26,9 @@ public record AeronConfig(
 
     /** @hidden Internal, not part of the API. */
     public AeronConfig {
+        if (security.transport() == null) {
+            security = security.withTransport(TransportSettings.DEFAULT);
+        }
         int shorterTerm = Math.min(links.termLength(), links.clientTermLength());
         int longest = udp.longestMtu();
         new Rules(PATH)
@@ -51,6 +56,11 @@ public record AeronConfig(
     @Override
     public SecurityConfig security() {
         return security;
+    }
+
+    /** The keys that have no component in the public records. */
+    TransportSettings settings() {
+        return (TransportSettings) Objects.requireNonNull(security.transport());
     }
 
     /**

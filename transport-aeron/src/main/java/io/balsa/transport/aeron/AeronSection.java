@@ -37,7 +37,12 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
 
     @Override
     public AeronConfig read(SectionReader in) {
-        return new AeronConfig(driver(in), udp(in), links(in), handshakes(in), SecurityConfig.read(in));
+        return new AeronConfig(
+                driver(in),
+                udp(in),
+                links(in),
+                handshakes(in),
+                SecurityConfig.read(in).withTransport(TransportSettings.read(in)));
     }
 
     /** Empty for the default. A relative one starts from the working directory, as {@code aeron.dir} of an external driver does. */

@@ -36,6 +36,19 @@ class AeronConfigTest extends ReferenceKeys {
     }
 
     @Test
+    void aConfigurationBuiltFromItsPartsHasTheDefaultsOfTheOtherKeys() {
+        AeronConfig read = AeronConfig.defaults();
+        assertThat(new AeronConfig(read.driver(), read.udp(), read.links())).isEqualTo(read);
+    }
+
+    @Test
+    void aCopyOfAllComponentsKeepsTheInternalSettings() {
+        AeronConfig read = AeronConfig.of("");
+        AeronConfig copy = new AeronConfig(read.driver(), read.udp(), read.links(), read.handshakes(), read.security());
+        assertThat(copy.settings()).isSameAs(read.settings()).isNotSameAs(TransportSettings.DEFAULT);
+    }
+
+    @Test
     void theDriversDirectoryMayBeginWithTheHomeDirectory() {
         assertThat(AeronConfig.of("balsa.transport.driver.directory = \"~/aeron\"")
                         .driver()

@@ -1,0 +1,16 @@
+package io.balsa.transport.aeron;
+
+import io.balsa.config.SectionReader;
+
+/**
+ * The keys of {@code balsa.transport} that the public records of {@link AeronConfig} have no component for, because their shapes are
+ * frozen. A new key goes here. {@code reference.conf} explains the keys.
+ */
+record TransportSettings() {
+    /** The defaults of {@code reference.conf}, for an {@link AeronConfig} that a program builds from its parts. */
+    static final TransportSettings DEFAULT = new TransportSettings();
+
+    static TransportSettings read(SectionReader in) {
+        return new TransportSettings();
+    }
+}
