@@ -107,7 +107,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "a held or unfinished upgrade has kept {{ $labels.instance }} from compacting its log for 30 minutes"
-          action: "Upgrade the members that balsa status names and run balsa upgrade release, or roll back: see docs/releasing.md."
+          action: "Upgrade the members that balsa status names and run balsa upgrade release, or roll back: see docs/develop/releasing.md."
 
       - alert: BalsaJournalDamaged
         expr: balsa_journal_damaged_total > 0

@@ -42,7 +42,7 @@
       <outputDirectory>docs</outputDirectory>
       <includes>
         <include>**/*.md</include>
-        <include>*.png</include>
+        <include>**/*.png</include>
         <include>*.svg</include>
         <include>*.txt</include>
       </includes>

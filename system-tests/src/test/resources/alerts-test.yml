@@ -254,7 +254,7 @@ tests:
           - exp_labels: { job: balsa, instance: a, severity: warning }
             exp_annotations:
               summary: "a held or unfinished upgrade has kept a from compacting its log for 30 minutes"
-              action: &release "Upgrade the members that balsa status names and run balsa upgrade release, or roll back: see docs/releasing.md."
+              action: &release "Upgrade the members that balsa status names and run balsa upgrade release, or roll back: see docs/develop/releasing.md."
           - exp_labels: { job: balsa, instance: c, severity: warning }
             exp_annotations:
               summary: "a held or unfinished upgrade has kept c from compacting its log for 30 minutes"

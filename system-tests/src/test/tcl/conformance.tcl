@@ -7,7 +7,7 @@
 
 set beyond {not supported|longer than balsa\.|unknown subcommand}
 
-# Tests by name, and what they need that docs/redis-commands.md excludes.
+# Tests by name, and what they need that docs/redis/redis-commands.md excludes.
 set excluded {
     {Keyspace notifications: new key test} {events of the class n}
     {unsubscribe inside multi, and publish to self} {subscriptions in a transaction}

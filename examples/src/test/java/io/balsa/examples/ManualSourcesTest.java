@@ -40,7 +40,8 @@ class ManualSourcesTest {
                 COUNTER_TEST
             })
     void aPageLinksToTheSource(String file) throws IOException {
-        assertThat(pages()).anySatisfy(page -> assertThat(page).content().contains("(../examples/src/" + file + ")"));
+        assertThat(pages())
+                .anySatisfy(page -> assertThat(page).content().contains("(../../examples/src/" + file + ")"));
     }
 
     @Test
@@ -57,7 +58,7 @@ class ManualSourcesTest {
     }
 
     private static List<Path> pages() throws IOException {
-        try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
+        try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
             return files.filter(file -> file.toString().endsWith(".md")).toList();
         }
     }

@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/redis-commands.md} lists every command, and no other. */
+/** {@code docs/redis/redis-commands.md} lists every command, and no other. */
 class ListedCommandsTest {
-    private static final Path PAGE = Path.of(System.getProperty("repository.root"), "docs/redis-commands.md");
+    private static final Path PAGE = Path.of(System.getProperty("repository.root"), "docs/redis/redis-commands.md");
     private static final Pattern ROWS = Pattern.compile("(?s)\\| group \\| commands \\|\n(.*?)\n\n");
     private static final Pattern COMMAND = Pattern.compile("`([A-Z_]+)`");
 

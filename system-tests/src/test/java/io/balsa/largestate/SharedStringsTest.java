@@ -9,7 +9,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The cost and the two remedies of "Shared strings in tables" in docs/typed-state.md. */
+/** The cost and the two remedies of "Shared strings in tables" in docs/develop/typed-state.md. */
 class SharedStringsTest {
     private static final int ROWS = 10_000;
     private static final int NAMES = 50;

@@ -16,7 +16,7 @@ final class ConfigurationReference {
     /** A line of a comment that explains one value or field, in a second column. */
     private static final Pattern TERM = Pattern.compile(" *(\\S+) {2,}(\\S.*)");
 
-    private static final Pattern PAGE = Pattern.compile("docs/([a-z-]+\\.md)");
+    private static final Pattern PAGE = Pattern.compile("docs/([a-z/-]+\\.md)(#[a-z-]+)?");
 
     private final StringBuilder page = new StringBuilder();
     private final Deque<String> path = new ArrayDeque<>();
@@ -29,7 +29,7 @@ final class ConfigurationReference {
     static String of(String referenceConf) {
         ConfigurationReference reference = new ConfigurationReference();
         referenceConf.lines().map(String::strip).forEach(reference::read);
-        return PAGE.matcher(reference.page).replaceAll("[$1]($1)");
+        return PAGE.matcher(reference.page).replaceAll("[$1](../$1$2)");
     }
 
     private void read(String line) {

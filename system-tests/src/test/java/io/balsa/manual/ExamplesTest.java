@@ -79,7 +79,7 @@ class ExamplesTest {
     @Test
     @Tag("thorough")
     void theExampleOfAReleasePrintsWhatItsCommentsSay() throws IOException {
-        Path page = ROOT.resolve("docs/releasing.md");
+        Path page = ROOT.resolve("docs/develop/releasing.md");
         String text = Files.readString(page);
         for (Matcher example = EXAMPLE.matcher(text); example.find(); ) {
             write(page, 0, example.group(1));

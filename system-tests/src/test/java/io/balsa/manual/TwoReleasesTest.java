@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the example of releasing.md that loads two releases of one class. */
 @Tag("thorough")
 class TwoReleasesTest {
-    private static final Path PAGE = Path.of(System.getProperty("repository.root"), "docs/releasing.md");
+    private static final Path PAGE = Path.of(System.getProperty("repository.root"), "docs/develop/releasing.md");
 
     @Test
     void theEarlierWalletIsUpgradedToTheClassOfTheSameName(@TempDir Path folder) throws Exception {

@@ -75,7 +75,7 @@ class ShadedJarTest {
                 .toList();
 
         assertThat(entries).hasSize(4);
-        assertThat(ROOT.resolve("docs/embedding.md")).content().contains(entries);
+        assertThat(ROOT.resolve("docs/develop/embedding.md")).content().contains(entries);
     }
 
     private static String settings(URL reference) throws Exception {

@@ -123,6 +123,7 @@ class ManualTest {
         assertThat(index.links().map(link -> INDEX.resolveSibling(link).normalize()))
                 .as("pages in docs/README.md, from which the site takes its navigation")
                 .containsExactlyInAnyOrderElementsOf(PAGES.stream()
+                        .filter(page -> !page.isPointer())
                         .map(Page::file)
                         .filter(file -> !file.equals(INDEX))
                         .toList());

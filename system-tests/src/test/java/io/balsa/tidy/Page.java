@@ -26,6 +26,11 @@ record Page(Path file, String text) {
                 .toList();
     }
 
+    /** Whether the page only points to its new place, because an earlier release names its path. */
+    boolean isPointer() {
+        return text.lines().findFirst().orElse("").endsWith(" (moved)");
+    }
+
     /** What stands between single backticks. */
     Stream<String> codes() {
         return find(CODE, FENCED.matcher(text).replaceAll(""));

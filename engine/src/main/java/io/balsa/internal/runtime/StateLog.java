@@ -44,7 +44,7 @@ public final class StateLog implements SnapshotTaker.Listener {
                     Level.WARNING,
                     name + " paused commands and queries for " + pausedNs / 1_000_000 + " ms to take a snapshot of a"
                             + " large mutable state. Keep large collections in io.balsa.typed.Table, which needs no"
-                            + " pause (docs/typed-state.md). Further pauses are not logged");
+                            + " pause (docs/develop/typed-state.md). Further pauses are not logged");
         }
     }
 

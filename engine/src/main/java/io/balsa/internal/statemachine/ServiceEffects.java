@@ -152,7 +152,7 @@ final class ServiceEffects implements Effects {
             LOG.warn(
                     "the state machine cannot list, end or send to all sessions after index " + service.reachedIndex()
                             + ", because a member may run a release before Balsa 0.5.0;"
-                            + " check Effects.canManageSessions() (see docs/sessions.md)",
+                            + " check Effects.canManageSessions() (see docs/develop/sessions.md)",
                     ++earlyCalls);
         }
         return canManageSessions();

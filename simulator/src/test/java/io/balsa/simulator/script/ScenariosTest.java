@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each scenario prints what its file says. With {@code -Dbalsa.rewrite=true} the files are made to say what is printed. */
 class ScenariosTest {
     private static final Path DIRECTORY = Path.of("src/test/resources/scenarios");
-    private static final Path DOCUMENT = Path.of("../docs/scenarios.md");
+    private static final Path DOCUMENT = Path.of("../docs/testing/simulator-debugging.md");
     private static final Map<String, String> SAMPLES = Map.ofEntries(
             Map.entry("NAME", "old"),
             Map.entry("N", "64"),
@@ -151,7 +151,7 @@ class ScenariosTest {
     @Test
     void theDocumentListsTheCommandsAsTheyAre() throws IOException {
         String text = Files.readString(DOCUMENT);
-        String section = text.substring(text.indexOf("| command | what it does |"), text.indexOf("## Cluster options"));
+        String section = text.substring(text.indexOf("| command | what it does |"), text.indexOf("# Cluster options"));
         List<String> documented = section.lines()
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> Stream.of(

@@ -15,7 +15,7 @@ import picocli.CommandLine;
 
 /** A new command must work on nodes and on hosts, or the manual must say why not. */
 class CommandCoverageTest {
-    private static final Path MANUAL = Path.of("../docs/nodes-and-hosts.md");
+    private static final Path MANUAL = Path.of("../docs/hosts/hosts.md");
     private static final Pattern NAMED = Pattern.compile("`balsa ([a-z -]+)`");
 
     @Test

@@ -1,4 +1,4 @@
-/** One suite of behaviour, run against a cluster of nodes and against a group on hosts. {@code docs/nodes-and-hosts.md} lists what differs. */
+/** One suite of behaviour, run against a cluster of nodes and against a group on hosts. {@code docs/hosts/hosts.md} lists what differs. */
 @NullMarked
 package io.balsa.server.parity;
 

@@ -27,7 +27,7 @@ import redis.clients.jedis.params.SetParams;
 @Tag("thorough")
 class CoordinationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Path PAGE = Path.of(System.getProperty("repository.root"), "docs/redis-clients.md");
+    private static final Path PAGE = Path.of(System.getProperty("repository.root"), "docs/redis/redis.md");
     private static final Path LOCK = Path.of("src/test/java/io/balsa/server/redis/FencedLock.java");
 
     private static LocalCluster cluster;
@@ -125,6 +125,6 @@ class CoordinationTest {
 
     @Test
     void thePageLinksToTheLockThatIsTestedHere() throws IOException {
-        assertThat(Files.readString(PAGE)).contains("(../system-tests/" + LOCK + ")");
+        assertThat(Files.readString(PAGE)).contains("(../../system-tests/" + LOCK + ")");
     }
 }
