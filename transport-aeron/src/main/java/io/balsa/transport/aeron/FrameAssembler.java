@@ -63,6 +63,9 @@ abstract class FrameAssembler implements FragmentHandler {
     /** The first record of a session has been authenticated. Its frames follow. */
     void onSessionStart(TlsSession started) {}
 
+    /** The mark of a {@link SpareSignal} has arrived. */
+    void onSpare() {}
+
     boolean acceptsPlainText() {
         return !security.isRequired();
     }
@@ -149,6 +152,8 @@ abstract class FrameAssembler implements FragmentHandler {
                 onFrame(from.frames(), from.frameOffset(), next);
             } else if (next == TlsSession.START) {
                 onSessionStart(from);
+            } else if (next == TlsSession.SPARE) {
+                onSpare();
             } else if (next == TlsSession.TOO_LONG) {
                 reportTooLong();
             } else {
@@ -285,6 +290,8 @@ abstract class FrameAssembler implements FragmentHandler {
         }
         if (collecting) {
             collect(buffer, offset, fragmentLength, (flags & FrameDescriptor.END_FRAG_FLAG) != 0);
+        } else if (fragmentLength == 0) {
+            onSpare();
         }
     }
 

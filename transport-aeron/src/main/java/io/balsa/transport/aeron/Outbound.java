@@ -138,6 +138,19 @@ final class Outbound {
         return true;
     }
 
+    /** Sends the mark of a {@link SpareSignal} after the frames accepted so far. @return false if it cannot be sent yet */
+    boolean markSpare() {
+        if (!sendsPlainText) {
+            return session != null && signal(session, TlsSession.SPARE);
+        }
+        ExclusivePublication to = ready();
+        if (to == null || !accepted(to.tryClaim(0, claim))) {
+            return false;
+        }
+        claim.flags((byte) 0).commit();
+        return true;
+    }
+
     /** Removes what the receiver last said when it refused the stream. */
     @Nullable
     Rejection takeRejection() {

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * A new stream must pass a node's {@link AddressValidation}, its {@link ClientAdmission} and the {@link StreamGate}.
  */
 final class ReceiveEndpoint extends ReceiveChannelEndpoint {
+    /** On a client: the flags of the setup frames that leave from this socket; see {@link SpareSignal}. */
+    volatile byte setupFlags;
+
     private final EndpointFactory factory;
     private final @Nullable Sockets sockets;
     private final NanoClock clock;

@@ -159,6 +159,7 @@ final class SendEndpoint extends SendChannelEndpoint {
                 destination.getAddress().isAnyLocalAddress() ? null : shared.socketOf(frame.getInt(at + sessionOffset));
         if (socket != null && type == HeaderFlyweight.HDR_TYPE_SETUP) {
             frame.putInt(at + SETUP_TTL_OFFSET, SharedSockets.MARK);
+            frame.put(at + HeaderFlyweight.FLAGS_FIELD_OFFSET, socket.setupFlags);
         }
         return socket;
     }

@@ -35,6 +35,8 @@ final class TlsSession {
     static final int RENEW = -3;
     /** Shows that an idle stream is alive. */
     static final int PING = -4;
+    /** From a client: see {@link SpareSignal}. */
+    static final int SPARE = -5;
 
     /** From {@link #next}: no whole frame has arrived. */
     static final int NONE = Integer.MIN_VALUE;
@@ -313,7 +315,7 @@ final class TlsSession {
     /**
      * Removes the next frame, which then lies at {@link #frameOffset} in {@link #frames} until the next call.
      *
-     * @return its length, {@link #NONE}, {@link #TOO_LONG} or {@link #START}
+     * @return its length, {@link #NONE}, {@link #TOO_LONG}, {@link #START} or {@link #SPARE}
      */
     int next(int maxFrameLength) {
         try {
@@ -349,8 +351,9 @@ final class TlsSession {
                 plainIn.remove(Integer.BYTES + length);
                 return length;
             }
-            if (plainIn.removeInt() == START) {
-                return START;
+            plainIn.removeInt();
+            if (length == START || length == SPARE) {
+                return length;
             }
             isRenewalRequested |= length == RENEW;
         }

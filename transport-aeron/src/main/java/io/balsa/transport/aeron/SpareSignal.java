@@ -1,0 +1,46 @@
+package io.balsa.transport.aeron;
+
+/**
+ * Tells a node that a client keeps a link only for a later change of leader. The node opens such links last, and closes them when it is short of
+ * room. Nodes before 0.8.0 ignore both parts of the signal:
+ *
+ * <ul>
+ *   <li>While the link opens, its setup frames carry {@link #SETUP_FLAG}. An external driver neither sets nor reads it.
+ *   <li>On the open link, a mark follows the last frame: {@link TlsSession#SPARE}, or in plain text an empty fragment that neither begins nor
+ *       ends a frame. The next frame puts the link in use again.
+ * </ul>
+ *
+ * <p>Loop thread only.
+ */
+final class SpareSignal {
+    /** Aeron assigns its own flags from the highest bit down. */
+    static final byte SETUP_FLAG = 1;
+
+    private final Media media;
+    private final Outbound outbound;
+    private boolean isSpare;
+    private boolean isMarked;
+
+    /** @param outbound the link's data stream */
+    SpareSignal(Media media, Outbound outbound) {
+        this.media = media;
+        this.outbound = outbound;
+    }
+
+    /** A spare link must carry no frames. */
+    void setSpare(boolean spare) {
+        if (spare != isSpare) {
+            isSpare = spare;
+            isMarked = false;
+            media.hurry();
+        }
+    }
+
+    /** Called before each maintenance of the link, which listens at that port. */
+    void maintain(int port) {
+        if (media.shared.socketOf(Channels.sessionId(port, 0)) instanceof ReceiveEndpoint socket) {
+            socket.setupFlags = isSpare ? SETUP_FLAG : 0;
+        }
+        isMarked = isSpare && outbound.isConnected() && (isMarked || outbound.markSpare());
+    }
+}
