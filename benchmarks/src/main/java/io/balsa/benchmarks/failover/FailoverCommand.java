@@ -4,12 +4,14 @@ import io.balsa.benchmarks.command.Findings;
 import io.balsa.benchmarks.command.FindingsReport;
 import io.balsa.benchmarks.command.MeasureCommand;
 import io.balsa.benchmarks.command.ReportFiles;
+import io.balsa.benchmarks.failover.FailoverRun.Change;
 import io.balsa.benchmarks.failover.FailoverRun.Trial;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -17,8 +19,9 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "failover",
         description =
-                "Takes the leader away again and again, under a client that sends at a rate, and tells how long it"
-                        + " takes until another leader's first answer. Each node has a process of its own.")
+                "Changes the leader again and again, under clients that send at a rate. Reports the time until the"
+                        + " next leader's first answer, the waits of the median and the last client, failed calls and"
+                        + " elections. Each node has a process of its own.")
 public final class FailoverCommand extends MeasureCommand {
     /** Names of what is found; their medians and ranges have endings. */
     public static final String FIRST_COMMIT = "first commit, ms";
@@ -37,19 +40,22 @@ public final class FailoverCommand extends MeasureCommand {
     @Override
     protected int run(PrintWriter out) throws Exception {
         FailoverRun run = new FailoverRun(options);
-        List<Trial> trials = run.run(trial -> {
-            out.printf(
-                    Locale.ROOT,
-                    "%10.0f ms, elected %.0f, silence %.0f%n",
-                    trial.firstCommitMs(),
-                    trial.electedMs(),
-                    trial.silenceMs());
-            out.flush();
-        });
+        List<Change> changes = run.run(change -> print(out, change));
+        List<Trial> trials = changes.stream().map(Change::trial).toList();
         Findings findings = new Findings(out);
         findings.find(FIRST_COMMIT, trials.stream().map(Trial::firstCommitMs).toList());
         findings.find("elected, ms", trials.stream().map(Trial::electedMs).toList());
         findings.find("silence, ms", trials.stream().map(Trial::silenceMs).toList());
+        findApart(
+                findings,
+                "median client, ms",
+                changes,
+                change -> change.waitsMs().median());
+        findApart(
+                findings, "last client, ms", changes, change -> change.waitsMs().most());
+        findApart(findings, "failed calls", changes, Change::failedCalls);
+        findApart(findings, "elections", changes, Change::elections);
+        findings.find("failed calls in all", (double) run.failedCalls());
         findings.find(ELECTION_TIMEOUT, options.electionTimeoutMs());
         findings.find("ended by themselves and started again", run.startedAgain());
         Path report = options.report();
@@ -59,5 +65,30 @@ public final class FailoverCommand extends MeasureCommand {
                     new FindingsReport(options.subject(), Map.of(options.fault().word(), findings.found())));
         }
         return 0;
+    }
+
+    private static void print(PrintWriter out, Change change) {
+        out.printf(
+                Locale.ROOT,
+                "%10.0f ms, elected %.0f, silence %.0f; median client %.0f, last %.0f; failed calls %d, elections %d%n",
+                change.trial().firstCommitMs(),
+                change.trial().electedMs(),
+                change.trial().silenceMs(),
+                change.waitsMs().median(),
+                change.waitsMs().most(),
+                change.failedCalls(),
+                change.elections());
+        out.flush();
+    }
+
+    /** The first change runs code that no process has compiled yet, as after a release, so it is listed apart. */
+    private static void findApart(
+            Findings findings, String what, List<Change> changes, ToDoubleFunction<Change> value) {
+        findings.find("first change, " + what, value.applyAsDouble(changes.getFirst()));
+        if (changes.size() > 1) {
+            findings.find(
+                    "later changes, " + what,
+                    changes.stream().skip(1).map(value::applyAsDouble).toList());
+        }
     }
 }

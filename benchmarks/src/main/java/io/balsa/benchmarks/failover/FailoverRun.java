@@ -1,9 +1,9 @@
 package io.balsa.benchmarks.failover;
 
+import io.balsa.benchmarks.command.Spread;
 import io.balsa.benchmarks.load.SteadyLoad;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Place;
-import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.NodeFacts;
 import io.balsa.benchmarks.process.ProcessCluster;
@@ -13,13 +13,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Takes a leader away, again and again, from three nodes in processes of their own under a client that sends at a rate. */
+/** Takes a leader away, again and again, from three nodes in processes of their own under clients that send at a rate. */
 final class FailoverRun {
     /** Nodes note when they begin to lead. Asking them takes processor time that a handover needs. */
     private static final long UNASKED_MS = 200;
 
+    /** A change is over when a term has lasted this long, and has served every client. */
+    private static final long STABLE_NS = 500_000_000;
+
     private final FailoverOptions options;
     private int startedAgain;
+    private long failedCalls;
 
     FailoverRun(FailoverOptions options) {
         this.options = options;
@@ -29,24 +33,30 @@ final class FailoverRun {
      * One leader that was taken away.
      *
      * @param electedMs     from the fault until another node led
-     * @param firstCommitMs from the fault until the client had the first answer of another leader
+     * @param firstCommitMs from the fault until a client had the first answer of another leader
      * @param silenceMs     the longest time without any answer meanwhile
      */
     record Trial(double electedMs, double firstCommitMs, double silenceMs) {}
 
-    List<Trial> run(Consumer<Trial> onTrial) throws Exception {
+    /**
+     * One change of leader, until all clients were served again.
+     *
+     * @param waitsMs   the longest wait of each client
+     * @param elections how many terms began
+     */
+    record Change(Trial trial, Spread waitsMs, long failedCalls, long elections) {}
+
+    List<Change> run(Consumer<Change> onChange) throws Exception {
         Path directory = Directories.temporary("failover");
-        try {
-            Spec spec = options.spec(directory);
-            try (ProcessCluster cluster = ProcessCluster.start(
-                            options.peer(), spec, options.fault().ground(directory));
-                    SteadyLoad load = SteadyLoad.start(
-                            options.ratePerSec(),
-                            options.payload(),
-                            replies -> cluster.connect(Place.REMOTE, replies))) {
-                List<Trial> trials = trials(cluster, load, onTrial);
+        try (ProcessCluster cluster = ProcessCluster.start(
+                options.peer(), options.prepare(directory), options.fault().ground(directory))) {
+            Clients clients = Clients.connect(
+                    options.clients(), options.ratePerSec(), replies -> cluster.connect(Place.REMOTE, replies));
+            try (SteadyLoad load = SteadyLoad.start(options.ratePerSec(), options.payload(), clients::attach)) {
+                load.awaitAnswers(options.warmupS() * options.ratePerSec());
+                List<Change> changes = changes(cluster, load, clients.waits(), onChange);
                 requireKept(cluster, load);
-                return trials;
+                return changes;
             }
         } finally {
             Directories.delete(directory);
@@ -58,36 +68,86 @@ final class FailoverRun {
         return startedAgain;
     }
 
-    private List<Trial> trials(ProcessCluster cluster, SteadyLoad load, Consumer<Trial> onTrial) throws Exception {
-        List<Trial> trials = new ArrayList<>();
-        load.awaitAnswers(options.warmupS() * options.ratePerSec());
+    /** Calls that failed after the warm-up, including those between the changes, while a node returned. */
+    long failedCalls() {
+        return failedCalls;
+    }
+
+    private List<Change> changes(ProcessCluster cluster, SteadyLoad load, ClientWaits waits, Consumer<Change> onChange)
+            throws Exception {
+        List<Change> changes = new ArrayList<>();
+        long lostBefore = load.lost();
         for (int n = 0; n < options.times(); n++) {
             startedAgain += cluster.settleStartingAgain();
             load.awaitAnswers(options.seconds() * options.ratePerSec());
-            Trial trial = trial(cluster, load);
-            trials.add(trial);
-            onTrial.accept(trial);
+            awaitServed(load, waits, System.nanoTime());
+            changes.add(change(cluster, load, waits));
+            onChange.accept(changes.getLast());
         }
-        return trials;
+        failedCalls = load.lost() - lostBefore;
+        return changes;
     }
 
-    private Trial trial(ProcessCluster cluster, SteadyLoad load) throws IOException, InterruptedException {
-        BenchNode leader = cluster.leader().orElseThrow(() -> new IllegalStateException("there is no leader"));
-        List<BenchNode> others =
-                cluster.nodes().stream().filter(node -> node != leader).toList();
+    private Change change(ProcessCluster cluster, SteadyLoad load, ClientWaits waits)
+            throws IOException, InterruptedException {
+        BenchNode leader = awaitLeader(cluster);
+        // After a transfer, a further election can return the lead to the same node.
+        List<BenchNode> running = cluster.nodes().stream()
+                .filter(node -> node != leader || options.fault() == Fault.TRANSFER)
+                .toList();
+        long termBefore = leader.term();
+        long lostBefore = load.lost();
+        waits.reset();
         long faultNs = System.nanoTime();
         options.fault().inject(cluster, leader);
         Thread.sleep(UNASKED_MS);
-        ProcessCluster.await("another leader", () -> ledSinceNs(others, faultNs) != 0);
-        long electedNs = ledSinceNs(others, faultNs);
-        load.awaitAnswers(1);
-        // Answers of the old leader were on their way no longer than it takes others to elect.
-        while (load.answersNs(faultNs).stream().noneMatch(ns -> ns - electedNs > 0)) {
-            load.awaitAnswers(1);
-        }
-        Trial trial = trial(faultNs, electedNs, load.answersNs(faultNs));
+        long electedNs = awaitElection(running, faultNs);
+        long term;
+        do {
+            term = highestTerm(running);
+            awaitServed(load, waits, System.nanoTime() + STABLE_NS);
+        } while (term != highestTerm(running));
+        Change change = new Change(
+                trial(faultNs, electedNs, load.answersNs(faultNs)),
+                waits.longestMs(),
+                load.lost() - lostBefore,
+                term - termBefore);
         options.fault().heal(cluster, leader);
-        return trial;
+        return change;
+    }
+
+    private static void awaitServed(SteadyLoad load, ClientWaits waits, long sinceNs)
+            throws IOException, InterruptedException {
+        ProcessCluster.await("an answer to every client", () -> {
+            load.awaitAnswers(1);
+            return waits.areAnsweredSince(sinceNs);
+        });
+    }
+
+    private static BenchNode awaitLeader(ProcessCluster cluster) throws IOException, InterruptedException {
+        List<BenchNode> found = new ArrayList<>();
+        ProcessCluster.await("a leader", () -> {
+            cluster.leader().ifPresent(found::add);
+            return !found.isEmpty();
+        });
+        return found.getFirst();
+    }
+
+    private static long awaitElection(List<BenchNode> running, long faultNs) throws IOException, InterruptedException {
+        long[] electedNs = {0};
+        ProcessCluster.await("another leader", () -> {
+            electedNs[0] = ledSinceNs(running, faultNs);
+            return electedNs[0] != 0;
+        });
+        return electedNs[0];
+    }
+
+    private static long highestTerm(List<BenchNode> running) throws IOException, InterruptedException {
+        long term = 0;
+        for (BenchNode node : running) {
+            term = Math.max(term, node.term());
+        }
+        return term;
     }
 
     /** When one of those began to lead after the fault; 0 when none did. */
@@ -108,6 +168,7 @@ final class FailoverRun {
         for (long ns : answersNs) {
             silenceMs = Math.max(silenceMs, (ns - beforeNs) / 1e6);
             beforeNs = ns;
+            // Answers of the old leader were on their way no longer than it takes others to elect.
             if (ns - electedNs > 0) {
                 return new Trial((electedNs - faultNs) / 1e6, (ns - faultNs) / 1e6, silenceMs);
             }

@@ -61,6 +61,20 @@ enum Fault {
         Ground ground(Path directory) throws IOException {
             return Ground.withDisks(directory);
         }
+    },
+    /** It hands the lead to the next node, and goes on as a follower. An attempt that times out is repeated. */
+    TRANSFER {
+        @Override
+        void inject(ProcessCluster cluster, BenchNode leader) throws IOException, InterruptedException {
+            long term = leader.term();
+            ProcessCluster.await("a transfer of the leadership", () -> {
+                leader.transferLeadership();
+                return leader.term() != term;
+            });
+        }
+
+        @Override
+        void heal(ProcessCluster cluster, BenchNode node) {}
     };
 
     /** As on the command line. */

@@ -27,6 +27,16 @@ public interface DistributedPeer extends Peer {
         return true;
     }
 
+    /** Whether its nodes have {@link Node#transferLeadership}. */
+    default boolean supportsTransfer() {
+        return false;
+    }
+
+    /** Whether several clients from {@link #connect} can be open in one process. */
+    default boolean supportsIndependentClients() {
+        return false;
+    }
+
     /** Whether {@code bench compare} has it in the rows with a process for each node, which are for the fastest systems. */
     default boolean isComparedInProcesses() {
         return true;

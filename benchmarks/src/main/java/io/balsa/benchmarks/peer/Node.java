@@ -13,6 +13,11 @@ public interface Node extends AutoCloseable {
         return false;
     }
 
+    /** Tries to hand the lead to the node of that number, and waits until the attempt has succeeded or failed. */
+    default void transferLeadership(int successor) {
+        throw new UnsupportedOperationException("this peer cannot transfer its leadership");
+    }
+
     /** Has it write its state, where it has snapshots. */
     default void takeSnapshot() {}
 

@@ -118,6 +118,15 @@ public final class BenchNode extends ChildProcess {
         return running;
     }
 
+    /** Has the node try to hand the lead to the next one, and waits for the end of that attempt. */
+    public void transferLeadership() throws IOException, InterruptedException {
+        ask(NodeMain.TRANSFER);
+    }
+
+    public long term() throws IOException, InterruptedException {
+        return Long.parseLong(ask(LedgerRequest.TERM.name()));
+    }
+
     /** Tells the node to close in its own way, and does not wait. */
     public void close() throws IOException {
         tell(NodeMain.CLOSE);

@@ -3,6 +3,7 @@ package io.balsa.benchmarks.process;
 import com.sun.management.OperatingSystemMXBean;
 import io.balsa.benchmarks.peer.LedgerNode;
 import io.balsa.benchmarks.peer.Node;
+import io.balsa.benchmarks.peer.Spec;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,6 +23,7 @@ public final class NodeMain {
     static final String MEMORY = "memory";
     static final String START_TIMELINE = "start-timeline";
     static final String CLOSE = "close";
+    static final String TRANSFER = "transfer";
     static final String COMPILED = "compiled";
     static final String WRITE_BACK = "write-back";
     /** Instead of a file: the task is a {@link RemoteTask} on the standard input. */
@@ -82,6 +84,10 @@ public final class NodeMain {
                     answers.println(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
                 case WRITE_BACK -> {
                     node.onWriteBack();
+                    answers.println();
+                }
+                case TRANSFER -> {
+                    node.transferLeadership((task.node() + 1) % Spec.NODES);
                     answers.println();
                 }
                 case CLOSE -> {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.balsa.benchmarks.NeedsPeers;
+import io.balsa.benchmarks.command.Spread;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -57,6 +59,50 @@ class FailoverRunTest {
         assertThat(Files.readString(report))
                 .contains("\"first commit, ms, p50\"", "\"" + kind + "\"", "\"election timeout, ms\"");
         assertThat(ProcessHandle.current().descendants()).isEmpty();
+    }
+
+    @Tag("thorough")
+    @Test
+    void transfersUnderTlsClientsListTheFirstChangeApart() {
+        int exit = failover("--times 2 --warmup 1 --rate 200 --kind transfer --clients 3 --tls");
+        assertThat(err.toString()).isEmpty();
+        assertThat(exit).isZero();
+        assertThat(out.toString())
+                .contains("3 clients, TLS", "first change, median client, ms", "later changes, last client, ms, p50")
+                .containsPattern("first change, elections +[1-9]")
+                .containsPattern("later changes, elections, least +[1-9]");
+        assertThat(ProcessHandle.current().descendants()).isEmpty();
+    }
+
+    @Test
+    void aClientWaitsFromItsFirstUnansweredCommand() {
+        ClientWaits waits = new ClientWaits(3, 1000, 0);
+        waits.onReply(0, 5 * MS);
+        waits.onReply(1, 21 * MS);
+        assertThat(waits.areAnsweredSince(0)).isFalse();
+
+        // Commands 2 and 5 of the third client failed.
+        waits.onReply(8, 102 * MS);
+        assertThat(waits.longestMs()).isEqualTo(new Spread(20, 5, 100));
+        assertThat(waits.areAnsweredSince(0)).isTrue();
+        assertThat(waits.areAnsweredSince(MS)).isFalse();
+
+        waits.reset();
+        waits.onReply(11, 103 * MS);
+        assertThat(waits.longestMs()).isEqualTo(new Spread(0, 0, 92));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        --peer aeron --kind transfer | aeron cannot transfer its leadership
+        --peer aeron --clients 2     | leave out --clients
+        --peer aeron --tls           | leave out --tls
+        --clients 0                  | --clients is 1 to 1000, not 0
+        --clients 50 --rate 10       | --rate must give each client a command
+        """)
+    void whatCannotBeMeasuredIsRefused(String arguments, String message) {
+        assertThat(failover(arguments)).isEqualTo(2);
+        assertThat(err.toString()).contains(message);
     }
 
     @Test

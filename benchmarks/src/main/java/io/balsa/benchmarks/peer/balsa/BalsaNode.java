@@ -89,6 +89,11 @@ final class BalsaNode implements LedgerNode {
     }
 
     @Override
+    public void transferLeadership(int successor) {
+        node.transferLeadership(successor + 1).join();
+    }
+
+    @Override
     public void takeSnapshot() {
         node.takeSnapshot();
     }

@@ -57,6 +57,16 @@ public sealed class BalsaPeer implements DistributedPeer permits TypedPeer {
     }
 
     @Override
+    public boolean supportsTransfer() {
+        return true;
+    }
+
+    @Override
+    public boolean supportsIndependentClients() {
+        return true;
+    }
+
+    @Override
     public Node startNode(Spec spec, Members members, int node) {
         return BalsaNode.start(spec, members, node, tape -> LargeState.of(tape, spec.stateBytes()));
     }
