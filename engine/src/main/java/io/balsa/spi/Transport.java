@@ -97,6 +97,17 @@ public interface Transport extends Arrivals, AutoCloseable {
         return null;
     }
 
+    /**
+     * Whether a member's machine has reported that its port is closed, as after the death of its process. Called in every turn while a frame
+     * from that member is overdue, until it returns true, and may send a probe. It is only a hint, which may be false, late or missing.
+     *
+     * @param silentNs since the member was last heard; an older report does not count
+     * @hidden Internal, not part of the API.
+     */
+    default boolean isPortClosed(int nodeId, long silentNs) {
+        return false;
+    }
+
     /** Closes a client's link. */
     void disconnect(long clientLink);
 

@@ -312,6 +312,13 @@ public final class AeronTransport implements Transport {
         return link == null ? null : link.outbound.limit();
     }
 
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public boolean isPortClosed(int nodeId, long silentNs) {
+        MemberLink link = membersById.get(nodeId);
+        return !closed && link != null && link.isPortClosed(silentNs);
+    }
+
     @Override
     public @Nullable Identity identityOf(long clientLink) {
         ClientLink link = clients.find(clientLink);
@@ -402,6 +409,7 @@ public final class AeronTransport implements Transport {
     public void close() {
         if (!closed) {
             closed = true;
+            members.forEach(MemberLink::closeProbe);
             security.close();
         }
     }
@@ -415,6 +423,7 @@ public final class AeronTransport implements Transport {
             Member member = membership.find(link.nodeId);
             if (member == null || !link.hasAddress(member.address())) {
                 link.uplink.close();
+                link.closeProbe();
                 membersById.remove(link.nodeId);
                 members.remove(i);
             } else {

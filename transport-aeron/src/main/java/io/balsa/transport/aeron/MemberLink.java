@@ -16,6 +16,8 @@ final class MemberLink {
 
     private final HostAddress address;
     private final AeronConfig.LinkConfig config;
+    private final Rejections rejections;
+    private final PortProbe probe;
     private @Nullable InetSocketAddress target;
     private long disconnectedSinceNs;
     private long renewIntervalNs;
@@ -27,6 +29,8 @@ final class MemberLink {
         address = new HostAddress(peerAddress, security.log);
         uplink = new Uplink(security, ends);
         outbound = uplink.outbound;
+        rejections = security.media.rejections;
+        probe = new PortProbe(security.config);
         resetRenewal(security.media.nowNs());
     }
 
@@ -63,12 +67,23 @@ final class MemberLink {
         }
     }
 
+    boolean isPortClosed(long silentNs) {
+        return probe.isClosed(target, System.nanoTime(), silentNs);
+    }
+
+    void closeProbe() {
+        rejections.unwatchPort(probe);
+        probe.close();
+    }
+
     private boolean retarget() {
         InetSocketAddress found = address.resolved();
         if (found == null || found.equals(target)) {
             return false;
         }
         target = found;
+        closeProbe();
+        rejections.watchPort(found, probe);
         restart();
         return true;
     }

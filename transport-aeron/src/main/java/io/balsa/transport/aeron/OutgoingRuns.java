@@ -38,12 +38,14 @@ final class OutgoingRuns {
     private final InetSocketAddress destination;
     private final RunPath path;
     private final NanoClock clock;
+    private final Runnable onPortClosed;
     private byte @Nullable [] encodedDestination;
     private @Nullable DatagramChannel channel;
     private int socket;
     private boolean wasRejected;
 
-    OutgoingRuns(Offload offload, InetSocketAddress destination, NanoClock clock) {
+    OutgoingRuns(Offload offload, InetSocketAddress destination, NanoClock clock, Runnable onPortClosed) {
+        this.onPortClosed = onPortClosed;
         this.offload = offload;
         this.destination = destination;
         this.clock = clock;
@@ -165,6 +167,9 @@ final class OutgoingRuns {
                 return NOT_SENT;
             }
             int runs = sendFrom(from, sender);
+            if (-runs == RunPath.ECONNREFUSED) {
+                onPortClosed.run();
+            }
             if (runs <= 0) {
                 path.onError(-runs, clock.nanoTime());
                 wasRejected = -runs == RunPath.EPERM;

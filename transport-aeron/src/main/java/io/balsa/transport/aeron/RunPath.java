@@ -21,6 +21,7 @@ final class RunPath {
     static final int EMSGSIZE = 90;
     static final int ENOPROTOOPT = 92;
     static final int EOPNOTSUPP = 95;
+    static final int ECONNREFUSED = 111;
 
     private final InetSocketAddress destination;
     private final ErrorLog log;

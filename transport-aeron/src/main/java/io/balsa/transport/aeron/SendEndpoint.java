@@ -12,10 +12,13 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -81,7 +84,7 @@ final class SendEndpoint extends SendChannelEndpoint {
         this.sockets = sockets;
         clock = context.senderCachedNanoClock();
         runs = factory.offload instanceof Offload offload && offload.isPossible()
-                ? new OutgoingRuns(offload, destination, clock)
+                ? new OutgoingRuns(offload, destination, clock, this::onPortClosed)
                 : null;
         probedAtNs = clock.nanoTime() - PROBE_INTERVAL_NS;
         shortestAtNs = clock.nanoTime() - SHORTEST_LASTS_NS;
@@ -123,7 +126,7 @@ final class SendEndpoint extends SendChannelEndpoint {
     }
 
     private int sendAlone(ByteBuffer frame, @Nullable ReceiveEndpoint socket) {
-        int sent = socket == null ? super.send(frame) : socket.sendTo(frame, destination);
+        int sent = socket == null ? write(frame) : socket.sendTo(frame, destination);
         if (sent > 0 && factory.offload != null) {
             factory.offload.counts.onSent(1);
         }
@@ -131,6 +134,38 @@ final class SendEndpoint extends SendChannelEndpoint {
             runs.onSentAlone();
         }
         return sent;
+    }
+
+    /** As Aeron's {@code send}, which hides that the destination's port is closed. */
+    private int write(ByteBuffer frame) {
+        try {
+            return sendDatagramChannel != null && sendDatagramChannel.isConnected()
+                    ? sendDatagramChannel.write(frame)
+                    : 0;
+        } catch (PortUnreachableException e) {
+            onPortClosed();
+        } catch (IOException e) {
+            onSendError(e, connectAddress, errorHandler);
+        }
+        return 0;
+    }
+
+    /** The kernel reports a closed port to the next call on the socket, whether that sends or receives. */
+    @Override
+    public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
+        buffer.clear();
+        try {
+            return receiveDatagramChannel.isOpen() ? (InetSocketAddress) receiveDatagramChannel.receive(buffer) : null;
+        } catch (PortUnreachableException e) {
+            onPortClosed();
+        } catch (IOException e) {
+            LangUtil.rethrowUnchecked(e);
+        }
+        return null;
+    }
+
+    private void onPortClosed() {
+        rejections.onPortClosed(destination);
     }
 
     @Override

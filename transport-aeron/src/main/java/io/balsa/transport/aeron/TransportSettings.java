@@ -6,11 +6,11 @@ import io.balsa.config.SectionReader;
  * The keys of {@code balsa.transport} that the public records of {@link AeronConfig} have no component for, because their shapes are
  * frozen. A new key goes here. {@code reference.conf} explains the keys.
  */
-record TransportSettings() {
+record TransportSettings(boolean detectsClosedPorts) {
     /** The defaults of {@code reference.conf}, for an {@link AeronConfig} that a program builds from its parts. */
-    static final TransportSettings DEFAULT = new TransportSettings();
+    static final TransportSettings DEFAULT = new TransportSettings(true);
 
     static TransportSettings read(SectionReader in) {
-        return new TransportSettings();
+        return new TransportSettings(in.flag("links.detect-closed-ports"));
     }
 }
