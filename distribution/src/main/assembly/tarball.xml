@@ -50,7 +50,7 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <!-- The README, and what it links to outside docs. -->
+      <!-- The README, and what it and the manual link to outside docs, under the paths of the repository. -->
       <directory>..</directory>
       <outputDirectory/>
       <includes>
@@ -61,6 +61,11 @@
         <include>examples/starter/pom.xml</include>
         <include>examples/starter/node1.conf</include>
         <include>examples/starter/src/**</include>
+        <include>examples/src/**</include>
+        <include>server/monitoring/*</include>
+        <include>distribution/src/main/tarball/share/kubernetes/*</include>
+        <include>distribution/src/main/tarball/share/standby/*</include>
+        <include>system-tests/src/test/java/io/balsa/server/redis/FencedLock.java</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

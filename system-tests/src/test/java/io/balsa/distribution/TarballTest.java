@@ -12,8 +12,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,13 +103,22 @@ class TarballTest {
     }
 
     @Test
-    void everyLinkOfTheReadmeLeadsToAFile() throws IOException {
-        assertThat(Pattern.compile("]\\(([^#):]+)[#)]")
-                        .matcher(Files.readString(home().resolve("README.md")))
+    void everyLinkOfTheManualLeadsToAFile() throws IOException {
+        Pattern link = Pattern.compile("]\\(([^#):\\s]+)[#)]");
+        List<Path> targets = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(home())) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                link.matcher(Files.readString(page))
                         .results()
-                        .map(link -> link.group(1)))
-                .contains("CHANGELOG.md")
-                .allSatisfy(target -> assertThat(home().resolve(target)).exists());
+                        .forEach(found ->
+                                targets.add(page.resolveSibling(found.group(1)).normalize()));
+            }
+        }
+        assertThat(targets).contains(home().resolve("CHANGELOG.md"), home().resolve("docs/develop/typed.md"));
+        assertThat(targets.stream().filter(Files::notExists).distinct())
+                .as("linked files that tarball.xml must include")
+                .isEmpty();
     }
 
     @Test
