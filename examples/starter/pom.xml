@@ -1,4 +1,4 @@
-<!-- A template for your own project. Copy it, and put Balsa's jvm.args next to it: see docs/develop/embedding.md#examples. -->
+<!-- A template for your own project. Copy it, and put Balsa's jvm.args next to it: see docs/develop/embedding.md#starting-your-own-project. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.example</groupId>

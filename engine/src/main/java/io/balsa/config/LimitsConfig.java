@@ -19,7 +19,7 @@ package io.balsa.config;
  * @param maxFeedEventBytes bytes of timer firings and session events that are kept for feeds
  * @param maxClientBufferBytes heap for the buffers of all remote clients; 0 for a quarter of the heap
  * @param feedWindowBytes bytes of pages that a remote reader of the feed is sent before it asks for them
- * @param maxFeedAheadBytes bytes of such pages that a client holds for all its readers
+ * @param maxFeedAheadBytes bytes of such pages that a member holds for each reader that it relays
  */
 public record LimitsConfig(
         int maxCommandLength,

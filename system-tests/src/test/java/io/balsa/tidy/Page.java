@@ -3,6 +3,7 @@ package io.balsa.tidy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -63,6 +64,14 @@ record Page(Path file, String text) {
     /** What follows {@code ./balsa}, in examples and in the text. */
     Stream<String> commands() {
         return find(COMMAND, text).map(String::strip);
+    }
+
+    /** The text from that heading to the next one. */
+    Optional<Page> section(String anchor) {
+        return Stream.of(text.split("(?m)^(?=#+ )"))
+                .map(part -> new Page(file, part))
+                .filter(part -> part.hasSection(anchor))
+                .findFirst();
     }
 
     /** Whether a link can lead to that section, by its heading as GitHub writes it. */

@@ -155,6 +155,7 @@ class StandbyProcessesTest {
     private void addStandbySite() throws IOException {
         Files.readAllLines(Path.of(System.getProperty("repository.root"), "docs", "standby.md")).stream()
                 .map(String::strip)
+                .takeWhile(line -> !line.equals("## A planned switch of sites"))
                 .filter(line -> line.startsWith("./balsa "))
                 .forEach(line -> page.add(line.substring("./balsa ".length())));
         for (int i = 0; i < ports.size(); i++) {
