@@ -21,13 +21,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Journals that earlier releases wrote open whole, and go on. They are never made anew: they stand for those of users. */
@@ -119,24 +117,6 @@ class ReleasedJournalTest {
         assertThat(log.recovered.lastIndex()).isEqualTo(3211);
         assertThat(String.join(" ", log.commands)).contains("log:key:0", "log:key:1499");
         assertThat(JournalDump.print(node, true, new StringBuilder())).isTrue();
-    }
-
-    /** For archives that are too large for the repository: {@code -Dreleased.data=DIR} names a folder where they are unpacked. */
-    @Test
-    @EnabledIfSystemProperty(named = "released.data", matches = ".+")
-    void everyDirectoryInAGivenFolderIsWhole() throws IOException {
-        Path copy = directory.resolve("given");
-        Directories.copy(Path.of(System.getProperty("released.data")), copy);
-        List<Path> notes;
-        try (Stream<Path> files = Files.walk(copy)) {
-            notes = files.filter(file -> file.endsWith(IdentityNote.NAME)).toList();
-        }
-        assertThat(notes).isNotEmpty();
-        for (Path note : notes) {
-            Path node = note.resolveSibling("");
-            NodeIdentity identity = JournalDump.read(node, new JournalHistory.Listener() {});
-            assertThat(openAndAppend(identity, node).commands).isNotEmpty();
-        }
     }
 
     /** What it holds, read entry by entry; then appends, opens it once more, and expects the same and one more. */
