@@ -7,6 +7,7 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The released types and their public members, as lines of {@code docs/released-names.txt}. A top-level type is released only if
+ * The released types and their public and protected members, as lines of {@code docs/released-names.txt}. A top-level type is released only if
  * that list names it. The API is the part of them that Javadoc shows; the rest is internal, and gains no released members.
  */
 final class PublicClasses {
@@ -32,6 +33,7 @@ final class PublicClasses {
 
     private final ApiSources sources;
     private final List<Class<?>> listed;
+    private final List<Class<?>> apiTypes = new ArrayList<>();
     private final Set<String> names = new TreeSet<>();
     private final Set<String> api = new TreeSet<>();
     private final Set<String> demands = new TreeSet<>();
@@ -54,7 +56,12 @@ final class PublicClasses {
         return api;
     }
 
-    /** The methods that an implementation of an interface must have. */
+    /** The released types that Javadoc shows, nested ones included. */
+    List<Class<?>> apiTypes() {
+        return apiTypes;
+    }
+
+    /** The methods that an implementation of an interface or an abstract class must have. */
     Collection<String> demands() {
         return demands;
     }
@@ -98,6 +105,7 @@ final class PublicClasses {
         }
         if (isApi(type)) {
             api.add(type.getName());
+            apiTypes.add(type);
         }
         for (Constructor<?> constructor : type.getConstructors()) {
             addCallable(type, "new", constructor, void.class);
@@ -110,20 +118,52 @@ final class PublicClasses {
             }
         }
         for (Field field : type.getFields()) {
-            String line = type.getName() + "." + field.getName() + " "
-                    + field.getType().getTypeName();
-            addMember(type, field, line, field.toGenericString());
+            addField(type, field);
+        }
+        if (Shapes.isExtensible(type)) {
+            addProtected(type);
         }
         Arrays.stream(type.getDeclaredClasses()).filter(PublicClasses::isPublic).forEach(this::add);
+    }
+
+    /** What a subclass can call or override, also where the type only inherits it. */
+    private void addProtected(Class<?> type) {
+        onlyProtected(type.getDeclaredConstructors())
+                .forEach(constructor -> addCallable(type, "new", constructor, void.class));
+        for (Class<?> owner = type; owner != null && owner.getName().startsWith(OURS); owner = owner.getSuperclass()) {
+            onlyProtected(owner.getDeclaredMethods())
+                    .forEach(method -> addCallable(type, method.getName(), method, method.getReturnType()));
+            onlyProtected(owner.getDeclaredFields()).forEach(field -> addField(type, field));
+        }
+    }
+
+    private static <M extends Member> List<M> onlyProtected(M[] members) {
+        return Arrays.stream(members)
+                .filter(member -> Modifier.isProtected(member.getModifiers()) && !member.isSynthetic())
+                .toList();
+    }
+
+    /** A subclass may override or assign a protected member, so that can become neither public nor final. */
+    private static String access(Member member) {
+        int modifiers = member.getModifiers();
+        return Modifier.isProtected(modifiers)
+                ? " " + Modifier.toString(modifiers & (Modifier.PROTECTED | Modifier.FINAL))
+                : "";
+    }
+
+    private void addField(Class<?> type, Field field) {
+        String line =
+                type.getName() + "." + field.getName() + " " + field.getType().getTypeName() + access(field);
+        addMember(type, field, line, field.toGenericString());
     }
 
     private void addCallable(Class<?> type, String name, Executable callable, Class<?> result) {
         String parameters = Arrays.stream(callable.getParameterTypes())
                 .map(Type::getTypeName)
                 .collect(Collectors.joining(", "));
-        String line = type.getName() + "." + name + "(" + parameters + ") " + result.getTypeName();
+        String line = type.getName() + "." + name + "(" + parameters + ") " + result.getTypeName() + access(callable);
         addMember(type, callable, line, callable.toGenericString());
-        if (type.isInterface() && Modifier.isAbstract(callable.getModifiers()) && !type.isSealed()) {
+        if (Modifier.isAbstract(callable.getModifiers()) && Shapes.isExtensible(type)) {
             demands.add(line);
         }
     }

@@ -13,10 +13,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What was released stays: classes, methods, configuration keys, commands, options, and the fields of messages and records.
+ * What was released stays: classes and their shapes, members, configuration keys, commands, options, metrics, and the fields of messages and records.
  * With {@code -Dbalsa.rewrite=true} what is new is written into the list, except top-level types: those are added by hand.
+ * No line is ever taken out, so rewriting does not excuse a change.
  */
 class ReleasedNamesTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
@@ -36,9 +38,10 @@ class ReleasedNamesTest {
     private static Set<String> released;
     private static ApiSources sources;
     private static PublicClasses classes;
+    private static Shapes shapes;
 
     @BeforeAll
-    static void readBoth() throws Exception {
+    static void readBoth(@TempDir Path folder) throws Exception {
         released = new TreeSet<>(Files.readAllLines(LIST));
         sources = new ApiSources(ROOT);
         classes = new PublicClasses(
@@ -53,7 +56,10 @@ class ReleasedNamesTest {
                         .root(),
                 "");
         WireFields.of(ROOT.resolve("engine/src/main/sbe/balsa.xml")).forEach(field -> PRESENT.add("wire " + field));
+        PRESENT.addAll(ExportedMetrics.read(folder, released));
         PUBLISHED.addAll(PRESENT);
+        shapes = new Shapes(classes.apiTypes());
+        PUBLISHED.addAll(shapes.newSince(released));
         classes.api().forEach(name -> PUBLISHED.add("class " + name));
         classes.names().forEach(name -> PRESENT.add("class " + name));
     }
@@ -71,14 +77,32 @@ class ReleasedNamesTest {
     @Test
     void nothingReleasedIsGone() {
         assertThat(without(released, PRESENT))
-                .as("released names that are gone; programs, files and other nodes use them")
+                .filteredOn(line -> !line.startsWith(Shapes.PREFIX) && !line.startsWith(ExportedMetrics.PREFIX))
+                .as("released names that are gone; programs, subclasses, files and other nodes use them. Restore"
+                        + " each with its signature and its meaning, and add the replacement beside it")
                 .isEmpty();
     }
 
     @Test
-    void releasedInterfacesDemandNothingNew() {
+    void releasedMetricsAreStillExported() {
+        assertThat(without(released, PRESENT))
+                .filteredOn(line -> line.startsWith(ExportedMetrics.PREFIX))
+                .as("released metrics and labels that are gone; dashboards and alerts use them. Keep exporting"
+                        + " each, and give the replacement a new name")
+                .isEmpty();
+    }
+
+    @Test
+    void releasedTypesKeepTheirShapes() {
+        assertThat(shapes.changesSince(released))
+                .as("shapes are frozen; see docs/reference/compatibility.md")
+                .isEmpty();
+    }
+
+    @Test
+    void releasedTypesDemandNothingNew() {
         assertThat(classes.demands())
-                .as("methods without a default, in interfaces that users implement already")
+                .as("new abstract methods in types that users implement already; give each a default implementation")
                 .allMatch(name -> released.contains("class " + name)
                         || !released.contains("class " + PublicClasses.typeOf(name)));
     }
