@@ -57,6 +57,7 @@ final class Archives {
             case "data-3c59609" -> List.of(new JobsData(archive));
             case "data-4959cbd" ->
                 List.of(new PromotedSiteData(archive), new LearnerData(archive), new RaisedData(archive));
+            case "data-c6eab04" -> QuotaData.allOf(archive);
             default ->
                 throw new IOException("this archive is unknown; write a Dataset from its README, and add it to "
                         + Archives.class.getName());

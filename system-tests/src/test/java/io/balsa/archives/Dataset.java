@@ -66,7 +66,7 @@ abstract class Dataset {
     }
 
     /** What an operator does to the archive's data directories before their first start. */
-    void prepare(Cluster cluster) {}
+    void prepare(Cluster cluster) throws Exception {}
 
     abstract AutoCloseable start(BalsaConfig config) throws IOException;
 
