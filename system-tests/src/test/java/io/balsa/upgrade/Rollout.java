@@ -27,17 +27,15 @@ final class Rollout {
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final int SIGTERM_EXIT = 143;
     private static final Duration UPGRADE_WAIT = Duration.ofSeconds(2);
-    /** The wire version of the previous release. */
-    private static final int OLD_VERSION = 16;
+    /** The first cluster version at which a voter can be demoted. */
+    private static final int DEMOTION_VERSION = 17;
 
     private static final int VERSION = MessageHeaderEncoder.SCHEMA_VERSION;
     private static final String RAISED = "cluster version " + VERSION + "\n";
     private static final String NOT_RAISED = "it rises to";
-    private static final String HELD = "cluster version %d; %s %d ".formatted(OLD_VERSION, NOT_RAISED, VERSION);
-    private static final String STOPPED = "the cluster's version is %d, and this release of Balsa has wire version %d"
-            .formatted(VERSION, OLD_VERSION);
-    private static final String REFUSED =
-            "refuses node 2: it has wire version %d, and the cluster's version is %d".formatted(OLD_VERSION, VERSION);
+    private static final String HELD = "cluster version %d; " + NOT_RAISED + " %d ";
+    private static final String STOPPED = "the cluster's version is %d, and this release of Balsa has wire version %d";
+    private static final String REFUSED = "refuses node 2: it has wire version %d, and the cluster's version is %d";
     private static final List<String> ALARMS =
             List.of("has diverged", "differs from another member", "would not restore", "cannot be encoded");
 
@@ -85,9 +83,14 @@ final class Rollout {
             catchUpFromSnapshot(1, old);
             replace(1, current, "upgrading member 1 again");
             release();
-            rollBackTooLate();
+            if (raisesVersion()) {
+                rollBackTooLate();
+            } else {
+                replace(2, old, "rolling member 2 back without a hold");
+                replace(2, current, "upgrading member 2 again");
+            }
             catchUpFromSnapshot(3, current);
-            replace(1, current, "restarting member 1 from a snapshot of the raised version");
+            replace(1, current, "restarting member 1 from a snapshot of the upgraded cluster");
             checkFeedReaders();
             step = "comparing the replicas";
             return "ok, %d commands applied once on every replica".formatted(checkReplicas());
@@ -186,11 +189,24 @@ final class Rollout {
         awaitProgress();
     }
 
+    /** Between releases with the same wire version, the rollback never ends. */
+    private boolean raisesVersion() {
+        return old.wireVersion() < current.wireVersion();
+    }
+
     private void checkHold() {
         step = "checking that the hold keeps the version";
+        String expected = raisesVersion() ? HELD.formatted(old.wireVersion(), VERSION) : RAISED;
+        String wrong = raisesVersion() ? RAISED : NOT_RAISED;
         await().during(UPGRADE_WAIT.multipliedBy(3))
                 .untilAsserted(
-                        () -> assertThat(operate("status")).contains(HELD).doesNotContain(RAISED));
+                        () -> assertThat(operate("status")).contains(expected).doesNotContain(wrong));
+        if (old.wireVersion() < DEMOTION_VERSION) {
+            checkDemotionIsRefused();
+        }
+    }
+
+    private void checkDemotionIsRefused() {
         step = "asking for a demotion, which the old build could not carry out";
         StringWriter out = new StringWriter();
         assertThat(execute(out, "member", "demote", "3")).as(out::toString).isNotZero();
@@ -209,8 +225,8 @@ final class Rollout {
         step = "starting the old build after the version was raised";
         stop(2);
         start(2, old);
-        await().until(() ->
-                member(2).output().contains(STOPPED) || member(1).output().contains(REFUSED));
+        await().until(() -> member(2).output().contains(STOPPED.formatted(VERSION, old.wireVersion()))
+                || member(1).output().contains(REFUSED.formatted(old.wireVersion(), VERSION)));
         member(2).kill();
         keepLog("node2", member(2));
         step = "restarting member 2 of the upgraded cluster";
