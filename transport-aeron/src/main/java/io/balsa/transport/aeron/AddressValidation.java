@@ -17,14 +17,28 @@ final class AddressValidation {
     /** A setup frame that waits for its echo. */
     record Pending(InetSocketAddress source, SetupFlyweight setup) {}
 
+    /** Each takes a system call, and after a pause the socket holds many frames of every waiting client. */
+    private static final int CLIENT_CHALLENGES_PER_TURN = 256;
+
     private final SecureRandom random = new SecureRandom();
     private final Long2ObjectHashMap<Pending> byNonce = new Long2ObjectHashMap<>();
     private final LongArrayQueue oldestFirst = new LongArrayQueue();
     private final int capacity;
+    private long turnAtNs;
+    private int clientChallenges;
 
     /** Beyond {@code capacity} the oldest challenge is forgotten. Its sender repeats the setup frame. */
     AddressValidation(int capacity) {
         this.capacity = capacity;
+    }
+
+    /** Whether the turn at that time may challenge one more frame. If not, the client repeats it. */
+    boolean hasTimeFor(SetupFlyweight setup, long nowNs) {
+        if (nowNs != turnAtNs) {
+            turnAtNs = nowNs;
+            clientChallenges = 0;
+        }
+        return !Channels.isFromClient(setup.streamId()) || ++clientChallenges <= CLIENT_CHALLENGES_PER_TURN;
     }
 
     /** Returns the value that the source must echo. */

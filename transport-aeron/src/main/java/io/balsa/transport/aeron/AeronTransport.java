@@ -143,9 +143,10 @@ public final class AeronTransport implements Transport {
         SocketBuffers buffers = SocketBuffers.probe(config.udp(), log);
         String name = identity.clusterName() + "." + identity.groupId() + "." + identity.nodeId();
         DriverSpace space = DriverSpace.ofNode(initial.all().size(), maxClients, config.links());
-        int sessions = maxClients + SPARE_SESSIONS;
+        // The stream of a spare link outlasts it by seconds when another client takes its place.
+        int sessions = 2 * maxClients + SPARE_SESSIONS;
         SharedSockets shared = SharedSockets.ofNode(sessions);
-        ClientAdmission admission = new ClientAdmission(initial.all().size() - 1, maxClients, config.links(), log);
+        ClientAdmission admission = new ClientAdmission(initial.all().size() - 1, maxClients, config, log);
         LinkSecurity security = LinkSecurity.open(
                 credentials,
                 config,

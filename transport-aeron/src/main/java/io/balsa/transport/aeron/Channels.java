@@ -33,6 +33,9 @@ final class Channels {
     /** Marks the data stream of a sender that uses TLS if it can. */
     static final int TLS_DATA_MARK = 0x544c5303;
 
+    /** In the flags of a spare link's setup frames. Aeron assigns its own from the highest bit down. */
+    static final byte SPARE_FLAG = 1;
+
     private static final int PORT_SHIFT = 16;
     private static final String PREFIX = "aeron:udp?endpoint=";
 
@@ -67,6 +70,10 @@ final class Channels {
     /** The session id of a sender that listens at {@code replyPort}; see {@link #replyAddress}. */
     static int sessionId(int replyPort, int nonce) {
         return replyPort << PORT_SHIFT | nonce & 0xffff;
+    }
+
+    static boolean isFromClient(int streamId) {
+        return streamId == CLIENT_STREAM || streamId == CLIENT_DIAL_STREAM;
     }
 
     static int replyPort(int sessionId) {

@@ -1,11 +1,16 @@
 package io.balsa.transport.aeron;
 
 import io.balsa.transport.aeron.StreamGate.Setup;
+import io.balsa.transport.aeron.StreamGate.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Admits the streams of a client only if they leave the {@link MemberReserve} free, and the node has fewer clients than its limit. The
  * driver asks before it allocates anything. Any thread.
+ *
+ * <p>Spare links never count against a client that needs its link. At the limit, one of them gives up its place. Space returns only seconds after
+ * a link is closed, so spare links leave some free, and all are closed when that runs low.
  */
 final class ClientAdmission {
     /** By then an admitted stream has its buffers, or never gets them. */
@@ -21,20 +29,28 @@ final class ClientAdmission {
     /** Both directions, each with its answer. */
     private static final int HANDSHAKE_STREAMS_PER_MEMBER = 4;
 
-    /** The driver opens links one by one. From a longer queue it would open those whose clients have given up, and are queuing again. */
-    static final int MAX_OPENING = 32;
+    /** A new spare link leaves room for so many more links. */
+    private static final int HEADROOM_LINKS = 24;
 
-    private record Pending(long bytes, long sinceNs) {}
+    /** Spare links are closed when there is room for fewer. By default, that also fits the driver of a client on this machine. */
+    private static final int MIN_HEADROOM_LINKS = 10;
+
+    /** Aeron frees the buffers of a rejected stream after two liveness timeouts and this long, at the latest. */
+    private static final long LINGER_NS = 5_000_000_000L;
+
+    private static final long ROOM_CHECK_NS = 1_000_000_000;
+
+    private record Pending(long bytes, long sinceNs, boolean isSpare) {}
+
+    final OpeningStreams opening;
 
     private final AeronConfig.LinkConfig links;
     private final ErrorLog log;
     private final int maxClients;
     private final String limitName;
-    private final Map<Long, Pending> pending = new HashMap<>();
-    /** When the data streams were admitted for which this node has not created the reply stream yet. */
-    private final Map<Long, Long> opening = new HashMap<>();
-
+    private final LinkedHashMap<Long, Pending> pending = new LinkedHashMap<>();
     private final Map<Long, Setup> linked = new HashMap<>();
+    private final Set<Long> spares = new HashSet<>();
 
     /** Both are null where space is not accounted for: with an external driver, or sparse buffers. */
     private @Nullable DriverDirectory directory;
@@ -45,14 +61,19 @@ final class ClientAdmission {
     private byte[] encoded = reserve.encode();
     private long publishedAtNs;
     private int peers;
+    private boolean isRoomWanted;
+    private long roomCheckedAtNs;
+    /** Until then, the space of closed spare links is returning. */
+    private long freedAtNs = System.nanoTime();
 
-    ClientAdmission(int peers, int maxClients, AeronConfig.LinkConfig links, ErrorLog log) {
-        this(peers, maxClients, links, log, Path.of("/proc/self/limits"));
+    ClientAdmission(int peers, int maxClients, AeronConfig config, ErrorLog log) {
+        this(peers, maxClients, config, log, Path.of("/proc/self/limits"));
     }
 
-    ClientAdmission(int peers, int maxClients, AeronConfig.LinkConfig links, ErrorLog log, Path processLimits) {
+    ClientAdmission(int peers, int maxClients, AeronConfig config, ErrorLog log, Path processLimits) {
         this.peers = peers;
-        this.links = links;
+        links = config.links();
+        opening = new OpeningStreams(config.settings().maxOpening());
         this.log = log;
         // Each client takes a socket, and the journal stops the node if it cannot open a file.
         this.maxClients = (int) Math.min(maxClients, maxOpenFiles(processLimits) / 2);
@@ -109,42 +130,82 @@ final class ClientAdmission {
         }
     }
 
-    /** Whether to ignore a setup frame, which the client repeats. A slow client delays no other, because only this node's work counts. */
-    synchronized boolean defers(Setup setup, long nowNs) {
-        if (setup.streamId() != Channels.CLIENT_STREAM || !isNew(setup)) {
-            return false;
-        }
-        opening.values().removeIf(sinceNs -> nowNs - sinceNs > PENDING_NS);
-        return opening.size() >= MAX_OPENING;
-    }
-
-    synchronized void onReplyStream(Setup setup) {
-        opening.remove(setup.key());
-    }
-
-    /** Why a stream must wait, or null. A handshake waits too if its data stream would, unless it renews the session of a link. */
-    synchronized @Nullable Rejection refusal(Setup setup) {
-        pending.values().removeIf(stream -> System.nanoTime() - stream.sinceNs() > PENDING_NS);
+    /** A handshake waits too if its data stream would, unless it renews the session of a link. */
+    synchronized Verdict judge(Setup setup) {
         if (!isNew(setup)) {
-            return null;
+            return Verdict.ADMIT;
         }
         boolean isDial = setup.streamId() == Channels.CLIENT_DIAL_STREAM;
         boolean isRenewal = isDial && linked.values().stream().anyMatch(link -> isSameClient(link, setup));
-        if (!isRenewal && isFull(setup)) {
-            return Rejection.TOO_MANY_CLIENTS;
+        if (!isRenewal && isFull(setup, setup.isSpare())) {
+            return Verdict.reject(Rejection.TOO_MANY_CLIENTS);
         }
-        long needed = bytesOf(setup) + (isDial && !isRenewal ? DriverSpace.linkBytes(links.clientTermLength()) : 0);
-        long left = freeBytes() - needed;
-        if (directory == null || (left >= reserve.bytes() && DriverSpace.leavesReserve(directory.parent(), left))) {
-            return null;
+        long needed = bytesOf(setup) + (isDial && !isRenewal ? bytesOfLinks(1) : 0);
+        if (setup.isSpare() && !isRenewal) {
+            boolean fits = !isFreeing() && hasRoom(needed + bytesOfLinks(HEADROOM_LINKS));
+            return fits ? Verdict.ADMIT : Verdict.reject(Rejection.NO_ROOM);
         }
-        String where = directory.parent().toString();
-        report(setup, "the rest of " + where + " is kept for members; " + DriverSpace.remedy(where));
-        return Rejection.NO_ROOM;
+        return hasRoom(needed) ? Verdict.ADMIT : withoutRoom(setup, needed);
     }
 
-    private boolean isNew(Setup setup) {
-        return (setup.streamId() == Channels.CLIENT_STREAM || setup.streamId() == Channels.CLIENT_DIAL_STREAM)
+    /** If spare links have the space, the client gets no error, and repeats its setup frame until they have freed it. */
+    private Verdict withoutRoom(Setup setup, long needed) {
+        long spareBytes =
+                spares.stream().map(linked::get).mapToLong(this::bytesOf).sum();
+        boolean fitsWithoutSpares = spareBytes > 0 && hasRoom(needed - spareBytes);
+        isRoomWanted |= fitsWithoutSpares;
+        if (fitsWithoutSpares || isFreeing()) {
+            return Verdict.IGNORE;
+        }
+        String where = Objects.requireNonNull(directory).parent().toString();
+        report(setup, "the rest of " + where + " is kept for members; " + DriverSpace.remedy(where));
+        return Verdict.reject(Rejection.NO_ROOM);
+    }
+
+    private boolean hasRoom(long bytes) {
+        if (directory == null) {
+            return true;
+        }
+        long left = freeBytes() - bytes;
+        return left >= reserve.bytes() && DriverSpace.leavesReserve(directory.parent(), left);
+    }
+
+    private long bytesOfLinks(int count) {
+        return count * DriverSpace.linkBytes(links.clientTermLength());
+    }
+
+    private boolean isFreeing() {
+        return System.nanoTime() - freedAtNs < 0;
+    }
+
+    /** Whether the caller must close all spare links. Called regularly while there are any, because other processes take space too. */
+    synchronized boolean reclaimsSpares(long nowNs) {
+        if (Math.abs(nowNs - roomCheckedAtNs) >= ROOM_CHECK_NS) {
+            roomCheckedAtNs = nowNs;
+            isRoomWanted |= !hasRoom(bytesOfLinks(MIN_HEADROOM_LINKS));
+        }
+        if (!isRoomWanted) {
+            return false;
+        }
+        isRoomWanted = false;
+        freedAtNs = System.nanoTime() + 2 * links.livenessNs() + LINGER_NS;
+        String where = Objects.requireNonNull(directory).parent().toString();
+        log.warn("closing the spare links of clients, because " + where + " is nearly full; "
+                + DriverSpace.remedy(where));
+        return true;
+    }
+
+    private void expirePending() {
+        while (!pending.isEmpty()
+                && System.nanoTime() - pending.firstEntry().getValue().sinceNs() > PENDING_NS) {
+            pending.pollFirstEntry();
+        }
+    }
+
+    /** Whether it is a client's stream that has not been admitted. */
+    synchronized boolean isNew(Setup setup) {
+        expirePending();
+        return Channels.isFromClient(setup.streamId())
                 && !pending.containsKey(setup.key())
                 && !linked.containsKey(setup.key());
     }
@@ -154,9 +215,9 @@ final class ClientAdmission {
                 && Channels.replyPort(one.sessionId()) == Channels.replyPort(other.sessionId());
     }
 
-    private boolean isFull(Setup setup) {
-        boolean isFull = linked.size() >= maxClients;
-        if (isFull) {
+    private boolean isFull(Setup setup, boolean isSpare) {
+        boolean isFull = linked.size() - (isSpare ? 0 : spares.size()) >= maxClients;
+        if (isFull && !isSpare) {
             report(setup, "there are already " + maxClients + ", " + limitName);
         }
         return isFull;
@@ -178,6 +239,7 @@ final class ClientAdmission {
         if (directory == null || reservations == null) {
             return Long.MAX_VALUE;
         }
+        expirePending();
         int longestTerm = Math.max(links.termLength(), links.clientTermLength());
         return DriverSpace.freeBytes(directory.path())
                 - reservations.pendingBytes()
@@ -191,21 +253,35 @@ final class ClientAdmission {
 
     synchronized void onAdmitted(Setup setup) {
         if (isNew(setup)) {
-            pending.put(setup.key(), new Pending(bytesOf(setup), System.nanoTime()));
-            if (setup.streamId() == Channels.CLIENT_STREAM) {
-                opening.put(setup.key(), System.nanoTime());
-            }
+            pending.put(setup.key(), new Pending(bytesOf(setup), System.nanoTime(), setup.isSpare()));
         }
     }
 
     /** A data stream has its image. @return false at the limit, which a burst or an external driver can exceed */
     synchronized boolean tryLink(Setup setup) {
-        if (isFull(setup)) {
-            opening.remove(setup.key());
+        if (isFull(setup, wasAdmittedAsSpare(setup))) {
+            opening.remove(setup);
             return false;
         }
         linked.put(setup.key(), setup);
         return true;
+    }
+
+    synchronized boolean wasAdmittedAsSpare(Setup setup) {
+        return pending.get(setup.key()) instanceof Pending admitted && admitted.isSpare();
+    }
+
+    /** Whether a spare link must give its place to the one just linked. */
+    synchronized boolean isOverLimit() {
+        return linked.size() > maxClients;
+    }
+
+    synchronized void setSpare(Setup setup, boolean isSpare) {
+        if (isSpare && linked.containsKey(setup.key())) {
+            spares.add(setup.key());
+        } else {
+            spares.remove(setup.key());
+        }
     }
 
     /** Both directions have their buffers. */
@@ -214,7 +290,8 @@ final class ClientAdmission {
     }
 
     synchronized void onUnlinked(Setup setup) {
-        opening.remove(setup.key());
+        opening.remove(setup);
+        spares.remove(setup.key());
         linked.remove(setup.key(), setup);
     }
 }

@@ -33,8 +33,11 @@ final class ClientHeap {
         return isSent;
     }
 
-    /** The link's buffers may have changed. */
+    /** The link's buffers may have changed. A spare link keeps none. */
     void count(ClientLink link) {
+        if (link.isSpare) {
+            link.releaseIdleBuffers();
+        }
         long present = link.heapBytes();
         bytes += present - link.countedBytes;
         link.countedBytes = present;

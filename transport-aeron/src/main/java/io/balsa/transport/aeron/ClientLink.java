@@ -25,6 +25,11 @@ final class ClientLink extends FrameAssembler {
     final boolean isPathProven;
 
     boolean wasConnected;
+    /** See {@link SpareSignal}. */
+    boolean isSpare;
+    /** As {@link ClientTable} last counted it. */
+    boolean isCountedAsSpare;
+
     boolean isAwake;
     boolean mayHaveData;
     /** As {@link ClientHeap} last counted them. */
@@ -35,6 +40,7 @@ final class ClientLink extends FrameAssembler {
     /** Of a member's certificate; otherwise 0. */
     int memberId;
 
+    private final Media media;
     private final TlsAcceptor acceptor;
     private final Supplier<TransportHandler> handler;
     private final Runnable onArrival;
@@ -52,6 +58,7 @@ final class ClientLink extends FrameAssembler {
             Consumer<ClientLink> arrivals) {
         super(image, security);
         this.id = id;
+        media = security.media;
         setup = StreamGate.Setup.of(image);
         this.acceptor = acceptor;
         this.handler = handler;
@@ -80,7 +87,8 @@ final class ClientLink extends FrameAssembler {
     boolean isGone(long nowNs, ClientAdmission admission) {
         if (!hasReplyStream && outbound.hasPublication()) {
             hasReplyStream = true;
-            admission.onReplyStream(setup);
+            admission.opening.remove(setup);
+            media.hurry();
         }
         boolean connected = outbound.isConnected();
         if (connected && !wasConnected) {
@@ -126,12 +134,19 @@ final class ClientLink extends FrameAssembler {
     }
 
     @Override
+    void onSpare() {
+        isSpare = true;
+    }
+
+    @Override
     void onProgress(DirectBuffer buffer, int offset, int length) {
+        isSpare = false;
         handler.get().onClientProgress(id);
     }
 
     @Override
     void onFrame(DirectBuffer buffer, int offset, int length) {
+        isSpare = false;
         // Without its start signal a session would pass for plain text, which may do everything.
         if (identity == null && session() != null) {
             end(LinkEnd.of("the client does not speak Balsa's protocol"));

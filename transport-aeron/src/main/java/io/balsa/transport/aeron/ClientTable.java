@@ -4,8 +4,10 @@ import io.aeron.Image;
 import io.balsa.internal.security.Credentials;
 import io.balsa.spi.TransportHandler;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -19,10 +21,14 @@ final class ClientTable {
     /** Sleeping links with TLS are checked in turn for expired certificates, each once in this time. */
     private static final long SWEEP_NS = 250_000_000;
 
+    /** Links are closed a few in this time, because Aeron later unmaps in one turn the buffers of all that were closed together. */
+    private static final long CLOSE_EVERY_NS = 10_000_000;
+
     private final Long2ObjectHashMap<ClientLink> byId = new Long2ObjectHashMap<>();
     /** Oldest first. */
     private final List<ClientLink> all = new ArrayList<>();
 
+    private final SequencedSet<ClientLink> spares = new LinkedHashSet<>();
     private final List<ClientLink> awake = new ArrayList<>();
     /** The handler learns of these in the next poll. */
     private final List<ClientLink> gone = new ArrayList<>();
@@ -35,6 +41,8 @@ final class ClientTable {
     private int firstToPoll;
     private int lastSwept;
     private long sweptAtNs;
+    private long closingSinceNs;
+    private int closesLeft;
     private long lastId;
     private long visits;
 
@@ -57,6 +65,41 @@ final class ClientTable {
         byId.put(link.id, link);
         all.add(link);
         onArrival(link);
+        if (admission.isOverLimit() && !spares.isEmpty()) {
+            evict(spares.getLast());
+        }
+        link.isSpare = admission.wasAdmittedAsSpare(link.setup);
+        countSpare(link);
+    }
+
+    private void countSpare(ClientLink link) {
+        if (link.isSpare != link.isCountedAsSpare) {
+            link.isCountedAsSpare = link.isSpare;
+            admission.setSpare(link.setup, link.isSpare);
+            if (link.isSpare) {
+                spares.add(link);
+            } else {
+                spares.remove(link);
+            }
+        }
+    }
+
+    private void evict(ClientLink spare) {
+        unlink(spare);
+        wake(spare);
+    }
+
+    /** Frees the link's place, and delivers no more of its frames, which would have no identity. Does not call Aeron. */
+    private void unlink(ClientLink link) {
+        link.isSpare = false;
+        countSpare(link);
+        admission.onUnlinked(link.setup);
+        link.end(LinkEnd.CLOSED);
+    }
+
+    /** For tests. */
+    int spares() {
+        return spares.size();
     }
 
     @Nullable
@@ -87,6 +130,7 @@ final class ClientTable {
         for (int i = 0; i < awake.size() && frames < limit; i++) {
             ClientLink link = awake.get((firstToPoll + i) % awake.size());
             frames += link.pollIfReadable(limit - frames);
+            countSpare(link);
             visits++;
         }
         firstToPoll = firstToPoll + 1 < awake.size() ? firstToPoll + 1 : 0;
@@ -109,11 +153,16 @@ final class ClientTable {
                 .toList();
     }
 
-    /** Drops the newest clients until their buffers amount to so many bytes. */
+    /** Drops spare links, and then the newest clients, until their buffers amount to so many bytes. */
     void makeRoom(long bytes) {
         long lacking = bytes;
-        for (int i = all.size() - 1; i >= 0 && lacking > 0; i--) {
-            ClientLink link = all.get(i);
+        List<ClientLink> inUse = all.stream().filter(link -> !link.isSpare).toList();
+        while (lacking > 0 && !spares.isEmpty()) {
+            lacking -= admission.bytesOf(spares.getLast().setup);
+            evict(spares.getLast());
+        }
+        for (int i = inUse.size() - 1; i >= 0 && lacking > 0; i--) {
+            ClientLink link = inUse.get(i);
             lacking -= admission.bytesOf(link.setup);
             link.end(LinkEnd.of("it is disconnected, because a new member needs the space of its buffers"));
             wake(link);
@@ -134,14 +183,19 @@ final class ClientTable {
         all.remove(link);
         awake.remove(link);
         heap.remove(link);
-        admission.onUnlinked(link.setup);
-        // The rest of its frames would have no identity.
-        link.end(LinkEnd.CLOSED);
+        unlink(link);
     }
 
     /** Called after each turn of Aeron's client. */
     void maintain(long nowNs) {
         sweep(nowNs);
+        if (!spares.isEmpty() && admission.reclaimsSpares(nowNs)) {
+            List.copyOf(spares).forEach(this::evict);
+        }
+        if (Math.abs(nowNs - closingSinceNs) >= CLOSE_EVERY_NS) {
+            closingSinceNs = nowNs;
+            closesLeft = admission.opening.max;
+        }
         for (int i = 0; i < awake.size(); i++) {
             heap.count(awake.get(i));
         }
@@ -173,19 +227,24 @@ final class ClientTable {
         }
     }
 
-    /** @return false if the link was removed */
+    /** @return false if the link was removed, or waits for that */
     private boolean maintain(ClientLink link, long nowNs) {
         LinkEnd end = link.check(nowNs, false);
+        if (end == null && !link.isGone(nowNs, admission)) {
+            link.maintain(nowNs);
+            return true;
+        }
+        if (closesLeft == 0) {
+            return false;
+        }
+        closesLeft--;
         if (end != null) {
             security.report("a client at " + link.setup.host().getHostAddress(), end.failure());
             remove(link);
             security.abandoned.reject(link.image, end.rejection(), nowNs);
-        } else if (link.isGone(nowNs, admission)) {
+        } else {
             unreachable.onGone(link);
             disconnect(link.id);
-        } else {
-            link.maintain(nowNs);
-            return true;
         }
         gone.add(link);
         return false;

@@ -109,7 +109,10 @@ final class DriverDirectory implements AutoCloseable {
      */
     boolean restore() throws IOException {
         for (String buffers : BUFFERS) {
-            Files.createDirectories(Path.of(driver(), buffers));
+            // For an existing directory, the JDK would throw and catch an exception.
+            if (!Files.isDirectory(Path.of(driver(), buffers))) {
+                Files.createDirectories(Path.of(driver(), buffers));
+            }
         }
         Path file = path.resolve(LOCK);
         if (Files.exists(file)) {

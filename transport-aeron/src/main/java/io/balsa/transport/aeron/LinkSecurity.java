@@ -7,6 +7,7 @@ import io.balsa.internal.security.TlsFailures.Failure;
 import io.balsa.spi.TransportException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -42,9 +43,9 @@ final class LinkSecurity implements AutoCloseable {
 
     private final Credentials credentials;
     /** Members have their own, so that they never wait behind clients. */
-    private final ThreadPoolExecutor memberWorker = newWorker();
+    private final ThreadPoolExecutor memberWorker = newWorker(new LinkedBlockingQueue<>());
 
-    private final ThreadPoolExecutor clientWorker = newWorker();
+    private final ThreadPoolExecutor clientWorker;
     private final Int2ObjectHashMap<Handshake> awaitingAnswer = new Int2ObjectHashMap<>();
     private final Map<String, Long> failedHandshakes = new HashMap<>();
     private Credentials.View view;
@@ -66,6 +67,8 @@ final class LinkSecurity implements AutoCloseable {
         this.config = config;
         this.gate = gate;
         this.log = log;
+        clientWorker =
+                newWorker(media.admission == null ? new LinkedBlockingQueue<>() : media.admission.opening.tlsTasks);
         abandoned = new AbandonedImages(media, config.links().fragmentsPerPoll());
         view = credentials.current();
         mode = view.mode();
@@ -100,13 +103,13 @@ final class LinkSecurity implements AutoCloseable {
     }
 
     /** A platform thread, which exists only while there is work. A virtual one would run on the loop's carrier. */
-    private static ThreadPoolExecutor newWorker() {
+    private static ThreadPoolExecutor newWorker(BlockingQueue<Runnable> tasks) {
         return new ThreadPoolExecutor(
                 0,
                 1,
                 WORKER_IDLE_SECONDS,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
+                tasks,
                 Thread.ofPlatform().daemon().name("balsa-tls").factory(),
                 new ThreadPoolExecutor.DiscardPolicy());
     }
@@ -142,15 +145,19 @@ final class LinkSecurity implements AutoCloseable {
 
     /** Runs the work on a worker thread, and wakes the loop afterwards. @return false if there is no thread for it */
     boolean compute(boolean isForMember, Runnable work) {
+        ThreadPoolExecutor worker = isForMember ? memberWorker : clientWorker;
+        Runnable task = () -> {
+            work.run();
+            media.wake();
+        };
         try {
-            (isForMember ? memberWorker : clientWorker).execute(() -> {
-                work.run();
-                media.wake();
-            });
+            worker.execute(task);
             return true;
         } catch (OutOfMemoryError e) {
             // The JVM reports so that the operating system has no more threads.
             log.warn("cannot start a thread for TLS: " + e.getMessage());
+            // Left in the queue, it would count as a backlog, and no new handshake would come to start the thread.
+            worker.remove(task);
             return false;
         }
     }

@@ -23,6 +23,10 @@ final class Media implements AutoCloseable {
     private static final long LONG_TURN_NS = 20_000_000;
 
     private static final int CATCH_UP_ROUNDS = 128;
+    /** Enough for one new stream to pass all agents. */
+    private static final int MIN_CATCH_UP_ROUNDS = 4;
+    /** Further rounds take at most this part of the long turn. Otherwise catching up would itself make the next turn late. */
+    private static final int CATCH_UP_DIVISOR = 4;
 
     final Rejections rejections;
     final SharedSockets shared;
@@ -172,8 +176,12 @@ final class Media implements AutoCloseable {
      * and answer each new stream only after its receiver has timed it out.
      */
     private void catchUp(Driver present, Aeron client) {
+        long deadlineNs = System.nanoTime() + (present.nowNs() - clientAtNs) / CATCH_UP_DIVISOR;
         int work = 1;
         for (int round = 0; round < CATCH_UP_ROUNDS && work > 0; round++) {
+            if (round >= MIN_CATCH_UP_ROUNDS && System.nanoTime() - deadlineNs > 0) {
+                break;
+            }
             work = present.catchUp() + SteadyInvoker.turn(client.conductorAgentInvoker(), log);
         }
         // The next turn may be as late, and the keep-alives that have arrived cannot wait for it.

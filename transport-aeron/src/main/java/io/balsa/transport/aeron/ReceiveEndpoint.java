@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * A listening socket whose NAKs are timed and sized by each stream's {@link CongestionWindow}. Aeron's own delays are the same for all streams of
  * a driver, and its NAKs ask for a whole gap at once. With the embedded driver it also receives in runs, see {@link RunReceiver}, or
  * else at least without allocating, see {@link DirectReceive}.
- * A new stream must pass a node's {@link AddressValidation}, its {@link ClientAdmission} and the {@link StreamGate}.
+ * A new stream must pass a node's {@link AddressValidation}, {@link SetupQueue} and {@link ClientAdmission}, and the {@link StreamGate}.
  */
 final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     /** On a client: the flags of the setup frames that leave from this socket; see {@link SpareSignal}. */
@@ -32,6 +32,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     private final @Nullable Sockets sockets;
     private final NanoClock clock;
     private final @Nullable AddressValidation validation;
+    private final @Nullable SetupQueue queue;
     private int port;
     private int descriptor;
     /** Set once the socket receives in runs. */
@@ -54,6 +55,8 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         this.sockets = sockets;
         this.clock = context.receiverCachedNanoClock();
         this.validation = factory.shared.isNode ? new AddressValidation(factory.shared.maxSetups) : null;
+        this.queue =
+                factory.admission == null ? null : new SetupQueue(factory.admission.opening, factory.shared.maxSetups);
     }
 
     @Override
@@ -70,7 +73,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
             SetupFlyweight setup, UnsafeBuffer buffer, int length, InetSocketAddress source, int transportIndex) {
         if (validation == null) {
             admit(setup, source, transportIndex);
-        } else if (length >= SetupFlyweight.HEADER_LENGTH) {
+        } else if (length >= SetupFlyweight.HEADER_LENGTH && validation.hasTimeFor(setup, clock.nanoTime())) {
             long nonce = validation.challenge(setup, source);
             sendRttMeasurement(transportIndex, source, setup.sessionId(), setup.streamId(), nonce, 0, true);
         }
@@ -85,7 +88,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
             int transportIndex) {
         AddressValidation.Pending answered = validation == null ? null : validation.onEcho(probe.echoTimestampNs());
         if (answered != null) {
-            admit(answered.setup(), answered.source(), transportIndex);
+            onValidated(answered.setup(), answered.source(), transportIndex);
         } else if (factory.shared.sends(probe.streamId())) {
             wasProbed = true;
             factory.feedback.onFeedback(buffer, length, source);
@@ -107,9 +110,9 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
 
     private StreamGate.Verdict judge(StreamGate.Setup setup) {
         ClientAdmission admission = factory.admission;
-        Rejection refusal = admission == null ? null : admission.refusal(setup);
-        if (refusal != null) {
-            return StreamGate.Verdict.reject(refusal);
+        StreamGate.Verdict room = admission == null ? StreamGate.Verdict.ADMIT : admission.judge(setup);
+        if (!room.isAdmitted()) {
+            return room;
         }
         StreamGate.Verdict verdict =
                 factory.gate.isOpenTo(setup.streamId()) ? StreamGate.Verdict.ADMIT : factory.gate.onSetup(setup);
@@ -119,12 +122,18 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         return verdict;
     }
 
-    private void admit(SetupFlyweight setup, InetSocketAddress source, int transportIndex) {
+    private void onValidated(SetupFlyweight setup, InetSocketAddress source, int transportIndex) {
         StreamGate.Setup stream = StreamGate.Setup.of(setup, source);
-        if (factory.admission != null && factory.admission.defers(stream, System.nanoTime())) {
-            return;
+        if (queue != null && factory.admission != null && factory.admission.isNew(stream)) {
+            queue.add(
+                    stream, factory.gate.expects(stream), clock.nanoTime(), () -> admit(setup, source, transportIndex));
+        } else {
+            admit(setup, source, transportIndex);
         }
-        StreamGate.Verdict verdict = judge(stream);
+    }
+
+    private StreamGate.Verdict admit(SetupFlyweight setup, InetSocketAddress source, int transportIndex) {
+        StreamGate.Verdict verdict = judge(StreamGate.Setup.of(setup, source));
         Rejection rejection = verdict.rejection();
         if (verdict.isAdmitted()) {
             factory.shared.onSetup(setup, source, this);
@@ -134,6 +143,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
             sendErrorFrame(
                     sender, setup.sessionId(), setup.streamId(), ErrorCode.IMAGE_REJECTED.value(), rejection.name());
         }
+        return verdict;
     }
 
     @Override
@@ -148,6 +158,9 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
 
     @Override
     public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
+        if (queue != null) {
+            queue.serve(clock.nanoTime());
+        }
         Offload offload = factory.offload;
         if (offload == null) {
             return super.receive(buffer);

@@ -5,7 +5,7 @@ package io.balsa.transport.aeron;
  * room. Nodes before 0.8.0 ignore both parts of the signal:
  *
  * <ul>
- *   <li>While the link opens, its setup frames carry {@link #SETUP_FLAG}. An external driver neither sets nor reads it.
+ *   <li>While the link opens, its setup frames carry {@link Channels#SPARE_FLAG}. An external driver neither sets nor reads it.
  *   <li>On the open link, a mark follows the last frame: {@link TlsSession#SPARE}, or in plain text an empty fragment that neither begins nor
  *       ends a frame. The next frame puts the link in use again.
  * </ul>
@@ -13,9 +13,6 @@ package io.balsa.transport.aeron;
  * <p>Loop thread only.
  */
 final class SpareSignal {
-    /** Aeron assigns its own flags from the highest bit down. */
-    static final byte SETUP_FLAG = 1;
-
     private final Media media;
     private final Outbound outbound;
     private boolean isSpare;
@@ -39,7 +36,7 @@ final class SpareSignal {
     /** Called before each maintenance of the link, which listens at that port. */
     void maintain(int port) {
         if (media.shared.socketOf(Channels.sessionId(port, 0)) instanceof ReceiveEndpoint socket) {
-            socket.setupFlags = isSpare ? SETUP_FLAG : 0;
+            socket.setupFlags = isSpare ? Channels.SPARE_FLAG : 0;
         }
         isMarked = isSpare && outbound.isConnected() && (isMarked || outbound.markSpare());
     }

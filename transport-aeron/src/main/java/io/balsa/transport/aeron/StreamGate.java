@@ -26,6 +26,9 @@ final class StreamGate {
     /** An admitted stream whose image has not appeared by then has none. */
     private static final long IMAGE_TIMEOUT_NS = 1_000_000_000;
 
+    /** Spare links may use this part of a limit on opening streams or handshakes. */
+    static final int SPARE_DIVISOR = 4;
+
     /** What becomes of a setup frame. */
     record Verdict(boolean isAdmitted, @Nullable Rejection rejection) {
         static final Verdict ADMIT = new Verdict(true, null);
@@ -36,8 +39,15 @@ final class StreamGate {
         }
     }
 
-    /** What a setup frame says of its stream. */
-    record Setup(int streamId, int sessionId, int initialTermId, int termLength, boolean isAtStart, InetAddress host) {
+    /** What a setup frame says of its stream. An image does not show whether it is spare. */
+    record Setup(
+            int streamId,
+            int sessionId,
+            int initialTermId,
+            int termLength,
+            boolean isAtStart,
+            boolean isSpare,
+            InetAddress host) {
         static Setup of(SetupFlyweight frame, InetSocketAddress source) {
             boolean isAtStart = frame.activeTermId() == frame.initialTermId() && frame.termOffset() == 0;
             return new Setup(
@@ -46,6 +56,7 @@ final class StreamGate {
                     frame.initialTermId(),
                     frame.termLength(),
                     isAtStart,
+                    (frame.flags() & Channels.SPARE_FLAG) != 0,
                     source.getAddress());
         }
 
@@ -56,6 +67,7 @@ final class StreamGate {
                     image.initialTermId(),
                     image.termBufferLength(),
                     image.joinPosition() == 0,
+                    false,
                     Channels.replyAddress(image).getAddress());
         }
 
@@ -150,8 +162,10 @@ final class StreamGate {
         }
         String limit = exceededLimit(setup);
         if (limit != null) {
-            log.warn(describe(setup) + " has to wait: too many TLS handshakes are in progress, see"
-                    + " balsa.transport.handshakes." + limit);
+            if (!setup.isSpare()) {
+                log.warn(describe(setup) + " has to wait: too many TLS handshakes are in progress, see"
+                        + " balsa.transport.handshakes." + limit);
+            }
             return Verdict.reject(Rejection.BUSY);
         }
         Stream stream = add(setup);
@@ -169,17 +183,17 @@ final class StreamGate {
                 ofHost += other.setup.host().equals(setup.host()) ? 1 : 0;
             }
         }
-        if (ofHost >= limits.maxPerHost()) {
+        int divisor = setup.isSpare() ? SPARE_DIVISOR : 1;
+        if (ofHost >= Math.ceilDiv(limits.maxPerHost(), divisor)) {
             return "max-per-host";
         }
         boolean isMemberHost = setup.streamId() == Channels.PEER_DIAL_STREAM && memberHosts.contains(setup.host());
-        return total >= limits.max() && !isMemberHost ? "max" : null;
+        return total >= Math.ceilDiv(limits.max(), divisor) && !isMemberHost ? "max" : null;
     }
 
     private static String describe(Setup setup) {
-        boolean isClient =
-                setup.streamId() == Channels.CLIENT_STREAM || setup.streamId() == Channels.CLIENT_DIAL_STREAM;
-        return (isClient ? "a client at " : "a member at ") + setup.host().getHostAddress();
+        return (Channels.isFromClient(setup.streamId()) ? "a client at " : "a member at ")
+                + setup.host().getHostAddress();
     }
 
     private Stream add(Setup setup) {
@@ -209,6 +223,10 @@ final class StreamGate {
     /** Admits this stream until {@link #forget}. */
     synchronized void expect(int sessionId, int streamId) {
         expected.add(Hashing.compoundKey(sessionId, streamId));
+    }
+
+    synchronized boolean expects(Setup setup) {
+        return expected.contains(setup.key());
     }
 
     synchronized void forget(int sessionId, int streamId) {

@@ -141,6 +141,9 @@ final class TlsAcceptor {
         private @Nullable Image dial;
         private int claimedId;
         private long establishedAtNs;
+        /** Null once it no longer counts among the {@link OpeningStreams}. */
+        private StreamGate.@Nullable Setup opening;
+
         private boolean isClaimed;
         private boolean hasAskedForRenewal;
 
@@ -151,6 +154,7 @@ final class TlsAcceptor {
                     isFromMember ? Channels.ANSWER_STREAM : Channels.REPLY_STREAM,
                     isFromMember);
             dial = image;
+            opening = StreamGate.Setup.of(image);
             sessionId = image.sessionId();
             source = security.media.shared.replyAddress(image);
             onImage(image);
@@ -236,6 +240,11 @@ final class TlsAcceptor {
 
         @Override
         void maintain(long nowNs) {
+            if (opening != null && security.media.admission != null) {
+                security.media.admission.opening.remove(opening);
+                security.media.hurry();
+                opening = null;
+            }
             TlsSession tls = isEstablished() && isBetweenMembers ? session() : null;
             if (security.isOff()) {
                 end(LinkEnd.TLS_OFF);

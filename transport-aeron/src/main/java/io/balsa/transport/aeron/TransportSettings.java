@@ -6,11 +6,11 @@ import io.balsa.config.SectionReader;
  * The keys of {@code balsa.transport} that the public records of {@link AeronConfig} have no component for, because their shapes are
  * frozen. A new key goes here. {@code reference.conf} explains the keys.
  */
-record TransportSettings(boolean detectsClosedPorts) {
+record TransportSettings(boolean detectsClosedPorts, int maxOpening) {
     /** The defaults of {@code reference.conf}, for an {@link AeronConfig} that a program builds from its parts. */
-    static final TransportSettings DEFAULT = new TransportSettings(true);
+    static final TransportSettings DEFAULT = new TransportSettings(true, 8);
 
     static TransportSettings read(SectionReader in) {
-        return new TransportSettings(in.flag("links.detect-closed-ports"));
+        return new TransportSettings(in.flag("links.detect-closed-ports"), in.integer("links.max-opening", 1, 65_536));
     }
 }

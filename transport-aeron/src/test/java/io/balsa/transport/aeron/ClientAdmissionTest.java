@@ -21,42 +21,34 @@ class ClientAdmissionTest {
             Max processes             2                    2                    processes
             Max open files            %-20s 524288               files
             """.formatted(softLimit));
-        ClientAdmission admission =
-                new ClientAdmission(2, 10, AeronConfig.defaults().links(), new ErrorLog("test"), limits);
+        ClientAdmission admission = new ClientAdmission(2, 10, AeronConfig.defaults(), new ErrorLog("test"), limits);
         for (int id = 0; id < admitted; id++) {
-            assertThat(admission.refusal(client(id))).isNull();
+            assertThat(admission.judge(client(id)).rejection()).isNull();
             assertThat(admission.tryLink(client(id))).isTrue();
         }
 
-        assertThat(admission.refusal(client(admitted))).isEqualTo(Rejection.TOO_MANY_CLIENTS);
+        assertThat(admission.judge(client(admitted)).rejection()).isEqualTo(Rejection.TOO_MANY_CLIENTS);
         assertThat(admission.tryLink(client(admitted))).isFalse();
-        assertThat(admission.refusal(setup(Channels.PEER_STREAM, admitted))).isNull();
+        assertThat(admission.judge(setup(Channels.PEER_STREAM, admitted)).rejection())
+                .isNull();
 
         admission.onUnlinked(client(0));
-        assertThat(admission.refusal(client(admitted))).isNull();
+        assertThat(admission.judge(client(admitted)).rejection()).isNull();
     }
 
     @Test
-    void newClientsWaitWhileTheDriverIsOpeningManyLinks() {
-        ClientAdmission admission =
-                new ClientAdmission(2, 100, AeronConfig.defaults().links(), new ErrorLog("test"));
-        long nowNs = System.nanoTime();
-        for (int id = 0; id < ClientAdmission.MAX_OPENING; id++) {
-            assertThat(admission.defers(client(id), nowNs)).isFalse();
-            admission.onAdmitted(client(id));
-        }
+    void spareLinksCountOnlyAgainstOtherSpareLinks() {
+        ClientAdmission admission = new ClientAdmission(2, 1, AeronConfig.defaults(), new ErrorLog("test"));
+        Setup spare = new Setup(Channels.CLIENT_STREAM, 1, 0, 64 * 1024, true, true, InetAddress.getLoopbackAddress());
+        assertThat(admission.judge(spare).isAdmitted()).isTrue();
+        assertThat(admission.tryLink(client(0))).isTrue();
 
-        assertThat(admission.defers(client(100), nowNs)).isTrue();
-        assertThat(admission.defers(client(0), nowNs)).isFalse();
-        assertThat(admission.defers(setup(Channels.PEER_STREAM, 100), nowNs)).isFalse();
+        admission.setSpare(client(0), true);
+        assertThat(admission.judge(spare).rejection()).isEqualTo(Rejection.TOO_MANY_CLIENTS);
+        assertThat(admission.judge(client(1)).isAdmitted()).isTrue();
 
-        admission.onReplyStream(client(0));
-        assertThat(admission.defers(client(100), nowNs)).isFalse();
-        admission.onAdmitted(client(100));
-        assertThat(admission.defers(client(101), nowNs)).isTrue();
-        assertThat(admission.defers(client(101), System.nanoTime() + 3_000_000_000L))
-                .as("streams that never got buffers")
-                .isFalse();
+        admission.setSpare(client(0), false);
+        assertThat(admission.judge(client(1)).rejection()).isEqualTo(Rejection.TOO_MANY_CLIENTS);
     }
 
     private static Setup client(int id) {
@@ -64,6 +56,6 @@ class ClientAdmissionTest {
     }
 
     private static Setup setup(int stream, int id) {
-        return new Setup(stream, id, 0, 64 * 1024, true, InetAddress.getLoopbackAddress());
+        return new Setup(stream, id, 0, 64 * 1024, true, false, InetAddress.getLoopbackAddress());
     }
 }

@@ -57,6 +57,8 @@ final class TlsNetwork implements AutoCloseable {
     final TestCertificates authority;
     final Membership membership = new AeronFixture(Configs.fast()).membership();
 
+    int maxClients = 8;
+
     private final Path directory;
     private String settings;
     private final List<End> ends = new ArrayList<>();
@@ -248,7 +250,7 @@ final class TlsNetwork implements AutoCloseable {
         private Node(int id, String mode, Issued keys, Membership members) {
             super(keys);
             this.id = id;
-            transport = AeronTransport.open(new NodeIdentity(CLUSTER, 0, id), membership, 8, load(mode));
+            transport = AeronTransport.open(new NodeIdentity(CLUSTER, 0, id), membership, maxClients, load(mode));
             transport.connect(members);
         }
 
