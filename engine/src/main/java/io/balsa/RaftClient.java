@@ -31,8 +31,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a cluster, in another process. It finds the leader, keeps one connection to it, batches the calls of all threads, and fails
- * over to another node.
+ * A client of a cluster, in another process. It finds the leader, sends it the calls of all threads in batches, and fails over to
+ * another node, to which it keeps a {@linkplain Builder#spareLinks spare link}.
  *
  * <p>Retries are automatic and idempotent: until its deadline a command is resent after any failure, and the cluster deduplicates it by the
  * client's session. If the deadline passes without a reply, the outcome is {@link Outcome.Unknown}, and {@link ReplicatedStateMachine#whatBecameOf} can resolve
@@ -92,6 +92,22 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
     @Override
     public void close() {
         client.close();
+    }
+
+    /**
+     * Blocks until the client has stopped. After a failure, such as an {@link OutOfMemoryError} on its event loop, every call ends with
+     * {@link io.balsa.api.Reason#CLOSED}: start a new client, or end the process.
+     *
+     * @return the failure that stopped it, or null if it was closed
+     * @throws IllegalStateException on the client's event loop
+     */
+    public @Nullable Throwable awaitStop() throws InterruptedException {
+        return client.awaitStop();
+    }
+
+    /** Whether the client has stopped, by {@link #close} or by a failure. */
+    public boolean isStopped() {
+        return client.isStopped();
     }
 
     /** As {@link #close}, but leaves the session open, for a later process to {@linkplain Builder#resume resume} within its timeout. */
@@ -201,6 +217,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
         private LoopConfig.Profile profile = LoopConfig.Profile.BALANCED;
         private Duration warmUpDuration = Duration.ZERO;
         private WarmUp warmUp = WarmUp.DEFAULT;
+        private boolean keepsSpares = true;
         private boolean isPolled;
         private boolean isOrdered;
         private boolean readsFromFollowers;
@@ -277,6 +294,15 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
          */
         public Builder linkTimeouts(Duration connect, Duration keepAlive, Duration answer) {
             times = new ClientSettings.Times(connect.toNanos(), keepAlive.toNanos(), answer.toNanos());
+            return this;
+        }
+
+        /**
+         * Whether the client keeps an idle link to each other voter, so that a change of leader needs no new link and no TLS handshake; true
+         * unless set. Spare links come up after the first call. A transport other than {@code AeronClientTransport} has none.
+         */
+        public Builder spareLinks(boolean keeps) {
+            keepsSpares = keeps;
             return this;
         }
 
@@ -447,6 +473,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
             copy.submitTimeout = submitTimeout;
             copy.closeTimeout = closeTimeout;
             copy.times = times;
+            copy.keepsSpares = keepsSpares;
             copy.profile = profile;
             copy.isOrdered = isOrdered;
             copy.readsFromFollowers = readsFromFollowers;
@@ -462,12 +489,13 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
             if (own.isPolled
                     || !own.warmUpDuration.isZero()
                     || own.profile != profile
+                    || own.keepsSpares != keepsSpares
                     || own.groupId != groupId
                     || own.transport != transport
                     || !Objects.equals(own.clusterName, clusterName)) {
                 throw new IllegalArgumentException(
                         "all groups share one thread and its links; leave out .cluster, .group, .transport, .profile,"
-                                + " .polled and .warmUp for a single group");
+                                + " .spareLinks, .polled and .warmUp for a single group");
             }
             return own.settings();
         }
@@ -503,7 +531,8 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
                     kept,
                     readsFromFollowers,
                     isOrdered,
-                    losses);
+                    losses,
+                    keepsSpares);
         }
 
         /** Of a node's limits a client needs only some; it has no clients, results or reads of its own to limit. */

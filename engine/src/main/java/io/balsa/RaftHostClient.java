@@ -39,7 +39,8 @@ public final class RaftHostClient implements AutoCloseable {
     /**
      * Starts a client. Returns at once, and connects in the background.
      *
-     * @param settings with the addresses of some hosts. They apply to each group, and the transport factory is called once for each link
+     * @param settings with the addresses of some hosts. They apply to each group. The transport factory is called once for each link,
+     *     or only once if it returns an {@code AeronClientTransport}, whose links share a driver
      * @throws IllegalArgumentException if a required setting is missing, or the builder is polled, has a message listener or resumes a session
      */
     public static RaftHostClient start(RaftClient.Builder settings) {
@@ -180,6 +181,22 @@ public final class RaftHostClient implements AutoCloseable {
      */
     public RaftClient catalogueClient() {
         return calls;
+    }
+
+    /**
+     * Blocks until the client has stopped. After a failure, such as an {@link OutOfMemoryError} on its event loop, every call ends with
+     * {@link io.balsa.api.Reason#CLOSED}: start a new client, or end the process.
+     *
+     * @return the failure that stopped it, or null if it was closed
+     * @throws IllegalStateException on the client's event loop
+     */
+    public @Nullable Throwable awaitStop() throws InterruptedException {
+        return shard.awaitStop();
+    }
+
+    /** Whether the client has stopped, by {@link #close} or by a failure. */
+    public boolean isStopped() {
+        return shard.isStopped();
     }
 
     /**

@@ -35,6 +35,32 @@ public interface ClientTransport extends Arrivals, AutoCloseable {
         return all.size() == 1 && await(ns);
     }
 
+    /**
+     * Whether the node's machine has refused a datagram because no process has its port. The client asks repeatedly while an answer is overdue.
+     *
+     * @param silentNs since it sent the first unanswered frame
+     * @hidden Internal, not part of the API.
+     */
+    default boolean isPortClosed(long silentNs) {
+        return false;
+    }
+
+    /**
+     * Marks a link that no call needs, so that a node that is short of room can refuse or close it.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void setSpare(boolean isSpare) {}
+
+    /**
+     * The numeric addresses that were tried for the present host name, for the log; empty if that adds nothing.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default String triedAddresses() {
+        return "";
+    }
+
     /** Whether the node has answered, and the link or its TLS is being set up. The client then waits longer. */
     default boolean isHandshaking() {
         return false;

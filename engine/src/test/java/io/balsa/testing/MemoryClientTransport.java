@@ -25,6 +25,8 @@ public final class MemoryClientTransport implements ClientTransport {
     private long handshakeNs;
     private long dialedAtNs;
     private boolean isStuck;
+    private boolean isSpare;
+    private boolean isPortClosed;
     private NanoClock clock = () -> 0;
 
     private record Arrival(long atNs, UnsafeBuffer frame) {}
@@ -51,6 +53,29 @@ public final class MemoryClientTransport implements ClientTransport {
     @Override
     public boolean isHandshaking() {
         return handshakeNs > 0 && node == null && address != null && network.node(address) != null;
+    }
+
+    /** From now on, the node's machine seems to refuse datagrams, whether or not the node runs. */
+    public void reportClosedPort() {
+        isPortClosed = true;
+    }
+
+    @Override
+    public boolean isPortClosed(long silentNs) {
+        return isPortClosed;
+    }
+
+    @Override
+    public void setSpare(boolean spare) {
+        isSpare = spare;
+    }
+
+    public boolean isSpare() {
+        return isSpare;
+    }
+
+    public boolean isClosed() {
+        return closed;
     }
 
     /** The present link stays up, but delivers nothing more to the client. */

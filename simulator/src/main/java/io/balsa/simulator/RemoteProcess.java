@@ -96,7 +96,8 @@ final class RemoteProcess implements Caller {
                 kept,
                 readsFromFollowers,
                 false,
-                (seen, _, last, term) -> losses.add(new LossNotice(seen, last, term)));
+                (seen, _, last, term) -> losses.add(new LossNotice(seen, last, term)),
+                true);
     }
 
     private List<String> addresses() {

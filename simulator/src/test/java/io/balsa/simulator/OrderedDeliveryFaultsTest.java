@@ -224,7 +224,8 @@ class OrderedDeliveryFaultsTest {
                 kept,
                 false,
                 true,
-                null);
+                null,
+                true);
         PendingCalls calls = new PendingCalls(settings.limits(), simulation::nowNs, 7, CallEvents.logged());
         turn(
                 simulation,

@@ -149,6 +149,7 @@ final class ClusterConnection implements AutoCloseable {
 
     private RaftClient.Builder settings() {
         return RaftClient.builder(addresses)
+                .spareLinks(false)
                 .cluster(cluster.name())
                 .closeTimeout(Duration.ofSeconds(1))
                 .transport(transport);

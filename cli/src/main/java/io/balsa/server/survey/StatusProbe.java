@@ -4,6 +4,11 @@ import io.balsa.api.Reason;
 import io.balsa.codec.ClientHelloEncoder;
 import io.balsa.codec.ElsewhereDecoder;
 import io.balsa.codec.WelcomeDecoder;
+import io.balsa.internal.client.link.ClientLinks;
+import io.balsa.internal.client.link.Link;
+import io.balsa.internal.client.link.LinkSource;
+import io.balsa.internal.client.remote.ClientSettings.Times;
+import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.host.client.StatusCall;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
@@ -29,7 +34,7 @@ public final class StatusProbe implements AutoCloseable {
     public static final String EARLIER_RELEASE = "earlier_release";
 
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** For a link to come up, and again for the reply. UDP does not report a closed port, so a dead node costs all of it. */
+    /** For a link to come up, and again for the reply. A dead node costs all of it. */
     private static final long TIMEOUT_NS = 2000 * MS;
     /** For an address that was silent a moment ago. The transport goes on connecting where it left off. */
     private static final long SHORT_TIMEOUT_NS = 500 * MS;
@@ -51,20 +56,24 @@ public final class StatusProbe implements AutoCloseable {
     private final UnsafeBuffer request = new UnsafeBuffer(
             new byte[Math.max(StatusFrames.TAKE_SNAPSHOT_LENGTH, StatusFrames.RESOLVE_DISPUTE_LENGTH)]);
     private final UnsafeBuffer hello = new UnsafeBuffer(new byte[Envelope.LENGTH + HELLO_BLOCK_LENGTH]);
-    private final ClientTransport transport;
-    private final String address;
+    private final ClientLinks links;
+    private final Link link;
     private final Envelope envelope;
 
     private CompletableFuture<Map<String, String>> answer = new CompletableFuture<>();
+    private @Nullable StatusCall<?> pending;
+    /** The clock of the link, which runs only while a thread waits for an answer. */
+    private long listenedNs;
+
     private long nonce;
-    private long askedAtNs = System.nanoTime() - IDLE_NS;
+    private long askedAtNs = System.nanoTime();
     private boolean wasSilent;
     private boolean isEarlierRelease;
 
     /** @param expected the cluster and group, as far as they are known; the name may be empty */
     public StatusProbe(ClientTransport transport, String address, NodeIdentity expected) {
-        this.transport = transport;
-        this.address = address;
+        links = new ClientLinks(LinkSource.of(() -> transport), Times.DEFAULT.ofLinks(0), this::onFrame);
+        link = links.acquire(address);
         this.envelope = new Envelope(expected, 0);
         envelope.write(hello, 0, ClientHelloEncoder.TEMPLATE_ID, HELLO_BLOCK_LENGTH);
     }
@@ -95,16 +104,17 @@ public final class StatusProbe implements AutoCloseable {
     private Inquiry exchange(int length) {
         boolean isIdle = System.nanoTime() - askedAtNs >= IDLE_NS;
         if (isIdle) {
-            transport.connect(address);
+            link.reconnect();
         }
         long beforeMs = System.currentTimeMillis();
         answer = new CompletableFuture<>();
         var call = StatusCall.values(new UnsafeBuffer(request, 0, length), nonce, answer);
+        pending = call;
         NodeInfo info = await(call, wasSilent && !isIdle ? SHORT_TIMEOUT_NS : TIMEOUT_NS);
         askedAtNs = System.nanoTime();
         wasSilent = info == null;
         if (info == null) {
-            Reason refusal = transport.refusal();
+            Reason refusal = link.transport().refusal();
             return refusal == null
                     ? new Inquiry(Outcome.NOBODY, null, "")
                     : new Inquiry(Outcome.REFUSED, null, explain(refusal));
@@ -116,6 +126,7 @@ public final class StatusProbe implements AutoCloseable {
     }
 
     private @Nullable NodeInfo await(StatusCall<?> call, long timeoutNs) {
+        ClientTransport transport = link.transport();
         boolean wasConnected = transport.isConnected();
         long deadlineNs = timeoutNs;
         long helloAtNs = isEarlierRelease ? 0 : HELLO_AFTER_NS;
@@ -129,28 +140,31 @@ public final class StatusProbe implements AutoCloseable {
             } else if (!wasConnected && transport.isHandshaking() && transport.refusal() == null) {
                 deadlineNs = Math.clamp(waitedNs + SHORT_TIMEOUT_NS, deadlineNs, HANDSHAKE_TIMEOUT_NS);
             }
-            if (call.send(transport, waitedNs) && waitedNs >= helloAtNs) {
+            if (call.send(link, waitedNs) && waitedNs >= helloAtNs) {
                 transport.send(hello, 0, hello.capacity());
             }
-            waitedNs += step((frame, offset, length) -> onFrame(call, frame, offset, length));
+            waitedNs += step();
         }
         return answer.isDone() ? new NodeInfo(answer.join()) : null;
     }
 
     /** @return the time that counts as waiting */
-    private long step(ClientTransport.FrameHandler handler) {
+    private long step() {
         long beganNs = System.nanoTime();
-        int work = transport.flush() + transport.poll(handler, FRAMES_PER_POLL);
-        if (work == 0 && !transport.await(MS)) {
+        int work = links.flush() + links.poll(listenedNs, SHORT_TIMEOUT_NS, FRAMES_PER_POLL);
+        if (work == 0 && !links.await(MS)) {
             LockSupport.parkNanos(MS / 4);
         }
-        return Math.min(System.nanoTime() - beganNs, LONGEST_STEP_NS);
+        long stepNs = Math.min(System.nanoTime() - beganNs, LONGEST_STEP_NS);
+        listenedNs += stepNs;
+        return stepNs;
     }
 
-    private void onFrame(StatusCall<?> call, DirectBuffer frame, int offset, int length) {
+    private void onFrame(Link from, DirectBuffer frame, int offset, int length) {
         ReceivedFrame header = new ReceivedFrame();
-        if (header.wrap(frame, offset, length)
-                && !call.onFrame(header, frame, offset, length, Runnable::run)
+        if (pending != null
+                && header.wrap(frame, offset, length)
+                && !pending.onFrame(header, frame, offset, length, Runnable::run)
                 && header.isOfSchema()
                 && header.version() < Features.STATUS) {
             String cluster = clusterOf(header, frame, length);
@@ -195,6 +209,8 @@ public final class StatusProbe implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        transport.close();
+        ClosingSteps ending = new ClosingSteps();
+        links.close(ending);
+        ending.done();
     }
 }

@@ -17,6 +17,7 @@ public final class PolledLoop implements Wakeup {
     private final long closeTimeoutNs;
     private final AtomicBoolean isAsleep = new AtomicBoolean();
     private volatile @Nullable Thread thread;
+    private volatile @Nullable Throwable failure;
     private boolean turning;
     private boolean stopping;
     private boolean ended;
@@ -92,6 +93,11 @@ public final class PolledLoop implements Wakeup {
         }
     }
 
+    /** What ended the loop; null while it runs or after it was stopped. */
+    public @Nullable Throwable failure() {
+        return failure;
+    }
+
     /** Whether nothing is turned any more. The thread that polls. */
     public boolean hasEnded() {
         return ended;
@@ -146,6 +152,9 @@ public final class PolledLoop implements Wakeup {
             int work = loop.turn();
             isGood = true;
             return work;
+        } catch (Throwable e) {
+            failure = e;
+            throw e;
         } finally {
             turning = false;
             if (!isGood) {

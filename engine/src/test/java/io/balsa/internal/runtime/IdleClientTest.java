@@ -59,7 +59,8 @@ class IdleClientTest {
                     kept,
                     false,
                     false,
-                    null);
+                    null,
+                    true);
             calls = new PendingCalls(settings.limits(), cluster.clock::nowNs, clients.size() + 1, CallEvents.logged());
             loop = new ClientLoop(settings, link, calls, cluster.clock::nowNs, 4711L + clients.size());
             clients.add(this);

@@ -262,7 +262,8 @@ class OrderedDeliveryTest {
                 kept,
                 false,
                 true,
-                null);
+                null,
+                true);
         ClientTransport link = cluster.network.client();
         ClientTransport lossy = (ClientTransport) Proxy.newProxyInstance(
                 getClass().getClassLoader(),

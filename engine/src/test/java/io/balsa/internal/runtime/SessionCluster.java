@@ -63,7 +63,8 @@ final class SessionCluster {
                     readsFromFollowers,
                     false,
                     (seen, seenTerm, last, lastTerm) ->
-                            losses.add(RaftClient.LostResults.of(seen, seenTerm, last, lastTerm)));
+                            losses.add(RaftClient.LostResults.of(seen, seenTerm, last, lastTerm)),
+                    true);
             pending = new PendingCalls(settings.limits(), nodes.clock::nowNs, ++processes, CallEvents.logged());
             loop = new ClientLoop(
                     settings,

@@ -18,8 +18,11 @@ import io.balsa.testing.MemoryNetwork;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,7 +66,8 @@ class SilentAddressesTest {
                 null,
                 readsFromFollowers,
                 false,
-                null);
+                null,
+                true);
         return new ClientLoop(settings, link, calls, cluster.clock::nowNs, 4711);
     }
 
@@ -121,6 +125,33 @@ class SilentAddressesTest {
 
         // One attempt that times out, and at most a follower and the leader.
         assertThat(await(client(false, 1, 2, 3), add())).isLessThan(3 * ms * MS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {450, 900})
+    void nodesWhoseRoundTripOutlastsTheAnswerTimeoutAreReached(int ms) {
+        start(3, 0);
+        link.monitored().delayed(ms * MS, cluster.clock::nowNs);
+
+        assertThat(await(client(false, 1, 2, 3), add())).isLessThan(7 * ms * MS);
+    }
+
+    @Test
+    void aClientThatReachesNoNodeLogsOnceWhatItHasTried() {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger("io.balsa.client");
+        logger.setFilter(line -> line.getMessage().contains(MemoryNetwork.address(71)) && lines.add(line.getMessage()));
+        try {
+            ClientLoop client = client(false, 71, 72);
+            for (int ms = 0; ms < 20_000; ms++) {
+                client.turn();
+                cluster.turn();
+            }
+            Awaitility.await().until(() -> !lines.isEmpty());
+        } finally {
+            logger.setFilter(null);
+        }
+        assertThat(lines).singleElement().asString().contains("no node answers", MemoryNetwork.address(72));
     }
 
     @Test

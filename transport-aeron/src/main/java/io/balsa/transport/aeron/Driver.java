@@ -25,6 +25,9 @@ interface Driver extends AutoCloseable {
     /** Whether it is time to call {@link #transmit} although nothing was published: for heartbeats and what receivers say. */
     boolean isTransmitDue();
 
+    /** Whether its directory has so many bytes free for new links. True for a driver in another process. */
+    boolean hasRoomFor(long bytes);
+
     /** As {@link io.balsa.spi.Arrivals#wake}. Any thread. */
     void wake();
 

@@ -35,6 +35,7 @@ final class DriverDirectory implements AutoCloseable {
             namespace() + "_" + ProcessHandle.current().pid() + "_" + startedMs(ProcessHandle.current()) + "_";
 
     private final Path path;
+    private final File parentFile;
     private FileChannel lock;
     private @Nullable RandomAccessFile reserve;
 
@@ -43,6 +44,7 @@ final class DriverDirectory implements AutoCloseable {
 
     private DriverDirectory(Path path, FileChannel lock) {
         this.path = path;
+        this.parentFile = parent().toFile();
         this.lock = lock;
     }
 
@@ -133,6 +135,12 @@ final class DriverDirectory implements AutoCloseable {
     /** Whether a buffer of that length may be created. A client leaves the reserve of the nodes beside it free. */
     boolean mayTake(long bytes) {
         return !isOfClient || DriverSpace.leavesReserve(parent(), DriverSpace.freeBytes(path) - bytes);
+    }
+
+    /** As {@link #mayTake}, and whether the file system has that room. It allocates nothing while there is plenty. */
+    boolean hasRoomFor(long bytes) {
+        long left = parentFile.getUsableSpace() - bytes;
+        return left >= Reservations.PLENTY_BYTES || (left >= 0 && mayTake(bytes));
     }
 
     /** Writes an encoded {@link MemberReserve}. If that fails, only this node respects it. */

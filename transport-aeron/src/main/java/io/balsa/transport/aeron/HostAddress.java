@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * at once and for good. {@link #resolved} and {@link #means} may be called by any thread, the rest by one.
  */
 final class HostAddress {
+    /** An address at which the node has answered before gets so many attempts, because that node is more likely down than moved. */
+    private static final int ATTEMPTS_IF_PROVEN = 8;
+
     private final String text;
     private final Address address;
     private final ErrorLog log;
@@ -24,6 +28,8 @@ final class HostAddress {
     private volatile @Nullable InetSocketAddress resolved;
     private volatile boolean lookingUp;
     private long lookedUpAtNs;
+    private @Nullable InetSocketAddress proven;
+    private int silentAttempts;
 
     /** @throws TransportException when it is not {@code host:port} */
     HostAddress(String text, ErrorLog log) {
@@ -54,7 +60,7 @@ final class HostAddress {
         return address.port();
     }
 
-    /** The numeric address, or null while it is not known. */
+    /** The numeric address to use, or null while it is not known. */
     @Nullable
     InetSocketAddress resolved() {
         return resolved;
@@ -74,13 +80,41 @@ final class HostAddress {
         try {
             String host = address.host();
             List<InetAddress> all = isNumeric ? List.of(InetAddress.getByName(host)) : NameService.find(host);
-            InetSocketAddress first = new InetSocketAddress(all.getFirst(), address.port());
-            found = all;
-            resolved = first;
-            return first;
+            return onFound(all.stream().distinct().toList());
         } catch (UnknownHostException e) {
             throw new TransportException(unknown(), e);
         }
+    }
+
+    private synchronized InetSocketAddress onFound(List<InetAddress> all) {
+        found = all;
+        InetSocketAddress present = resolved;
+        InetSocketAddress chosen =
+                present != null && means(present) ? present : new InetSocketAddress(all.getFirst(), address.port());
+        resolved = chosen;
+        return chosen;
+    }
+
+    /** Reports an attempt to connect to {@link #resolved}. After silence, that becomes the name's next address. */
+    synchronized void onAttempt(boolean wasAnswered) {
+        InetSocketAddress present = resolved;
+        if (wasAnswered) {
+            proven = present;
+            silentAttempts = 0;
+        } else if (present != null && (!present.equals(proven) || ++silentAttempts % ATTEMPTS_IF_PROVEN == 0)) {
+            int next = (found.indexOf(present.getAddress()) + 1) % found.size();
+            resolved = new InetSocketAddress(found.get(next), address.port());
+        }
+    }
+
+    /** What a name stands for; empty for a numeric address. */
+    String describe() {
+        if (isNumeric) {
+            return "";
+        }
+        return found.isEmpty()
+                ? "unknown host"
+                : found.stream().map(InetAddress::getHostAddress).collect(Collectors.joining(" and "));
     }
 
     /** Begins to look up, unless that was done less than {@code everyNs} ago. */

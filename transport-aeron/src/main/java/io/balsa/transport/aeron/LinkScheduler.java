@@ -6,6 +6,7 @@ import io.aeron.driver.Configuration;
 import io.aeron.protocol.DataHeaderFlyweight;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -35,6 +36,9 @@ final class LinkScheduler {
     private final Long2ObjectHashMap<Link> byStream = new Long2ObjectHashMap<>();
 
     private final ArrayDeque<Link> active = new ArrayDeque<>();
+    /** All links of a client; none on a node, which wakes for its own timers. */
+    private final List<Link> ofClient = new ArrayList<>();
+
     private final DriverStreams streams;
     private final Offload offload;
     private final TurnClock clock;
@@ -75,6 +79,9 @@ final class LinkScheduler {
         streams.remove(pair);
         byStream.put(link.inKey, link);
         byStream.put(link.outKey, link);
+        if (!isNode) {
+            ofClient.add(link);
+        }
         link.activate();
         return link;
     }
@@ -104,6 +111,14 @@ final class LinkScheduler {
         }
         visits += count;
         return count;
+    }
+
+    private long firstTimerNs(long latestNs) {
+        long firstNs = latestNs;
+        for (int i = 0; i < ofClient.size(); i++) {
+            firstNs = ofClient.get(i).earlierOf(firstNs);
+        }
+        return firstNs;
     }
 
     /** Whether the driver has no work before a datagram arrives or a timer of these links fires. */
@@ -243,7 +258,7 @@ final class LinkScheduler {
             long restNs = sentAtNs - dataAtNs < TAIL_NS ? 0 : untilKeepAliveNs(silenceNs);
             long firesAtNs = timers.set(this, nowNs + Math.max(restNs, sentAtNs + HEARTBEAT_NS - nowNs));
             if (!isNode) {
-                clock.allowSleepUntil(firesAtNs);
+                clock.allowSleepUntil(firstTimerNs(firesAtNs));
             }
         }
 
@@ -276,6 +291,7 @@ final class LinkScheduler {
             if (!isReleased) {
                 isReleased = true;
                 timers.cancel(this);
+                ofClient.remove(this);
                 byStream.remove(inKey);
                 byStream.remove(outKey);
                 streams.add(pair);

@@ -110,7 +110,7 @@ final class Media implements AutoCloseable {
         return aeron;
     }
 
-    /** For tests: a {@link #receive} after a long pause also catches up, beyond the driver's own limits. */
+    /** Null while there is none. Tests turn it directly, because a {@link #receive} after a long pause also catches up, beyond its limits. */
     @Nullable
     Driver driver() {
         return driver;

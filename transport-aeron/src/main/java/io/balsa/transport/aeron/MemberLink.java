@@ -19,6 +19,7 @@ final class MemberLink {
     private final Rejections rejections;
     private final PortProbe probe;
     private @Nullable InetSocketAddress target;
+    private long reportedAtNs;
     private long disconnectedSinceNs;
     private long renewIntervalNs;
 
@@ -48,8 +49,9 @@ final class MemberLink {
     boolean maintain(long nowNs) {
         boolean connected = outbound.isConnected();
         address.refresh(nowNs, config.resolveEveryNs() * (connected ? LOOKUP_FACTOR_WHILE_CONNECTED : 1));
+        reportAttempt(connected, nowNs);
         InetSocketAddress present = target;
-        boolean hasMoved = (present == null || !(connected && address.means(present))) && retarget();
+        boolean hasMoved = (present == null || !(connected && address.means(present))) && retarget(nowNs);
         if (connected) {
             resetRenewal(nowNs);
         } else if (nowNs - disconnectedSinceNs > renewIntervalNs && !uplink.isConnecting(nowNs)) {
@@ -59,6 +61,14 @@ final class MemberLink {
             restart();
         }
         return hasMoved;
+    }
+
+    /** The member listens at only one of its name's addresses, so each gets a liveness timeout in turn. */
+    private void reportAttempt(boolean connected, long nowNs) {
+        if (target != null && nowNs - reportedAtNs >= config.livenessNs()) {
+            reportedAtNs = nowNs;
+            address.onAttempt(connected || uplink.isConnecting(nowNs));
+        }
     }
 
     void restart() {
@@ -76,12 +86,13 @@ final class MemberLink {
         probe.close();
     }
 
-    private boolean retarget() {
+    private boolean retarget(long nowNs) {
         InetSocketAddress found = address.resolved();
         if (found == null || found.equals(target)) {
             return false;
         }
         target = found;
+        reportedAtNs = nowNs;
         closeProbe();
         rejections.watchPort(found, probe);
         restart();

@@ -215,9 +215,13 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         }
     }
 
-    /** On a client, the first probe is the challenge of the node's {@link AddressValidation}. Any thread. */
-    boolean wasProbed() {
-        return wasProbed;
+    /** Whether a probe has arrived since the last call. On a client's new link, that is a challenge of the node's {@link AddressValidation}. Any thread. */
+    boolean takeProbe() {
+        boolean was = wasProbed;
+        if (was) {
+            wasProbed = false;
+        }
+        return was;
     }
 
     int port() {

@@ -6,6 +6,8 @@ import io.balsa.spi.DatagramCounts;
 import java.net.InetSocketAddress;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +32,8 @@ final class SharedSockets {
     /** On a node: the sources of the latest marked setup frames, and the socket that each reached. */
     private final LinkedHashMap<InetSocketAddress, ReceiveEndpoint> clients = new LinkedHashMap<>();
 
-    /** On a client: the socket of the current link. */
-    private volatile @Nullable ReceiveEndpoint listener;
+    /** On a client: the socket of each link. */
+    private volatile List<ReceiveEndpoint> listeners = List.of();
     /** On a client: the ports of all its links so far. */
     private final BitSet usedPorts = new BitSet();
 
@@ -55,16 +57,14 @@ final class SharedSockets {
 
     synchronized void onOpened(ReceiveEndpoint socket) {
         if (!isNode) {
-            listener = socket;
+            listeners = Stream.concat(listeners.stream(), Stream.of(socket)).toList();
             usedPorts.set(socket.port());
         }
     }
 
     synchronized void onClosed(ReceiveEndpoint socket) {
         clients.values().removeIf(socket::equals);
-        if (socket.equals(listener)) {
-            listener = null;
-        }
+        listeners = listeners.stream().filter(other -> other != socket).toList();
     }
 
     /** A node has admitted a stream. */
@@ -90,10 +90,9 @@ final class SharedSockets {
         return clients.get(client);
     }
 
-    /** On a client: whether the node has answered a setup frame of the current link. */
-    boolean wasChallenged() {
-        ReceiveEndpoint socket = listener;
-        return socket != null && socket.wasProbed();
+    /** On a client: whether the node has answered a setup frame of the link at that port since the last call. */
+    boolean takeChallenge(int port) {
+        return socketOf(Channels.sessionId(port, 0)) instanceof ReceiveEndpoint socket && socket.takeProbe();
     }
 
     /** Whether that session belongs to a link that this client has closed. */
@@ -104,7 +103,12 @@ final class SharedSockets {
     /** The socket from which a client sends that session; null once its link is closed, and on a node. */
     @Nullable
     ReceiveEndpoint socketOf(int sessionId) {
-        ReceiveEndpoint socket = listener;
-        return socket != null && socket.port() == Channels.replyPort(sessionId) ? socket : null;
+        List<ReceiveEndpoint> all = listeners;
+        for (int i = 0; i < all.size(); i++) {
+            if (all.get(i).port() == Channels.replyPort(sessionId)) {
+                return all.get(i);
+            }
+        }
+        return null;
     }
 }

@@ -24,7 +24,11 @@ final class SpareSignal {
         this.outbound = outbound;
     }
 
-    /** A spare link must carry no frames. */
+    /** A frame on a link that stays spare, such as a late goodbye, needs another mark behind it. */
+    void onFrame() {
+        isMarked = false;
+    }
+
     void setSpare(boolean spare) {
         if (spare != isSpare) {
             isSpare = spare;

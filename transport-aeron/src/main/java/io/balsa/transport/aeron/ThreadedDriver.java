@@ -74,6 +74,11 @@ final class ThreadedDriver implements Driver {
     }
 
     @Override
+    public boolean hasRoomFor(long bytes) {
+        return ownDirectory == null || ownDirectory.hasRoomFor(bytes);
+    }
+
+    @Override
     public void wake() {
         // Nothing waits here.
     }

@@ -22,6 +22,11 @@ final class TimerWheel {
 
         /** Must not set or cancel a timer. */
         abstract void onDue();
+
+        /** That time, or when this timer fires if that is earlier. */
+        final long earlierOf(long atNs) {
+            return isSet && firesAtNs - atNs < 0 ? firesAtNs : atNs;
+        }
     }
 
     TimerWheel(long nowNs) {

@@ -273,6 +273,11 @@ final class TurnedDriver implements Driver {
     }
 
     @Override
+    public boolean hasRoomFor(long bytes) {
+        return directory.hasRoomFor(bytes);
+    }
+
+    @Override
     public void wake() {
         sockets.wake();
     }

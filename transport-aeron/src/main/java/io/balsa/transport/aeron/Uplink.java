@@ -30,6 +30,8 @@ final class Uplink {
     record Members(String cluster, int ownId, String ownAddress, int peerId) {}
 
     final Outbound outbound;
+    /** A node without room or time for a spare link is no news for the log. */
+    boolean isSpare;
 
     private final LinkSecurity security;
     private final Backoff redial;
@@ -156,7 +158,9 @@ final class Uplink {
     /** The link stays open: Aeron repeats the setup frame until the node admits it. */
     private void onTurnedAway(Rejection why) {
         wasTurnedAway = true;
-        security.report(peer(), why.explain(view));
+        if (!isSpare) {
+            security.report(peer(), why.explain(view));
+        }
     }
 
     /** The session with which a node replies to this client from now on, or null if there is none with this token. */
@@ -445,7 +449,7 @@ final class Uplink {
                 fail(why.explain(view));
             } else if (why.isForCapacity()) {
                 onTurnedAway(why);
-            } else {
+            } else if (!isSpare) {
                 security.report(peer(), why.explain(view));
             }
         }

@@ -64,6 +64,25 @@ class MovedHostTest {
         }
     }
 
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void everyAddressOfANameIsTriedByMembersAndClients() throws IOException {
+        int[] ports = AeronFixture.freePorts(2);
+        Membership members = Membership.of(
+                List.of(new Member(1, "127.0.0.1:" + ports[0], 1), new Member(2, "several:" + ports[1], 1)));
+        Files.writeString(hosts, "127.0.0.1 several");
+        try (Transport two = open(members, 2)) {
+            Files.writeString(hosts, "127.0.0.2 several\n127.0.0.1 several");
+            try (Transport one = open(members, 1);
+                    ClientTransport client = AeronClientTransport.open(Configs.fast())) {
+                one.connect(members);
+                client.connect("several:" + ports[1]);
+                untilHeard(one, two, client);
+                assertThat(client.triedAddresses()).isEqualTo("127.0.0.2 and 127.0.0.1");
+            }
+        }
+    }
+
     private void untilHeard(Transport one, Transport two, ClientTransport client) {
         heard.fromPeers.clear();
         heard.fromClients.clear();

@@ -98,7 +98,6 @@ public final class Client implements ClientHandle {
 
     private void afterLoop() {
         endThreads();
-        stopped.countDown();
         Throwable failure = runner == null ? null : runner.failure();
         if (failure != null) {
             LOG.log(ERROR, "balsa-client-" + name + " has stopped: " + failure.getMessage(), failure);
@@ -128,6 +127,21 @@ public final class Client implements ClientHandle {
         } finally {
             endIfOver(loop);
         }
+    }
+
+    @Override
+    public @Nullable Throwable awaitStop() throws InterruptedException {
+        if (!isStopped() && (runner != null ? runner.isOnLoop() : polled().isOnLoop())) {
+            throw new IllegalStateException(
+                    "this thread runs the client's event loop, so awaitStop would deadlock: wait on another thread");
+        }
+        stopped.await();
+        return runner != null ? runner.failure() : polled().failure();
+    }
+
+    @Override
+    public boolean isStopped() {
+        return stopped.getCount() == 0;
     }
 
     private PolledLoop polled() {
@@ -178,9 +192,13 @@ public final class Client implements ClientHandle {
 
     /** The loop has ended: the other threads deliver what is left, and end. */
     private void endThreads() {
-        completer.end();
-        if (messages != null) {
-            messages.end();
+        try {
+            completer.end();
+            if (messages != null) {
+                messages.end();
+            }
+        } finally {
+            stopped.countDown();
         }
     }
 }

@@ -9,6 +9,9 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.SessionCalls;
+import io.balsa.internal.client.link.CurrentLink;
+import io.balsa.internal.client.link.Link;
+import io.balsa.internal.client.link.NodeLinks;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.wire.Envelope;
@@ -26,14 +29,17 @@ import org.jspecify.annotations.Nullable;
  * One turn of a client: hear the node, look after the connection, take what callers placed, send it together. Batching is what
  * arrived since the last turn, never a timer. One thread turns it.
  */
-public final class ClientLoop implements Loop {
+public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
     private static final long LIVELY_NS = 20_000_000;
     /** For so long after a call the client goes on watching its node, because another call is likely. */
     private static final long WATCH_NS = 1_000_000_000;
     /** The longest sleep with calls in flight, by which a check for their loss may be late. */
     private static final long WAITING_NS = 20_000_000;
 
-    private final ClientTransport transport;
+    private final CurrentLink transport;
+    /** Null for the client of a group, whose links belong to its shard. */
+    private final @Nullable NodeLinks ownLinks;
+
     private final PendingCalls pendingCalls;
     private final NanoClock clock;
     private final OwnSession own;
@@ -44,6 +50,7 @@ public final class ClientLoop implements Loop {
     private final LeaderSearch search;
     private final Greeting greeting;
     private final NodeConnection connection;
+    private final FollowerWatch watch;
     private final RemoteFetches fetches;
     private final IncomingFrames incoming;
     private final Consumer<Request> taker;
@@ -74,7 +81,6 @@ public final class ClientLoop implements Loop {
             PendingCalls pendingCalls,
             NanoClock clock,
             long session) {
-        this.transport = transport;
         this.pendingCalls = pendingCalls;
         this.clock = clock;
         this.maxPayloadLength = settings.limits().maxCommandLength();
@@ -84,9 +90,13 @@ public final class ClientLoop implements Loop {
         own = new OwnSession(pendingCalls, session);
         sender = new Sender(pendingCalls, own, envelope, session, settings.limits());
         SharedLinks shared = transport instanceof SharedLinks links ? links : SharedLinks.NONE;
-        search = new LeaderSearch(addresses, shared);
         greeting = new Greeting(envelope, session, messages, new SeenLog(settings.losses()));
-        connection = new NodeConnection(transport, settings.times(), search, greeting, sender, own);
+        usedAtNs = clock.nanoTime();
+        this.transport = transport instanceof CurrentLink ofShard ? ofShard : ownLinks(transport, settings, session);
+        ownLinks = this.transport instanceof NodeLinks links ? links : null;
+        search = new LeaderSearch(addresses, shared, this::isReady);
+        connection = new NodeConnection(this.transport, settings.times(), search, greeting, sender, own);
+        watch = new FollowerWatch(envelope, greeting, connection.history, addresses, this.transport);
         fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope, shared.feedBudget(settings.limits()));
         incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);
         taker = this::take;
@@ -102,8 +112,11 @@ public final class ClientLoop implements Loop {
         }
         isOrderedWithoutListener = settings.isOrdered() && settings.messages() == null;
         checkFrames();
-        usedAtNs = clock.nanoTime();
         connection.start(usedAtNs);
+    }
+
+    private NodeLinks ownLinks(ClientTransport opened, ClientSettings settings, long clientId) {
+        return new NodeLinks(opened, settings.times().ofLinks(usedAtNs), settings.keepsSpares(), clientId, this);
     }
 
     /** Who hears the messages of the state machine to the session of this process. Before the first turn. */
@@ -137,7 +150,7 @@ public final class ClientLoop implements Loop {
 
     private int turnParts() {
         long nowNs = clock.nanoTime();
-        int work = transport.poll(incoming.at(nowNs), framesPerTurn);
+        int work = receive(nowNs);
         if (isGroupDeleted()) {
             return work + refuseAll(nowNs);
         }
@@ -171,6 +184,34 @@ public final class ClientLoop implements Loop {
         return work;
     }
 
+    private int receive(long nowNs) {
+        if (ownLinks != null) {
+            ownLinks.beginTurn(nowNs, connection.answerNs());
+            if (!isSearching()) {
+                ownLinks.onSettled(addresses.voters(), incoming.wasServed(), addresses.of(search.nodeId()));
+            }
+        }
+        int work = transport.poll(incoming.at(nowNs), framesPerTurn);
+        if (watch.isReplaced(connection.isAtLeader(), search.nodeId(), search.term(), nowNs)) {
+            connection.onGoodbye(nowNs);
+        }
+        return work;
+    }
+
+    private boolean isReady(String address) {
+        return transport.readyLink(address) != null;
+    }
+
+    @Override
+    public boolean onFrameOfOtherNode(Link from, DirectBuffer frame, int offset, int length) {
+        return watch.onFrame(from, frame, offset, length);
+    }
+
+    @Override
+    public void sayGoodbye(ClientTransport link) {
+        greeting.sayGoodbye(link);
+    }
+
     private int takeCalls(long nowNs) {
         turnedAtNs = nowNs;
         int calls = pendingCalls.take(nowNs, taker);
@@ -193,14 +234,15 @@ public final class ClientLoop implements Loop {
 
     @Override
     public long idleNs() {
-        if (!connection.isOpen() && !(transport instanceof SharedLinks)) {
+        if (!connection.isOpen() && ownLinks != null) {
             return Math.clamp(Math.min(pendingCalls.idleNs(turnedAtNs), connection.connectingIdleNs()), 0, WAITING_NS);
         }
         if (own.hasWork() || !fetches.isIdle()) {
             return 0;
         }
         long callsNs = Math.min(pendingCalls.idleNs(turnedAtNs), pendingCalls.isQuiet() ? Long.MAX_VALUE : WAITING_NS);
-        return Math.max(0, Math.min(callsNs, Math.min(connection.idleNs(), own.untilKeepAliveNs())));
+        long linksNs = Math.min(connection.idleNs(), ownLinks == null ? Long.MAX_VALUE : ownLinks.idleNs());
+        return Math.max(0, Math.min(callsNs, Math.min(linksNs, own.untilKeepAliveNs())));
     }
 
     private int refuseAll(long nowNs) {
@@ -271,6 +313,7 @@ public final class ClientLoop implements Loop {
     public void releaseBuffers() {
         sender.releaseBuffers();
         fetches.releaseBuffers();
+        incoming.releaseBuffers();
     }
 
     @Override
@@ -293,6 +336,11 @@ public final class ClientLoop implements Loop {
     /** The open session; null for none. */
     public SessionCalls.@Nullable Name session() {
         return own.isOpen() ? own.name() : null;
+    }
+
+    /** The voters to which spare links are of use: none until a call has been served. It is the same list until they change. */
+    public List<String> spareAddresses() {
+        return incoming.wasServed() ? addresses.voters() : List.of();
     }
 
     /** The members that nodes have reported. */

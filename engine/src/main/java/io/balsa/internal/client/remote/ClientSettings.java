@@ -5,6 +5,7 @@ import io.balsa.config.Address;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.SessionTerms;
+import io.balsa.internal.client.link.LinkTimes;
 import io.balsa.internal.client.remote.SeenLog.Listener;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param readsFromFollowers whether it looks for the leader only for other calls than reads
  * @param isOrdered   whether the loop delivers outcomes and messages, in log order
  * @param losses      receives the results that a recovery has lost; null for none
+ * @param keepsSpares whether it keeps an idle link to each other voter
  */
 public record ClientSettings(
         String clusterName,
@@ -35,7 +37,8 @@ public record ClientSettings(
         @Nullable SessionTerms kept,
         boolean readsFromFollowers,
         boolean isOrdered,
-        @Nullable Listener losses) {
+        @Nullable Listener losses,
+        boolean keepsSpares) {
     /** @throws IllegalArgumentException when there is no address, or a malformed one */
     public ClientSettings {
         addresses = List.copyOf(addresses);
@@ -54,13 +57,24 @@ public record ClientSettings(
             LimitsConfig limits,
             LoopConfig loop,
             Times times) {
-        this(clusterName, groupId, addresses, limits, loop, times, null, null, false, false, null);
+        this(clusterName, groupId, addresses, limits, loop, times, null, null, false, false, null, true);
     }
 
     /** These settings for one group of hosts. */
     public ClientSettings forGroup(int id, List<String> members) {
         return new ClientSettings(
-                clusterName, id, members, limits, loop, times, messages, kept, readsFromFollowers, isOrdered, losses);
+                clusterName,
+                id,
+                members,
+                limits,
+                loop,
+                times,
+                messages,
+                kept,
+                readsFromFollowers,
+                isOrdered,
+                losses,
+                keepsSpares);
     }
 
     /** {@code queueBytes}: of messages that wait for the listener; a power of two. */
@@ -93,15 +107,16 @@ public record ClientSettings(
          */
         public static final Times DEFAULT = new Times(500 * MS, 100 * MS, 0);
 
-        /** Once a node has answered, its link may take so many timeouts: TLS needs more round trips, and a busy node opens links in turn. */
-        public static final int HANDSHAKE_FACTOR = 4;
-
         /** @throws IllegalArgumentException when one is not positive, or no answer could come in time */
         public Times {
             if (connectNs <= 0 || keepAliveNs <= 0 || answerNs != 0 && answerNs <= keepAliveNs) {
                 throw new IllegalArgumentException("times must be positive, and the answer timeout (" + answerNs
                         + " ns) longer than the keep-alive interval (" + keepAliveNs + " ns)");
             }
+        }
+
+        public LinkTimes ofLinks(long nowNs) {
+            return new LinkTimes(connectNs, keepAliveNs, nowNs);
         }
     }
 }

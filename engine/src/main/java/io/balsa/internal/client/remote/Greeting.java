@@ -53,7 +53,12 @@ final class Greeting {
 
     /** A recovered cluster may have given the id to the session of another client. */
     private long session() {
-        return seen.isInDoubt() || withholdsSession ? 0 : messages.session();
+        return wantsMessages() ? messages.session() : 0;
+    }
+
+    /** If not, messages may still arrive from an earlier connection over the same link. */
+    boolean wantsMessages() {
+        return !seen.isInDoubt() && !withholdsSession;
     }
 
     /** Whether a log that has survived up to that entry is certain to have every result and message number that this client knows. */
@@ -120,6 +125,14 @@ final class Greeting {
         }
         toldSession = session();
         return true;
+    }
+
+    /** A hello to another node than that of the connection. It names no session, and its nonce is no {@linkplain #isEcho echo}. */
+    boolean askForLeader(ClientTransport other) {
+        envelope.write(frame, 0, ClientHelloEncoder.TEMPLATE_ID, HELLO_BLOCK_LENGTH);
+        frame.setMemory(Envelope.LENGTH, HELLO_BLOCK_LENGTH, (byte) 0);
+        hello.wrap(frame, Envelope.LENGTH).clientId(clientId);
+        return other.send(frame, 0, Envelope.LENGTH + HELLO_BLOCK_LENGTH);
     }
 
     /** Best effort: a node that does not hear it notices that the connection is gone. */

@@ -21,12 +21,15 @@ import io.balsa.internal.wire.ReceivedFrame.Speaker;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.Plausible;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Validates and dispatches the frames that a remote client receives. A frame that does not fit this cluster, this connection or its own
  * lengths is counted and dropped before it changes anything. Loop thread.
  */
 final class IncomingFrames implements ClientTransport.FrameHandler {
+    private static final DirectBuffer NO_FRAME = new UnsafeBuffer(new byte[2 * Envelope.LENGTH]);
+
     private final ReceivedFrame received = new ReceivedFrame();
     private final RepliesDecoder replies = new RepliesDecoder();
     private final WelcomeDecoder welcome = new WelcomeDecoder();
@@ -46,6 +49,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     private long nowNs;
     private long dropped;
     private boolean isGroupDeleted;
+    private boolean wasServed;
 
     IncomingFrames(
             Envelope envelope,
@@ -71,6 +75,13 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     IncomingFrames at(long nowNs) {
         this.nowNs = nowNs;
         return this;
+    }
+
+    /** The decoders would keep the buffers of their last frames reachable. */
+    void releaseBuffers() {
+        received.wrap(NO_FRAME, 0, Envelope.LENGTH);
+        welcome.wrap(NO_FRAME, 0, 0, WelcomeDecoder.SCHEMA_VERSION).member();
+        replies.wrap(NO_FRAME, 0, 0, RepliesDecoder.SCHEMA_VERSION).reply();
     }
 
     /** Frames that did not fit. */
@@ -112,6 +123,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             case RepliesDecoder.TEMPLATE_ID -> {
                 replies.wrap(frame, body, received.blockLength(), received.version());
                 connection.onReplies(replies.leaderId(), nowNs);
+                wasServed = true;
                 sender.onReplies(replies, connection);
             }
             case WelcomeDecoder.TEMPLATE_ID -> {
@@ -121,13 +133,14 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             }
             case MessagesDecoder.TEMPLATE_ID -> {
                 connection.onTraffic(nowNs);
-                return connection.greeting.seen.isInDoubt() || onMessages(frame);
+                return !connection.greeting.wantsMessages() || onMessages(frame);
             }
             case SurvivingEntryDecoder.TEMPLATE_ID -> {
                 return onSurvivingEntry(frame);
             }
             case FeedPageDecoder.TEMPLATE_ID -> {
                 connection.onTraffic(nowNs);
+                wasServed = true;
                 fetches.onPage(received, frame, nowNs);
             }
             case GoodbyeDecoder.TEMPLATE_ID -> onGoodbye(frame);
@@ -160,6 +173,11 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         }
     }
 
+    /** Whether a node has ever replied to a call or sent a page of a feed. */
+    boolean wasServed() {
+        return wasServed;
+    }
+
     boolean isGroupDeleted() {
         return isGroupDeleted;
     }
@@ -175,14 +193,14 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             return true;
         }
         int leaderId = welcome.leaderId();
-        connection.onFirstTerm(welcome.firstTerm());
+        connection.history.onFirstTerm(welcome.firstTerm());
         long term = welcome.term();
         long electionNs = welcome.electionTimeoutNs();
         int maxBatchLength = welcome.maxBatchLength();
         addresses.learn(welcome, frame, members, membersLength);
         connection.version(received.version(), maxBatchLength);
         connection.onIncarnation(received.senderIncarnation());
-        if (!connection.acceptsHistory(received.history(), leaderId)) {
+        if (!connection.history.accepts(received.history(), leaderId)) {
             term = 0;
         }
         connection.onWelcome(received.sender(), leaderId, term, electionNs, nowNs);
@@ -216,7 +234,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
                 return false;
             }
             message.to(of, next.number()).at(next.index());
-            connection.onMessage(next.index());
+            connection.history.onMessage(next.index());
             int payload = messages.limit() + MessageDecoder.payloadHeaderLength();
             ownMessages.onMessage(message.payload(frame, payload, next.payloadLength()));
             next.skipPayload();

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ final class LeaderSearch {
 
     private final NodeAddresses addresses;
     private final SharedLinks shared;
+    private final Predicate<String> isReady;
     private final Map<String, Avoided> avoided = new HashMap<>();
     private String aimedAt = "";
     private int nodeId;
@@ -51,7 +53,9 @@ final class LeaderSearch {
     /** An address that could not be reached. @param term known then: who is elected in a later one can be reached by somebody */
     private record Avoided(long sinceNs, long term) {}
 
-    LeaderSearch(NodeAddresses addresses, SharedLinks shared) {
+    /** @param isReady whether a link to that address is up */
+    LeaderSearch(NodeAddresses addresses, SharedLinks shared, Predicate<String> isReady) {
+        this.isReady = isReady;
         this.shared = shared;
         this.addresses = addresses;
     }
@@ -170,12 +174,14 @@ final class LeaderSearch {
                 || addresses.members().stream().allMatch(member -> hasFailed(member) || shared.isDown(member));
     }
 
-    /** The first that is not avoided, or else the one that is so for longest; one that is down only if all are. Never the present one. */
+    /** The first that is not avoided, best with a spare link, or else the one that is so for longest; one that is down only if all are. Never the present one. */
     private @Nullable String best(Collection<String> candidates, long nowNs) {
         String best = null;
         long bestAgeNs = Long.MIN_VALUE;
         for (String address : candidates) {
             long ageNs = shared.isDown(address) ? -1 : Math.min(ageNs(address, nowNs), AVOID_NS);
+            // Only at first, because the members with a link may be cut off from the majority.
+            ageNs += nowNs - searchBeganNs < electionNs && isReady.test(address) ? 1 : 0;
             if (ageNs > bestAgeNs && !address.equals(aimedAt)) {
                 best = address;
                 bestAgeNs = ageNs;

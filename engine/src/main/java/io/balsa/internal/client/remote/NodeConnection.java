@@ -4,18 +4,14 @@ import io.balsa.api.Reason;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
-import io.balsa.internal.client.SessionCalls;
-import io.balsa.internal.membership.HistoryId;
-import io.balsa.internal.membership.Timeline;
+import io.balsa.internal.client.link.CurrentLink;
 import io.balsa.internal.wire.Features;
-import io.balsa.spi.ClientTransport;
-import io.balsa.spi.RestoredTerms;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one node at a time, best the leader: makes it, says hello, keeps it alive, and goes on to another node when this
- * one is silent or of no use. A leader that still owes answers is not left, another node only after some patience. Loop thread.
+ * Chooses the node that a client talks to, usually the leader: greets it, keeps the connection alive, and changes to another node when this one
+ * is silent or of no use. A leader that still owes answers is not left, and another node only after a timeout. Loop thread.
  */
 final class NodeConnection implements Sender.Listener {
     private enum State {
@@ -51,19 +47,22 @@ final class NodeConnection implements Sender.Listener {
     /** A client that waits for a node is late by at most this part of the time that it has waited. */
     private static final int LATENESS_DIVISOR = 8;
 
-    private final ClientTransport transport;
+    private final CurrentLink transport;
     private final ClientSettings.Times times;
     private final LeaderSearch search;
     final Greeting greeting;
     private final Sender requests;
     private final OwnSession session;
 
-    /** Null until a link that is costly to open has timed out. */
-    private @Nullable AnswerBackoff backoff;
+    final KnownHistory history;
+    private final UnreachedNotice unreached = new UnreachedNotice();
 
     private State state = State.DOWN;
     private long sinceNs;
     private long heardNs;
+    /** Until when the client last expected no answer. The next one is a whole round trip away. */
+    private long quietUntilNs;
+
     private long drivenNs;
     private long helloNs;
     private long roundTripNs;
@@ -85,15 +84,7 @@ final class NodeConnection implements Sender.Listener {
 
     /** In this turn. */
     private boolean isWelcomed;
-    /** Of the cluster that answered last with a leader. */
-    private long history = HistoryId.UNKNOWN;
 
-    /** As the last welcome reported it. */
-    private long nodeTerm;
-
-    private long firstTerm;
-
-    private final RefusedHistories refusals = new RefusedHistories();
     private boolean isLeaving;
     private boolean isMoving;
     private long movingSinceNs;
@@ -104,11 +95,10 @@ final class NodeConnection implements Sender.Listener {
     /** The follower that the client read from until it needed the leader; null for none. */
     private @Nullable String home;
 
-    private boolean isOfOtherHistory;
     private boolean wasRefusedByFollower;
 
     NodeConnection(
-            ClientTransport transport,
+            CurrentLink transport,
             ClientSettings.Times times,
             LeaderSearch search,
             Greeting greeting,
@@ -120,6 +110,7 @@ final class NodeConnection implements Sender.Listener {
         this.search = search;
         this.greeting = greeting;
         this.requests = requests;
+        history = new KnownHistory(search, greeting, requests, session);
     }
 
     /** Begins; nothing is done before. */
@@ -144,9 +135,12 @@ final class NodeConnection implements Sender.Listener {
         }
         isWelcomed = false;
         drivenNs = nowNs;
-        heardNs = isResting || wasDormant ? nowNs : heardNs;
-        if (state != State.DOWN && search.hasGoneDown()) {
-            return lose(nowNs);
+        if (isResting || wasDormant) {
+            heardNs = nowNs;
+            quietUntilNs = nowNs;
+        }
+        if (state != State.DOWN && (search.hasGoneDown() || transport.hasNodeDied())) {
+            return abandon(nowNs);
         }
         return switch (state) {
             case DOWN -> nowNs - pausedUntilNs >= 0 ? connect(nowNs) : 0;
@@ -192,9 +186,7 @@ final class NodeConnection implements Sender.Listener {
         if (!isSettled() || greeting.hasNews()) {
             return 0;
         }
-        return isResting
-                ? REPLACEMENT_NS
-                : Math.min(helloNs + helloIntervalNs() - drivenNs, heardNs + timeoutNs() - drivenNs);
+        return isResting ? REPLACEMENT_NS : Math.min(helloNs + helloIntervalNs() - drivenNs, untilTimeoutNs(heardNs));
     }
 
     /** Whether a node has answered on the present link. */
@@ -220,7 +212,11 @@ final class NodeConnection implements Sender.Listener {
 
     /** Whether the node at the other end, leader or not, may be sent reads with their freshness now. */
     boolean takesReads() {
-        return state == State.OPEN && !isMoving && !isUnsure && !isOfOtherHistory && version >= Features.SESSION_EVENTS;
+        return state == State.OPEN
+                && !isMoving
+                && !isUnsure
+                && !history.isNodeOfOther()
+                && version >= Features.SESSION_EVENTS;
     }
 
     /** Before {@link #drive}. */
@@ -242,7 +238,7 @@ final class NodeConnection implements Sender.Listener {
                 && !search.isAtLeader()
                 && search.leaderId() != 0
                 && !isLeaving
-                && !isOfOtherHistory
+                && !history.isNodeOfOther()
                 && !greeting.seen.isInDoubt()
                 && version >= Features.SESSION_EVENTS;
     }
@@ -294,36 +290,10 @@ final class NodeConnection implements Sender.Listener {
         incarnation = answering;
     }
 
-    /**
-     * Before {@link #onWelcome}: the history of the node's log. Another one that has a leader belongs to a cluster that took the place of the
-     * known one, with sessions and terms of its own.
-     *
-     * @return false for a node of another history without a leader: its term says nothing about the known cluster
-     */
-    boolean acceptsHistory(long reported, int leaderId) {
-        isOfOtherHistory = false;
-        if (!HistoryId.isNamed(reported) || !HistoryId.isSound(reported)) {
-            return true;
-        }
-        boolean isOther = HistoryId.differ(history, reported);
-        if (leaderId == 0) {
-            isOfOtherHistory = isOther;
-            return !isOther;
-        }
-        if (isOther) {
-            requests.loseCluster();
-            greeting.seen.continueFrom(0, 0);
-            search.forgetTerm();
-        }
-        history = reported;
-        return true;
-    }
-
     /** Before anything else of a welcome: leaves a node of a drill, unless this client has begun with one. */
     boolean refusesDrill(int nodeId, long reported, long nowNs) {
-        boolean refuses = HistoryId.isDrill(reported) && HistoryId.isNamed(history) && !HistoryId.isDrill(history);
+        boolean refuses = history.refusesDrill(nodeId, reported);
         if (refuses) {
-            refusals.onDrill(nodeId, search.aimedAt());
             lose(nowNs);
         }
         return refuses;
@@ -338,25 +308,15 @@ final class NodeConnection implements Sender.Listener {
         }
         isWelcomed = true;
         isHelloAnswered = true;
-        noticeRecovery(term, leaderId);
-        search.arrived(nodeId, leaderId, reachedByCluster(term, leaderId), electionNs);
-        if (isOlder(term)) {
-            // A node from before a recovery, whose state and messages may be those of lost entries.
-            if (leaderId != 0) {
-                refusals.onOlderHistory(nodeId, term, search.term());
-            }
+        unreached.onWelcome();
+        if (!history.onWelcome(nodeId, leaderId, term, electionNs, version)) {
             lose(nowNs);
             return;
-        }
-        if (greeting.seen.index() == 0 || version < Features.SURVIVING_ENTRY) {
-            endDoubt(0, 0);
         }
         isUnsure = greeting.seen.isInDoubt();
         asksAgain = isUnsure;
         if (search.isAtLeader()) {
-            if (backoff != null) {
-                backoff.onLeaderAnswered(term, nowNs);
-            }
+            transport.onLeaderAnswered(term);
             search.end();
             detours = 0;
         } else if (staysWithFollower()) {
@@ -369,59 +329,16 @@ final class NodeConnection implements Sender.Listener {
         }
     }
 
-    /** Before {@link #onWelcome}: the first term of the node's history; at most 0 if it reports none. */
-    void onFirstTerm(long reported) {
-        firstTerm = reported;
-    }
-
-    private void noticeRecovery(long term, int leaderId) {
-        boolean isRepeated = leaderId == 0 && term == nodeTerm;
-        nodeTerm = term;
-        if (search.isNewCluster(term) && !isRepeated) {
-            requests.onRecovery();
-            greeting.seen.doubt();
-        }
-    }
-
-    /**
-     * Each recovered or restored node begins in a term from its own clock, and the others may elect a leader in a lower one. So without a leader,
-     * only the first term of the history is certain.
-     */
-    private long reachedByCluster(long term, int leaderId) {
-        return leaderId == 0 && RestoredTerms.isJump(0, term)
-                ? Math.min(term, Math.max(search.term(), firstTerm))
-                : term;
-    }
-
-    private boolean isOlder(long term) {
-        return Timeline.compareLive(term, search.term()) == Timeline.Order.OLDER;
-    }
-
     /** Rule 82. Requests leave again after the next welcome. */
     void onSurvivingEntry(long index, long term) {
         if (isAtLeader()) {
-            endDoubt(index, term);
+            history.endDoubt(index, term);
         }
     }
 
-    private void endDoubt(long index, long term) {
-        if (greeting.seen.isInDoubt()) {
-            session.onRecovered(greeting.isCoveredBy(index, term));
-            greeting.seen.continueFrom(index, term);
-        }
-    }
-
-    /** The client has received a message of that entry. */
-    void onMessage(long index) {
-        greeting.seen.add(index, Math.max(search.term(), nodeTerm), nodeTerm);
-    }
-
-    /** A node of the cluster before a recovery may still answer stale reads, which say nothing about the present log. */
     @Override
     public void onResult(Request request, long index, long term) {
-        if (SessionCalls.revealsState(request) && !(request.isRead() && isOlder(term))) {
-            greeting.seen.add(index, term, nodeTerm);
-        }
+        history.onResult(request, index, term);
     }
 
     /** Something arrives from the node that its answers to hellos may wait behind. */
@@ -453,7 +370,7 @@ final class NodeConnection implements Sender.Listener {
         }
     }
 
-    /** The node closes. */
+    /** The node closes, or has been replaced. */
     void onGoodbye(long nowNs) {
         lose(nowNs);
     }
@@ -461,8 +378,7 @@ final class NodeConnection implements Sender.Listener {
     /** The client ends. */
     void close() {
         if (state == State.GREETING || state == State.OPEN) {
-            greeting.sayGoodbye(transport);
-            transport.flush();
+            sayGoodbye();
         }
         state = State.DOWN;
     }
@@ -473,7 +389,7 @@ final class NodeConnection implements Sender.Listener {
 
     private int connect(String address, long nowNs) {
         transport.connect(address);
-        greeting.begin(RestoredTerms.isJump(0, search.term()));
+        greeting.begin(history.wasRecovered());
         state = State.CONNECTING;
         sinceNs = nowNs;
         uselessTries = 0;
@@ -488,21 +404,20 @@ final class NodeConnection implements Sender.Listener {
         if (transport.isConnected()) {
             state = State.GREETING;
             sinceNs = nowNs;
+            quietUntilNs = nowNs;
             return sayHello(nowNs);
         }
         long timeoutNs = transport.isHandshaking() ? handshakeNs() : search.firstAnswerNs(times.connectNs());
         return nowNs - sinceNs >= timeoutNs ? timeOut(nowNs) : 0;
     }
 
-    /** Each attempt begins anew, so a fixed timeout would never let a slower handshake finish. */
     private long handshakeNs() {
-        long limitNs = session.isOpen() ? session.keepAliveIntervalNs() : Long.MAX_VALUE;
-        return withBackoff(times.connectNs() * ClientSettings.Times.HANDSHAKE_FACTOR, limitNs);
+        return transport.handshakeTimeoutNs(session.isOpen() ? session.keepAliveIntervalNs() : Long.MAX_VALUE);
     }
 
     private int greeting(long nowNs) {
-        if (!transport.isConnected() || nowNs - sinceNs >= timeoutNs()) {
-            return lose(nowNs);
+        if (!transport.isConnected() || untilTimeoutNs(sinceNs) <= 0) {
+            return timeOut(nowNs);
         }
         // A node cannot answer before the way back is up, which takes a moment longer.
         // Over a monitored link it is up, so the node is only slow, and the interval doubles.
@@ -511,7 +426,7 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private int open(long nowNs) {
-        if (!transport.isConnected() || nowNs - heardNs >= timeoutNs()) {
+        if (!transport.isConnected() || untilTimeoutNs(heardNs) <= 0) {
             return timeOut(nowNs);
         }
         if (staysWithFollower()) {
@@ -532,8 +447,7 @@ final class NodeConnection implements Sender.Listener {
     private int returnTo(String follower, long nowNs) {
         home = null;
         requests.loseSentBefore(Long.MAX_VALUE);
-        greeting.sayGoodbye(transport);
-        transport.flush();
+        sayGoodbye();
         return connect(search.aimAt(follower), nowNs);
     }
 
@@ -574,30 +488,34 @@ final class NodeConnection implements Sender.Listener {
         return times.answerNs() > 0 ? times.answerNs() : Math.max(search.electionNs() / 5 * 4, 2 * times.keepAliveNs());
     }
 
-    /** {@link #answerNs} with its back-off, which must leave time to keep the session alive at a new leader. */
-    private long timeoutNs() {
-        return withBackoff(answerNs(), session.keepAliveIntervalNs());
-    }
-
-    private long withBackoff(long ns, long limitNs) {
-        return backoff == null ? ns : Math.max(ns, Math.min(ns << backoff.doublings(drivenNs), limitNs));
-    }
-
-    private void backOff(long nowNs) {
-        if (transport instanceof SharedLinks || !(transport.monitorsLink() || transport.isHandshaking())) {
-            return;
-        }
-        backoff = backoff == null ? new AnswerBackoff() : backoff;
-        if (state == State.CONNECTING) {
-            backoff.onSlowNode(nowNs);
-        } else if (isAtLeader()) {
-            backoff.onLeaderAbandoned(search.term());
-        }
+    /** Until a node that has been silent since then is abandoned. A longer timeout must leave time to keep the session alive at a new leader. */
+    private long untilTimeoutNs(long silentSinceNs) {
+        long limitNs = session.keepAliveIntervalNs();
+        return Math.max(
+                transport.withBackoff(answerNs(), limitNs) - (drivenNs - silentSinceNs),
+                Math.min(transport.firstAnswerNs(), limitNs) - (drivenNs - quietUntilNs));
     }
 
     private int timeOut(long nowNs) {
-        backOff(nowNs);
+        if (state != State.OPEN) {
+            transport.onSetupTimeout();
+        } else if (isAtLeader()) {
+            transport.onLeaderTimeout(search.term());
+        }
+        return abandon(nowNs);
+    }
+
+    private int abandon(long nowNs) {
+        if (!(transport instanceof SharedLinks shared) || shared.logsOutages()) {
+            unreached.onTimeout(transport, search.hasFailed(search.aimedAt()), nowNs);
+        }
         return lose(nowNs);
+    }
+
+    private void sayGoodbye() {
+        greeting.sayGoodbye(transport);
+        transport.onGoodbye();
+        transport.flush();
     }
 
     private int move(long nowNs) {
@@ -622,8 +540,7 @@ final class NodeConnection implements Sender.Listener {
             search.leave(nowNs);
         }
         detours++;
-        greeting.sayGoodbye(transport);
-        transport.flush();
+        sayGoodbye();
         return connect(nowNs);
     }
 

@@ -5,7 +5,7 @@ import io.balsa.internal.client.feed.PagesAhead;
 
 /** What a client knows from the clients of other groups that use the same links. Loop thread. */
 public interface SharedLinks {
-    /** For a client with a link of its own. */
+    /** For a client with links of its own. */
     SharedLinks NONE = new SharedLinks() {};
 
     /** Whether that address is known to be unreachable, so that this client need not wait for its own timeout. */
@@ -29,5 +29,10 @@ public interface SharedLinks {
     /** How many clients are looking for their leaders. */
     default int searches() {
         return 0;
+    }
+
+    /** Whether this is the one client on these links that logs when no node answers. */
+    default boolean logsOutages() {
+        return true;
     }
 }

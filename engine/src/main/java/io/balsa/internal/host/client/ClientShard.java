@@ -5,6 +5,9 @@ import io.balsa.codec.HostReportDecoder;
 import io.balsa.codec.LogEndsReplyDecoder;
 import io.balsa.codec.StatusReplyDecoder;
 import io.balsa.internal.client.feed.PagesAhead;
+import io.balsa.internal.client.link.ClientLinks;
+import io.balsa.internal.client.link.Link;
+import io.balsa.internal.client.link.LinkSource;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.eventloop.ClosingSteps;
@@ -36,6 +39,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -48,6 +52,7 @@ public final class ClientShard implements Loop {
     private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.client");
     private static final long LIVELY_NS = 20_000_000;
     private static final long TIDY_NS = 1_000_000_000;
+    private static final int FRAMES_PER_POLL = 256;
 
     /** Close timeouts that {@link #close} waits: for calls in flight, the links, and one more. */
     private static final int STEPS_OF_CLOSE = 3;
@@ -56,6 +61,7 @@ public final class ClientShard implements Loop {
     final Executor completers;
     final boolean hasThreads;
     final BufferPool pool;
+    final ClientLinks links;
     final PagesAhead.Budget feedBudget;
     final RunQueue<GroupClient> queue;
 
@@ -71,7 +77,10 @@ public final class ClientShard implements Loop {
     private final Map<String, Integer> hostsByAddress = new HashMap<>();
 
     private final ClientSettings settings;
-    private final ClientLinks links;
+    private final StatusCalls statusCalls;
+    /** Every host has a replica of the catalogue. One group whose replica hangs must not make its host count as down. */
+    private final Consumer<ClientTransport> prober;
+
     private final Envelope envelope;
     private final GroupClient catalogue;
     private final DeletedGroups deleted;
@@ -102,19 +111,15 @@ public final class ClientShard implements Loop {
                 settings.limits().maxFeedAheadBytes(), settings.limits().clientBufferShare());
         queue = new RunQueue<>(1, workedAtNs);
         envelope = new Envelope(new NodeIdentity(settings.clusterName(), Catalogue.GROUP_ID, 0), 0);
-        links = new ClientLinks(transports, settings.times(), this::onFrame);
+        links = new ClientLinks(LinkSource.of(transports), settings.times().ofLinks(workedAtNs), this::onFrame);
+        statusCalls = new StatusCalls(links);
         try {
-            catalogue = add(new ClientSettings(
-                    settings.clusterName(),
-                    Catalogue.GROUP_ID,
-                    settings.addresses(),
-                    settings.limits(),
-                    settings.loop(),
-                    settings.times()));
+            catalogue = add(ofCatalogue(settings));
         } catch (RuntimeException e) {
-            links.close(new ClosingSteps(), this::refuse);
+            links.close(new ClosingSteps());
             throw e;
         }
+        prober = catalogue.loop::probe;
         deleted = new DeletedGroups(catalogue.pendingCalls().forms(), this::postIfOpen);
         runner = new LoopRunner(
                 "balsa-host-client",
@@ -126,7 +131,17 @@ public final class ClientShard implements Loop {
                 this::afterLoop);
     }
 
-    /** @param transports opens a link's transport; called on the loop for all but the first */
+    private static ClientSettings ofCatalogue(ClientSettings settings) {
+        return new ClientSettings(
+                settings.clusterName(),
+                Catalogue.GROUP_ID,
+                settings.addresses(),
+                settings.limits(),
+                settings.loop(),
+                settings.times());
+    }
+
+    /** @param transports is called now, and on the loop for each further link unless links share a driver */
     public static ClientShard start(ClientSettings settings, Supplier<? extends ClientTransport> transports) {
         ClientShard shard = new ClientShard(settings, transports, SystemNanoClock.INSTANCE, true);
         shard.runner.start();
@@ -157,9 +172,9 @@ public final class ClientShard implements Loop {
 
     /** The report of the host at an address. It is asked until the future is complete, so the caller must set a timeout. Any thread. */
     public CompletableFuture<HostReport> report(String address) {
-        return ask(address, (link, answer) -> {
+        return ask(address, (answered, answer) -> {
             workedAtNs = clock.nanoTime();
-            return StatusCall.report(envelope, link.answers, answer);
+            return StatusCall.report(envelope, answered, answer);
         });
     }
 
@@ -169,15 +184,13 @@ public final class ClientShard implements Loop {
                 address, (_, answer) -> StatusCall.logEnds(envelope, ++lastNonce, afterGroupId, knownDigest, answer));
     }
 
-    private <T> CompletableFuture<T> ask(
-            String address, BiFunction<ClientLinks.Link, CompletableFuture<T>, StatusCall<T>> call) {
+    private <T> CompletableFuture<T> ask(String address, BiFunction<Long, CompletableFuture<T>, StatusCall<T>> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         post(() -> {
             if (isClosed) {
                 refuse(answer);
             } else {
-                ClientLinks.Link link = links.to(address, clock.nanoTime());
-                link.calls.add(call.apply(link, answer));
+                statusCalls.add(address, answered -> call.apply(answered, answer), clock.nanoTime());
             }
         });
         return answer;
@@ -259,29 +272,18 @@ public final class ClientShard implements Loop {
         }
     }
 
-    /** The link to an address, or to the host that a group's member is named after. Null for a host that the catalogue has not reported. */
-    ClientLinks.@Nullable Link linkTo(String member) {
-        String address = addressOf(member);
-        return address == null ? null : links.to(address, clock.nanoTime());
+    /** A group that has been served has that voter. */
+    void addSpare(String member) {
+        if (settings.keepsSpares() && addressOf(member) instanceof String address) {
+            links.addSpare(address, ThreadLocalRandom.current().nextLong());
+        }
     }
 
-    /** Also true for a host that has left the catalogue. Opens no link. */
-    boolean isDown(String member) {
-        String address = addressOf(member);
-        return address == null || (links.find(address) instanceof ClientLinks.Link link && link.isDown());
-    }
-
-    private @Nullable String addressOf(String member) {
+    /** An address, or that of the host that a group's member is named after. Null for a host that the catalogue has not reported. */
+    @Nullable
+    String addressOf(String member) {
         int host = GroupSpec.hostOf(member);
         return host == 0 ? member : catalogue.loop.addressOf(host);
-    }
-
-    boolean isAnyHostFull() {
-        return links.isAnyFull();
-    }
-
-    int maxFrameLength() {
-        return links.maxFrameLength();
     }
 
     void signal(GroupClient client) {
@@ -298,18 +300,17 @@ public final class ClientShard implements Loop {
         return runner.isOnLoop();
     }
 
-    private void onFrame(ClientLinks.Link link, DirectBuffer frame, int offset, int length) {
+    private void onFrame(Link link, DirectBuffer frame, int offset, int length) {
         if (!header.wrap(frame, offset, length)) {
             return;
         }
         if (header.template() == StatusReplyDecoder.TEMPLATE_ID
                 || header.template() == HostReportDecoder.TEMPLATE_ID
                 || header.template() == LogEndsReplyDecoder.TEMPLATE_ID) {
-            link.answers +=
-                    link.calls.removeIf(call -> call.onFrame(header, frame, offset, length, completers)) ? 1 : 0;
+            statusCalls.onReply(link, header, frame, offset, length, completers);
         } else if (header.template() == HostHeartbeatDecoder.TEMPLATE_ID) {
             // The host is still receiving a long frame of this client (Rule 31).
-            link.progress++;
+            link.countProgress();
         } else {
             if (header.groupId() == Catalogue.GROUP_ID && settings.addresses().contains(link.address)) {
                 hostsByAddress.put(link.address, header.sender());
@@ -324,12 +325,13 @@ public final class ClientShard implements Loop {
     @Override
     public int turn() {
         long nowNs = clock.nanoTime();
-        int work = links.poll(nowNs) + runPosted();
-        links.watch(catalogue.loop);
+        int work = links.poll(nowNs, catalogue.loop.answerTimeoutNs(), FRAMES_PER_POLL);
+        work += runPosted() + statusCalls.send(nowNs);
+        links.probe(prober);
         // A search may leave a link before it is up, and return to it. Only its end shows which addresses are hosts.
         if (nowNs - tidiedAtNs >= TIDY_NS && !catalogue.isSearching()) {
             tidiedAtNs = nowNs;
-            links.closeUnused(catalogue.loop::isMemberAddress);
+            links.retain(catalogue.loop::isMemberAddress);
         }
         queue.collect(nowNs);
         for (int left = queue.size(); left > 0; left--) {
@@ -361,7 +363,7 @@ public final class ClientShard implements Loop {
 
     @Override
     public long idleNs() {
-        return isClosed || !links.isIdle() ? 0 : Math.min(queue.idleNs(), TIDY_NS);
+        return isClosed || !statusCalls.isIdle() ? 0 : Math.min(Math.min(queue.idleNs(), links.idleNs()), TIDY_NS);
     }
 
     @Override
@@ -394,7 +396,8 @@ public final class ClientShard implements Loop {
             ending.step("end the client of a group", () -> client.finish(inGoodOrder));
         }
         ending.step("complete the last requests", this::runPosted);
-        links.close(ending, this::refuse);
+        ending.step("fail the requests", () -> statusCalls.refuseAll(this::refuse));
+        links.close(ending);
         ending.done();
     }
 
@@ -407,6 +410,22 @@ public final class ClientShard implements Loop {
                     "the client of " + settings.clusterName() + " has stopped: " + failure.getMessage(),
                     failure);
         }
+    }
+
+    /** As {@link ClientHandle#awaitStop}. */
+    public @Nullable Throwable awaitStop() throws InterruptedException {
+        runner.checkMayWait();
+        stopped.await();
+        return failure();
+    }
+
+    public boolean isStopped() {
+        return stopped.getCount() == 0;
+    }
+
+    @Nullable
+    Throwable failure() {
+        return runner.failure();
     }
 
     /** Closes the clients of all groups and the links, and waits for that a bounded time. Any thread. */

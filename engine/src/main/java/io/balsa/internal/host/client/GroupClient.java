@@ -1,6 +1,5 @@
 package io.balsa.internal.host.client;
 
-import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.Completer;
@@ -8,6 +7,9 @@ import io.balsa.internal.client.MessageThread;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.client.feed.PagesAhead;
+import io.balsa.internal.client.link.ClientLinks;
+import io.balsa.internal.client.link.CurrentLink;
+import io.balsa.internal.client.link.Link;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
@@ -17,7 +19,7 @@ import io.balsa.internal.host.FrameInbox;
 import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.platform.Interrupts;
-import io.balsa.spi.ClientTransport;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     private static final long TICK_NS = 1_000_000;
+    private static final long STOP_CHECK_MS = 100;
     private static final long CONFIRMATION_NS = 10_000_000_000L;
 
     /** Twice the keep-alives in a session timeout. */
@@ -54,12 +57,12 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
 
     private boolean isSearching;
     private volatile boolean mustStop;
+    private volatile boolean wasClosed;
     private boolean isStopping;
     private long stopByNs;
     private long confirmByNs;
-    private ClientLinks.@Nullable Link link;
-    /** Of the link, when it was first found up; -1 before. */
-    private long generation = -1;
+    /** As the shard was last told. */
+    private List<String> spareAddresses = List.of();
 
     GroupClient(ClientShard shard, ClientSettings settings, long id) {
         this.shard = shard;
@@ -90,16 +93,23 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         }
     }
 
-    void onFrame(ClientLinks.Link from, DirectBuffer frame, int offset, int length) {
-        if (from == link && inbox.offer(0, 0, frame, offset, length)) {
+    void onFrame(Link from, DirectBuffer frame, int offset, int length) {
+        if (from == sharedLink.link()
+                ? inbox.offer(0, 0, frame, offset, length)
+                : loop.onFrameOfOtherNode(from, frame, offset, length)) {
             shard.queue.add(this);
         }
     }
 
     /** @return false after the last turn */
+    @SuppressWarnings("ReferenceEquality")
     boolean turn(long nowNs) {
         int work = loop.turn();
         countSearch(loop.isSearching());
+        if (loop.spareAddresses() != spareAddresses) {
+            spareAddresses = loop.spareAddresses();
+            spareAddresses.forEach(shard::addSpare);
+        }
         if (mustStop && !isStopping) {
             isStopping = true;
             stopByNs = nowNs + closeTimeoutNs;
@@ -164,6 +174,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     }
 
     void finish(boolean inGoodOrder) {
+        wasClosed = inGoodOrder || wasClosed;
         countSearch(false);
         shard.queue.cancelTimer(this);
         try {
@@ -230,24 +241,54 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         }
     }
 
+    @Override
+    public @Nullable Throwable awaitStop() throws InterruptedException {
+        checkMayWait();
+        // A shard without memory may end before it has ended its groups.
+        while (!isStopped() && !stopped.await(STOP_CHECK_MS, TimeUnit.MILLISECONDS)) {}
+        return wasClosed ? null : shard.failure();
+    }
+
+    @Override
+    public boolean isStopped() {
+        return hasEnded() || shard.isStopped();
+    }
+
     /** The group's view of whichever link it uses. */
-    private final class SharedLink implements ClientTransport, SharedLinks {
+    private final class SharedLink extends CurrentLink implements SharedLinks {
         private @Nullable String linkedTo;
         private long progress;
 
         @Override
         public void connect(String address) {
             linkedTo = address;
-            close();
-            link = shard.linkTo(address);
-            if (link != null) {
-                link.users++;
-            }
+            inbox.discard();
+            select(shard.addressOf(address));
         }
 
         @Override
-        public boolean isDown(String address) {
-            return link != null && address.equals(linkedTo) ? link.isDown() : shard.isDown(address);
+        protected ClientLinks links() {
+            return shard.links;
+        }
+
+        @Override
+        public @Nullable Link readyLink(String member) {
+            return shard.addressOf(member) instanceof String address ? super.readyLink(address) : null;
+        }
+
+        /** Also true for a host that has left the catalogue. */
+        @Override
+        public boolean isDown(String member) {
+            if (link() instanceof Link link && member.equals(linkedTo)) {
+                return link.isDown();
+            }
+            String address = shard.addressOf(member);
+            return address == null || shard.links.checkDown(address);
+        }
+
+        @Override
+        public boolean logsOutages() {
+            return groupId == Catalogue.GROUP_ID;
         }
 
         @Override
@@ -270,53 +311,21 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
             return shard.searches;
         }
 
-        @Override
-        public boolean isConnected() {
-            if (link == null || !link.transport.isConnected()) {
-                return false;
-            }
-            generation = generation < 0 ? link.generation : generation;
-            return generation == link.generation;
-        }
-
         /** A group that gets no turns needs no reports, and a host confirms a deletion only when it is asked. */
         @Override
         public boolean monitorsLink() {
             return (groupId == Catalogue.GROUP_ID || loop.needsConnection())
-                    && link != null
-                    && link.transport.monitorsLink()
+                    && super.monitorsLink()
                     && shard.clock.nanoTime() - confirmByNs >= 0;
         }
 
         @Override
-        public boolean isHandshaking() {
-            return link != null && link.transport.isHandshaking();
-        }
-
-        @Override
-        public @Nullable Reason refusal() {
-            Reason own = link == null ? null : link.transport.refusal();
-            // A link that is refused counts as down, so the group is usually on another one.
-            return own == null && shard.isAnyHostFull() ? Reason.TOO_MANY_CLIENTS : own;
-        }
-
-        @Override
         public int poll(FrameHandler handler, int limit) {
-            if (link != null && link.progress != progress) {
-                progress = link.progress;
+            if (link() instanceof Link link && link.progress() != progress) {
+                progress = link.progress();
                 handler.onProgress();
             }
             return inbox.poll(handler, limit, (to, unused, frame, offset, length) -> to.onFrame(frame, offset, length));
-        }
-
-        @Override
-        public boolean hasRoom() {
-            return isConnected() && link != null && link.transport.hasRoom();
-        }
-
-        @Override
-        public boolean send(DirectBuffer frame, int offset, int length) {
-            return isConnected() && link != null && link.send(frame, offset, length);
         }
 
         @Override
@@ -325,17 +334,8 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         }
 
         @Override
-        public int maxFrameLength() {
-            return shard.maxFrameLength();
-        }
-
-        @Override
         public void close() {
-            if (link != null) {
-                link.users--;
-            }
-            link = null;
-            generation = -1;
+            select(null);
             inbox.discard();
         }
     }

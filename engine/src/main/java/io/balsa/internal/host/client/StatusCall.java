@@ -4,6 +4,7 @@ import io.balsa.codec.HostReportDecoder;
 import io.balsa.codec.HostReportRequestEncoder;
 import io.balsa.codec.LogEndsReplyDecoder;
 import io.balsa.codec.LogEndsRequestEncoder;
+import io.balsa.internal.client.link.Link;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostValues;
 import io.balsa.internal.host.LogEnds;
@@ -12,7 +13,6 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
-import io.balsa.spi.ClientTransport;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -96,12 +96,12 @@ public final class StatusCall<T> {
     }
 
     /** @return whether the request was due, and has been sent */
-    public boolean send(ClientTransport transport, long nowNs) {
-        if ((wasSent && nowNs - sentAtNs < repeatNs) || !transport.isConnected()) {
+    public boolean send(Link link, long nowNs) {
+        if ((wasSent && nowNs - sentAtNs < repeatNs) || !link.transport().isConnected()) {
             return false;
         }
         for (DirectBuffer frame : frames) {
-            if (!transport.send(frame, 0, frame.capacity())) {
+            if (!link.send(frame, 0, frame.capacity())) {
                 return false;
             }
         }

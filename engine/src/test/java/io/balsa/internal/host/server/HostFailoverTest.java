@@ -15,6 +15,7 @@ import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.client.ClientShard;
+import io.balsa.testing.MemoryClientDriver;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
@@ -25,10 +26,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The simulated time that callers wait after host 1 has failed, which led all groups. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class HostFailoverTest {
     /** The election timeout, its jitter, and some round trips. */
     private static final int FAILOVER_MS = 650;
@@ -42,6 +47,40 @@ class HostFailoverTest {
     private final List<MemoryClientTransport> links = new ArrayList<>();
     private int roundTripMs;
     private int handshakeMs;
+
+    /** Whether the links share a driver, as Aeron's do, or each has a transport of the application. */
+    @Parameter
+    boolean sharesDriver;
+
+    @Test
+    void spareLinksSaveTheHandshakesOfAFailover() {
+        handshakeMs = 300;
+        List<ClientHandle> groups = openAndUse(create(2));
+        hosts.pass(1_500);
+        assertThat(links.size() == 3).isEqualTo(sharesDriver);
+        hosts.kill(1);
+
+        assertThat(msToCall(groups)).isLessThan(FAILOVER_MS + (sharesDriver ? 0 : handshakeMs));
+    }
+
+    @Test
+    void aClosedPortEndsTheWaitForASilentHost() {
+        List<ClientHandle> groups = openAndUse(create(2));
+        hosts.up.remove(1);
+        hosts.pass(FAILOVER_MS);
+        linkTo(1).reportClosedPort();
+
+        assertEachIsFast(groups);
+    }
+
+    @Test
+    void aClientReachesHostsWhoseRoundTripOutlastsTheAnswerTimeout() {
+        roundTripMs = 450;
+        List<ClientHandle> groups = openAndUse(create(2));
+        hosts.pass(3_000);
+
+        assertThat(msToCall(groups)).as("a hello and the command").isLessThan(2 * roundTripMs + CALL_MS);
+    }
 
     @Test
     void aClientWaitsForASilentHostOnceAndNotInEachGroup() {
@@ -269,7 +308,10 @@ class HostFailoverTest {
                 LimitsConfig.builder().build(),
                 LoopConfig.builder().build(),
                 ClientSettings.Times.DEFAULT);
-        ClientShard client = new ClientShard(settings, this::link, () -> hosts.nowMs() * 1_000_000);
+        ClientShard client = new ClientShard(
+                settings,
+                () -> sharesDriver ? new MemoryClientDriver(this::link) : link(),
+                () -> hosts.nowMs() * 1_000_000);
         hosts.afterRound = client::turn;
         return client;
     }

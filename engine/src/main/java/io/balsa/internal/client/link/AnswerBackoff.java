@@ -1,4 +1,4 @@
-package io.balsa.internal.client.remote;
+package io.balsa.internal.client.link;
 
 /**
  * Doubles a client's answer and handshake timeouts each time it has abandoned a node that was only slow. A new link costs the node far more than

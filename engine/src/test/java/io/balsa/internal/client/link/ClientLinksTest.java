@@ -1,8 +1,7 @@
-package io.balsa.internal.host.client;
+package io.balsa.internal.client.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.internal.client.remote.ClientSettings.Times;
 import io.balsa.testing.SilentClientTransport;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -10,59 +9,60 @@ import org.junit.jupiter.api.Test;
 
 class ClientLinksTest {
     private static final long CONNECT_NS = 500;
+    private static final long ANSWER_NS = 400;
 
     private final SlowHost host = new SlowHost();
-    private final ClientLinks links =
-            new ClientLinks(() -> host, new Times(CONNECT_NS, 100, 0), (link, frame, offset, length) -> {});
+    private final ClientLinks links = new ClientLinks(
+            LinkSource.of(() -> host), new LinkTimes(CONNECT_NS, 100, 0), (link, frame, offset, length) -> {});
     private long nowNs;
 
     /** Every attempt costs a host new buffers, so clients that give up too early keep it too busy to answer in time. */
     @Test
     void aHostThatNeedsLongerThanTheTimeoutIsReached() {
         host.handshakeNs = 3 * CONNECT_NS;
-        links.to("host:1", nowNs).users++;
+        links.acquire("host:1");
         pass(20 * CONNECT_NS);
         assertThat(host.isConnected()).isTrue();
         assertThat(host.attempts).isEqualTo(3);
     }
 
     @Test
-    void aHandshakeThatOutlastsTheLongestBackOffIsCompleted() {
+    void anAttemptThatTheHostHasAnsweredIsNotBegunAgain() {
         host.handshakeNs = 12 * CONNECT_NS;
         host.isAnswering = true;
-        links.to("host:1", nowNs).users++;
+        links.acquire("host:1");
         pass(30 * CONNECT_NS);
         assertThat(host.isConnected()).isTrue();
-        assertThat(host.attempts).isEqualTo(3);
+        assertThat(host.attempts).isOne();
     }
 
     @Test
     void attemptsGoOnWhileAHostIsDown() {
         host.handshakeNs = Long.MAX_VALUE;
-        links.to("host:1", nowNs).users++;
+        links.acquire("host:1");
         pass(800 * CONNECT_NS);
         assertThat(host.attempts).isBetween(100, 105);
     }
 
     @Test
     void onlyAFrameThatIsSlowToArriveCountsAsProgress() {
-        ClientLinks.Link link = links.to("host:1", 0);
+        Link link = links.acquire("host:1");
         long stepNs = TimeUnit.MILLISECONDS.toNanos(50);
         link.onProgress();
         link.onFrame(new UnsafeBuffer(), 0, 0);
-        links.poll(stepNs);
+        links.poll(stepNs, ANSWER_NS, 1);
         link.onProgress();
-        assertThat(link.progress).isZero();
+        assertThat(link.progress()).isZero();
 
-        links.poll(2 * stepNs);
+        links.poll(2 * stepNs, ANSWER_NS, 1);
         link.onProgress();
 
-        assertThat(link.progress).isOne();
+        assertThat(link.progress()).isOne();
     }
 
     private void pass(long ns) {
         for (long endNs = nowNs + ns; nowNs < endNs; nowNs += 10) {
-            links.poll(nowNs);
+            links.poll(nowNs, ANSWER_NS, 1);
         }
     }
 
