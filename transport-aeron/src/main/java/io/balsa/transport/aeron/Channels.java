@@ -118,7 +118,13 @@ final class Channels {
         return PREFIX + endpoint(to) + "|term-length=" + termLength + "|mtu=" + mtu
                 + "|so-sndbuf=" + buffers.sendBuffer()
                 + "|sparse=" + config.driver().sparse()
-                + "|linger=500ms";
+                + "|linger=500ms" + localInterface(to);
+    }
+
+    /** Aeron binds a sending socket to the JVM's wildcard address. With {@code java.net.preferIPv6Addresses}, an IPv4 socket refuses that. */
+    private static String localInterface(InetSocketAddress to) {
+        boolean prefersV6 = new InetSocketAddress(0).getAddress() instanceof Inet6Address;
+        return prefersV6 && !(to.getAddress() instanceof Inet6Address) ? "|interface=0.0.0.0:0" : "";
     }
 
     /**
