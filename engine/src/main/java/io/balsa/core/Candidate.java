@@ -39,6 +39,19 @@ final class Candidate extends Role {
     /** A removed leader that handed over to this node and was not asked for its vote yet, or 0. */
     private int predecessor;
 
+    private Cause cause = Cause.TIMER;
+    private boolean hasGranted;
+
+    /** What began the present election. */
+    private enum Cause {
+        /** The regular deadline, or a handover. */
+        TIMER,
+        /** The leader's closed port (Rule 87). */
+        HINT,
+        /** A split vote after a hint. It is repeated early only once, because the network may just be slow. */
+        SPLIT_VOTE
+    }
+
     Candidate(RaftState state, Roles roles) {
         super(state, roles);
     }
@@ -48,6 +61,16 @@ final class Candidate extends Role {
     }
 
     Candidate preVote() {
+        return preVote(Cause.TIMER);
+    }
+
+    /** Campaigns before the election timeout. If that fails, the regular campaign still begins on time. */
+    Candidate preVoteEarly() {
+        return preVote(Cause.HINT);
+    }
+
+    private Candidate preVote(Cause why) {
+        cause = why;
         if (roles.present() != RoleName.CANDIDATE) {
             roles.present(RoleName.CANDIDATE);
         }
@@ -61,6 +84,7 @@ final class Candidate extends Role {
         for (int voter : state.quorum().voters()) {
             syncTimesNs.put(voter, majoritySyncNs);
         }
+        cause = Cause.TIMER;
         vote();
         isSuccessor = true;
         predecessor = state.quorum().isVoter(leader) ? 0 : leader;
@@ -78,12 +102,17 @@ final class Candidate extends Role {
         campaignId++;
         hasYielded = false;
         hasAskedAgain = false;
+        hasGranted = false;
         isSuccessor = false;
         predecessor = 0;
         state.leaderId(0);
         state.timer.forgetContact();
         votes.clear();
-        state.resetCampaignTimer();
+        if (isEarlyPreVote()) {
+            state.timer.beginEarlyCampaign(state.nowNs());
+        } else {
+            state.resetCampaignTimer();
+        }
         return this;
     }
 
@@ -91,13 +120,39 @@ final class Candidate extends Role {
     Role onTick() {
         if (!state.timer.isExpired(state.nowNs())) {
             askAgainOnceOld();
-            return this;
+            return state.timer.takeEarlyExpiry(state.nowNs()) ? onEarlyDeadline() : this;
         }
         if (awaitsSyncs()) {
             state.resetCampaignTimer();
             return this;
         }
         return state.mayCampaign() ? preVote() : roles.follower.stepDown(0);
+    }
+
+    private boolean isEarlyPreVote() {
+        return cause != Cause.TIMER && isPreVote();
+    }
+
+    private Role onEarlyDeadline() {
+        if (isPreVote()) {
+            // The voters that refused may have the hint by now. A node that has let another go first leaves them to it.
+            if (!hasGranted) {
+                votes.forgetRefusals();
+                state.timer.scheduleRepetition(state.nowNs());
+            }
+        } else if (awaitsSyncs()) {
+            state.timer.scheduleRetry(state.nowNs());
+        } else if (state.mayCampaign()) {
+            return preVote(Cause.SPLIT_VOTE);
+        }
+        return this;
+    }
+
+    @Override
+    void onRival() {
+        if (cause == Cause.HINT && !isPreVote()) {
+            state.timer.scheduleRetry(state.nowNs());
+        }
     }
 
     /** Rule 76: a campaign lasts for the sync of its own vote, and then for those of a majority, which may be as slow. */
@@ -143,6 +198,7 @@ final class Candidate extends Role {
     @Override
     void onPreVoteGranted() {
         hasYielded |= isYoung();
+        hasGranted = true;
     }
 
     private boolean isYoung() {

@@ -17,6 +17,9 @@ final class ElectionTimer {
     /** As long as a question for pre-votes may be under way, there and back. Meanwhile one of two that ask yields to the other. */
     private static final int YOUNG_DIVISOR = 8;
 
+    /** About the time by which two followers differ in noticing a closed port. */
+    private static final int REPETITION_DIVISOR = 128;
+
     private static final int MOST_STEPS = 4;
     private static final int LAST_RESORT_STEPS = 16;
 
@@ -28,6 +31,12 @@ final class ElectionTimer {
     private long contactNs = Long.MIN_VALUE;
     private long leaderSpokeNs;
     private boolean isHeld;
+    /** Whether the leader's port was reported closed since the last contact. */
+    private boolean isLeaderSuspected;
+    /** The early deadline (Rule 87) runs beside the regular one, so that a hint never delays a campaign. */
+    private boolean hasEarlyDeadline;
+
+    private long earlyDeadlineNs;
 
     ElectionTimer(long timeoutNs, LongSupplier random) {
         this.timeoutNs = timeoutNs;
@@ -66,15 +75,65 @@ final class ElectionTimer {
 
     private void start(long nowNs, int stepsBelow, long jitterBoundNs) {
         long jitterNs = Long.remainderUnsigned(random.getAsLong(), jitterBoundNs);
-        int steps = stepsBelow == LAST_RESORT ? LAST_RESORT_STEPS : Math.min(stepsBelow, MOST_STEPS);
-        long patienceNs = timeoutNs / 2 * steps;
+        long patienceNs = rankDelayNs(stepsBelow);
         deadlineNs = nowNs + timeoutNs + jitterNs + patienceNs;
+        hasEarlyDeadline = false;
+    }
+
+    private long rankDelayNs(int stepsBelow) {
+        return timeoutNs / 2 * (stepsBelow == LAST_RESORT ? LAST_RESORT_STEPS : Math.min(stepsBelow, MOST_STEPS));
+    }
+
+    private long drawSpreadNs() {
+        return Long.remainderUnsigned(random.getAsLong(), spreadNs);
+    }
+
+    /** The leader's port is closed: the vote is free, and only the delay of this node's rank remains. */
+    void suspectLeader(long nowNs, int stepsBelow, boolean isSpread) {
+        if (!isLeaderSuspected) {
+            isLeaderSuspected = true;
+            expireEarlyAt(nowNs + rankDelayNs(stepsBelow) + (isSpread ? drawSpreadNs() : 0));
+        }
+    }
+
+    /** In place of {@link #resetForNextCampaign}. The regular deadline stays. */
+    void beginEarlyCampaign(long nowNs) {
+        campaignNs = nowNs;
+        scheduleRepetition(nowNs);
+    }
+
+    /** Sets the early deadline for the next request of an early campaign. The intervals double, up to a limit. */
+    void scheduleRepetition(long nowNs) {
+        expireEarlyAt(
+                nowNs + Math.clamp(nowNs - campaignNs, timeoutNs / REPETITION_DIVISOR, timeoutNs / YOUNG_DIVISOR));
+    }
+
+    /** Sets the early deadline after what may be a split vote. A winner has time to announce itself first. */
+    void scheduleRetry(long nowNs) {
+        expireEarlyAt(nowNs + timeoutNs / YOUNG_DIVISOR + drawSpreadNs());
+    }
+
+    private void expireEarlyAt(long atNs) {
+        hasEarlyDeadline = true;
+        earlyDeadlineNs = atNs;
+    }
+
+    boolean hasEarlyDeadline() {
+        return hasEarlyDeadline;
+    }
+
+    /** Whether the early deadline has passed. It is then removed. */
+    boolean takeEarlyExpiry(long nowNs) {
+        boolean isDue = hasEarlyDeadline && nowNs - earlyDeadlineNs >= 0 && !isHeld;
+        hasEarlyDeadline &= !isDue;
+        return isDue;
     }
 
     /** Notes word from the current leader. */
     void onContact(long nowNs) {
         contactNs = nowNs;
         leaderSpokeNs = nowNs;
+        isLeaderSuspected = false;
     }
 
     /** The leader's host stands in for a heartbeat that load delays (Rule 64). @return whether that extends the contact */
@@ -82,6 +141,7 @@ final class ElectionTimer {
         boolean isLater = contactNs != Long.MIN_VALUE && atNs - contactNs > 0;
         if (isLater) {
             contactNs = atNs;
+            isLeaderSuspected = false;
         }
         return isLater;
     }
@@ -94,11 +154,12 @@ final class ElectionTimer {
     /** Forgets the leader, so that the next vote is free. */
     void forgetContact() {
         contactNs = Long.MIN_VALUE;
+        hasEarlyDeadline = false;
     }
 
     /** Whether a leader spoke within the shortest election timeout: then no vote is granted (dissertation §4.2.3). */
     boolean hasContact(long nowNs) {
-        return hasContactWithin(nowNs, timeoutNs);
+        return !isLeaderSuspected && hasContactWithin(nowNs, timeoutNs);
     }
 
     boolean hasContactWithin(long nowNs, long ns) {
@@ -110,9 +171,10 @@ final class ElectionTimer {
         return contactNs != Long.MIN_VALUE && nowNs - contactNs >= timeoutNs + spreadNs;
     }
 
-    /** Until it expires; 0 when it has. */
+    /** Until the next deadline; 0 when that has passed. */
     long leftNs(long nowNs) {
-        return Math.max(0, deadlineNs - nowNs);
+        long leftNs = deadlineNs - nowNs;
+        return Math.max(0, hasEarlyDeadline ? Math.min(leftNs, earlyDeadlineNs - nowNs) : leftNs);
     }
 
     /** While it is held it does not expire, so no campaign begins. */

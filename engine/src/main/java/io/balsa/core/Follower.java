@@ -62,7 +62,7 @@ final class Follower extends Role {
             loseLeader();
         }
         if (!state.timer.isExpired(state.nowNs())) {
-            return this;
+            return state.timer.takeEarlyExpiry(state.nowNs()) ? campaignEarly() : this;
         }
         loseLeader();
         if (isVoteInFlight()) {
@@ -79,6 +79,21 @@ final class Follower extends Role {
         }
         state.resetElectionTimer();
         return this;
+    }
+
+    /** Rule 87. A node that has promised a lease could neither vote nor win before its regular deadline. */
+    void onLeaderPortClosed(boolean isSpread) {
+        if (!state.pledge.binds()) {
+            state.suspectLeader(isSpread);
+        }
+    }
+
+    private Role campaignEarly() {
+        if (!state.mayCampaign()) {
+            return this;
+        }
+        loseLeader();
+        return roles.candidate.preVoteEarly();
     }
 
     /** Rule 76: a vote leaves only after its sync, and the winner needs a moment more to say so. */

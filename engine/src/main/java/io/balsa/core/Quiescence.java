@@ -159,6 +159,11 @@ public final class Quiescence {
         state.timer.hold(holds);
     }
 
+    /** Whether this node waits to campaign because its leader's port is closed (Rule 87). */
+    public boolean awaitsEarlyCampaign() {
+        return state.timer.hasEarlyDeadline();
+    }
+
     /** Whether this node is new, and may not vote until a majority has answered it. */
     public boolean awaitsAcceptance() {
         return state.own.isAsking();

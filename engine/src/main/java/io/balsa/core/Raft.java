@@ -130,6 +130,17 @@ public final class Raft implements RaftView {
         }
     }
 
+    /**
+     * The transport hints that the leader's process has died (Rule 87). Repeating that changes nothing.
+     *
+     * @param isSpread whether the campaign gets a random delay, so that the many groups of a host elect different members
+     */
+    public void onLeaderPortClosed(boolean isSpread) {
+        if (role == roles.follower && state.leaderId() != 0) {
+            roles.follower.onLeaderPortClosed(isSpread);
+        }
+    }
+
     /** A long frame that only a leader sends is arriving from that member, and heartbeats may wait behind it (Rule 31). */
     public void onLeaderTraffic(int from) {
         if (role == roles.follower) {

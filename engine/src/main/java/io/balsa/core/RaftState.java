@@ -353,6 +353,10 @@ final class RaftState {
         timer.reset(heardAtNs, stepsBehind());
     }
 
+    void suspectLeader(boolean isSpread) {
+        timer.suspectLeader(nowNs, stepsBehind(), isSpread);
+    }
+
     void hastenElectionTimer() {
         timer.hasten(nowNs, stepsBelowHighestPriority, HEARTBEATS_OF_GRACE * config.heartbeatIntervalNs());
     }

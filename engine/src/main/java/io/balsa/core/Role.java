@@ -56,6 +56,9 @@ abstract sealed class Role permits Follower, Candidate, Leader {
             }
             return this;
         }
+        if (request.term() == state.term()) {
+            onRival();
+        }
         Role next = this;
         if (roles.voter.mayEnterTermOf(request)) {
             next = roles.follower.enterTerm(request.term(), roles.voter.voteIn(request, from), 0);
@@ -74,6 +77,9 @@ abstract sealed class Role permits Follower, Candidate, Leader {
 
     /** Somebody was told that this node would vote for it. */
     void onPreVoteGranted() {}
+
+    /** Another node asks for votes in the present term. */
+    void onRival() {}
 
     /** The leader of this term hands over to this node, whose log is as long as its own. */
     Role onHandover(long lastLogIndex, long majoritySyncNs, int from) {

@@ -4,6 +4,7 @@ import io.balsa.simulator.machine.Histories;
 import io.balsa.simulator.machine.Link;
 import io.balsa.simulator.machine.Message;
 import io.balsa.simulator.machine.SimNetwork;
+import io.balsa.simulator.machine.SimPorts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -79,6 +80,11 @@ public final class Network {
     /** @hidden Internal, not part of the API. */
     public void rewriteWith(Consumer<Message> change) {
         wires.rewriteWith(change);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public SimPorts ports() {
+        return wires.ports;
     }
 
     // Messages.

@@ -33,6 +33,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.feed.Feed;
+import io.balsa.internal.peer.PortWatch;
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.Clients;
@@ -88,6 +89,9 @@ final class FrameRouter implements FrameReceiver {
     final StatusAnswers status;
     private final @Nullable Repairer repairer;
     private final LoopContext context;
+    /** Null for a group, whose host watches the ports. */
+    @Nullable
+    PortWatch leaderPort;
     /** Made on demand, because a host has very many loops. */
     private @Nullable RemoteSnapshots remoteSnapshots;
 
@@ -123,6 +127,7 @@ final class FrameRouter implements FrameReceiver {
         if (template >= 0) {
             longFrames.onWhole(received, frame, length);
             divergence.onHeard(received.sender(), received.senderIncarnation());
+            onSenderRunning();
         }
         switch (template) {
             case -1 -> {}
@@ -150,6 +155,12 @@ final class FrameRouter implements FrameReceiver {
             case FeedRequestDecoder.TEMPLATE_ID, FeedPageDecoder.TEMPLATE_ID -> feed.onMemberFrame(received, frame);
             case CheckReportDecoder.TEMPLATE_ID -> divergence.onReport(received, frame);
             default -> raft.onMessage(frame, offset, length);
+        }
+    }
+
+    private void onSenderRunning() {
+        if (leaderPort != null) {
+            leaderPort.onHeard(received.sender(), received.senderIncarnation());
         }
     }
 
@@ -191,6 +202,7 @@ final class FrameRouter implements FrameReceiver {
     public void onPeerProgress(DirectBuffer frame, int offset, int length) {
         if (!histories.isStopped() && admission.admitPart(frame, offset, length)) {
             longFrames.onPart(received, frame);
+            onSenderRunning();
         }
     }
 

@@ -15,6 +15,7 @@ import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.StatusBoard;
 import io.balsa.internal.feed.Feed;
+import io.balsa.internal.peer.PortWatch;
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.request.Requester;
@@ -83,6 +84,9 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         limits = setup.limits;
         latencies = parts.stages.latencies();
         isHosted = setup.sharesDisk;
+        parts.router.leaderPort = isHosted
+                ? null
+                : new PortWatch(transport, setup.raft.heartbeatIntervalNs(), setup.raft.electionTimeoutNs());
         slowDisks = setup.sharesDisk ? null : new SlowDiskLog("node", setup.raft);
         statusBoard = new StatusBoard(this::publishStatus, setup.clocks.monotonic());
         details = StatusDetails.INITIAL;
@@ -129,8 +133,22 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         if (hasStored) {
             applyStored();
         }
+        if (isHosted) {
+            // Its host knows already, and a request for a vote may be among the frames.
+            watchLeaderPort(nowNs);
+        }
         upkeep += transport.poll(parts.router, limits.framesPerTurn());
+        watchLeaderPort(nowNs);
         raft.onTick(nowNs);
+    }
+
+    /** Rule 87. */
+    private void watchLeaderPort(long nowNs) {
+        int leader = parts.context.isLeader() ? 0 : raft.leaderId();
+        PortWatch watch = parts.router.leaderPort;
+        if (watch == null ? transport.isPortClosed(leader, 0) : watch.poll(leader, nowNs)) {
+            raft.onLeaderPortClosed(isHosted);
+        }
     }
 
     /** The turn of a node whose history was replaced (Rule 84). It commits, applies and acknowledges nothing more, and soon ends. */

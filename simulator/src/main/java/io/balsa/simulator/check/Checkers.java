@@ -33,6 +33,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             MajorityElects::new,
             VoteOnce::new,
             UpToDateVotes::new,
+            VotesWithheld::new,
             TermNeverFalls::new,
             DurableBeforeTold::new,
             LeaderAppendOnly::new,

@@ -241,6 +241,16 @@ public final class SentFrame {
         return kind == Kind.VOTE_REQUEST && !isPreVote();
     }
 
+    /** Whether it requests a vote for a node to which the leader hands over. */
+    public boolean isFromSuccessor() {
+        return kind == Kind.VOTE_REQUEST && voteRequest.kind() == VoteKind.TRANSFER;
+    }
+
+    /** For how long after the append that it acknowledges its sender promises not to vote; else 0 or less. */
+    public long votesWithheldNs() {
+        return isAcknowledgement() ? appendReply.votesWithheldNs() : 0;
+    }
+
     /** Whether it grants a vote or a pre-vote. */
     public boolean isGranted() {
         return kind == Kind.VOTE_REPLY && voteReply.granted() == BooleanType.TRUE;

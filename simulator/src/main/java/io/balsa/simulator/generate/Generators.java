@@ -63,7 +63,8 @@ public final class Generators {
             exclusive("mistaken-recovery", 0.05, SiteTrouble::withMistake),
             exclusive("long-replay", 0.03, Conditions::longReplay),
             exclusive("slow-disks", 0.03, Conditions::slowDisks),
-            exclusive("conditions", 0.07, Conditions::constant));
+            exclusive("conditions", 0.07, Conditions::constant),
+            of("port-hints", 0.3, PortHints::draw));
 
     private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
 

@@ -39,6 +39,7 @@ public final class HostRun {
     private static final long PENALTY_NS = 8 * SECOND;
 
     private static final int MOST_DOUBLINGS = 8;
+    private static final long HINT_STREAM = 9296;
 
     private final Chance chance;
     private final int founders;
@@ -106,7 +107,15 @@ public final class HostRun {
             host.hardware().pace.snapshot(MS / 10, chance.between(MS, 50 * MS));
             host.hardware().clock.drift(chance.between(-MAX_DRIFT_PPM, MAX_DRIFT_PPM));
         }
+        drawHints(new Chance(seed).branch(HINT_STREAM), made);
         return made;
+    }
+
+    /** From a random stream of their own, so that a seed without hints keeps its run. */
+    private static void drawHints(Chance hints, HostCluster cluster) {
+        if (hints.happens(0.3)) {
+            cluster.network.ports.report(hints.happens(0.5) ? 1 : 0.7, SECOND >> hints.below(10));
+        }
     }
 
     /** @param log takes a line for each event; null for none */

@@ -15,6 +15,7 @@ public final class Link {
     private double duplication;
     private double reordering;
     private double refusal;
+    private double falseHints;
     private long bytesPerSecond = Long.MAX_VALUE;
     private long queueNs = SECOND_NS;
     private boolean isNarrow;
@@ -76,6 +77,19 @@ public final class Link {
     /** Some frames are refused, as by back-pressure: {@code send} returns false. */
     public void refusal(double probability) {
         refusal = probability;
+    }
+
+    /**
+     * Some probes report that the receiver's port is closed, although it runs.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void falseHints(double probability) {
+        falseHints = probability;
+    }
+
+    boolean hintsFalsely(Chance chance) {
+        return chance.happens(falseHints);
     }
 
     /** Sets the bandwidth, and how long a frame may queue before further ones are refused. */
@@ -142,6 +156,7 @@ public final class Link {
         duplication = 0;
         reordering = 0;
         refusal = 0;
+        falseHints = 0;
         bytesPerSecond = Long.MAX_VALUE;
         isNarrow = false;
         freeAtNs = 0;

@@ -20,6 +20,7 @@ public final class SimNetwork {
     public static final int MAX_FRAME_LENGTH = 2 * 1024 * 1024;
 
     public final Histories histories = new Histories();
+    public final SimPorts ports;
 
     private final EventQueue time;
     private final Chance chance;
@@ -44,6 +45,7 @@ public final class SimNetwork {
         this.time = time;
         this.chance = chance;
         this.wire = wire;
+        ports = new SimPorts(time, chance.branch("ports"));
     }
 
     /** How long frames take on every link, those to come included. */
@@ -88,10 +90,16 @@ public final class SimNetwork {
     void attach(int nodeId, @Nullable SimTransport end) {
         if (end == null) {
             nodes.remove(nodeId);
+            ports.onClosed(nodeId);
             loseClientsOf(nodeId);
         } else {
             nodes.put(nodeId, end);
+            ports.onOpened(nodeId);
         }
+    }
+
+    boolean isPortClosed(int from, int to) {
+        return ports.isClosed(link(from, to), link(to, from));
     }
 
     /** A frame that fits now; null when the link refuses it. The sender puts its bytes and then has it {@link #leave}. */

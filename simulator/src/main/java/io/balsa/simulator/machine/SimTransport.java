@@ -154,6 +154,11 @@ public final class SimTransport implements Transport {
     }
 
     @Override
+    public boolean isPortClosed(int to, long silentNs) {
+        return peers.containsKey(to) && network.isPortClosed(nodeId, to);
+    }
+
+    @Override
     public void disconnect(long clientLink) {
         if (network.client(clientLink, nodeId) != null) {
             network.unlinkClient(clientLink, false);

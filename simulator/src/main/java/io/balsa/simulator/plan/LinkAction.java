@@ -142,6 +142,22 @@ public sealed interface LinkAction extends Action {
         }
     }
 
+    /** For the rest of the run, so many of the peers of a process that ends find its port closed, up to so long afterwards. */
+    record ReportClosedPorts(int percent, long ms) implements LinkAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.reportClosedPorts(chance(percent), ms * Stage.MS);
+        }
+    }
+
+    /** Some probes report that the port of a running node is closed, even over a cut link, as a firewall does that rejects them. */
+    record FalseHints(int from, int to, int percent) implements LinkAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.worsen(from, to, link -> link.falseHints(chance(percent)));
+        }
+    }
+
     /** Whatever makes links bad ends, except cuts. */
     record Calm() implements LinkAction {
         @Override

@@ -417,6 +417,11 @@ public final class Stage implements Machines {
         return each(between(from, to), action);
     }
 
+    boolean reportClosedPorts(double probability, long mostNs) {
+        network.ports().report(probability, mostNs);
+        return true;
+    }
+
     boolean reconnect() {
         boolean isAny = each((from, to) -> true, link -> link.cut(false));
         sites.lost.keepCut();

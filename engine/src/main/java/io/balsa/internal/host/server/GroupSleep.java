@@ -232,6 +232,7 @@ final class GroupSleep {
                 && core.isFollowerSettled(leader, term, index)
                 && hosted.loop().pendingCalls().isQuiet();
         return (isQuiescent || (raft.leaderId() == 0 && (!core.isQuorumUp() || core.isPassive())))
+                && !core.awaitsEarlyCampaign()
                 && hosted.loop().isIdle();
     }
 

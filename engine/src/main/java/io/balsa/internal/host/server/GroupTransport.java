@@ -189,6 +189,12 @@ final class GroupTransport implements Transport {
         return shared.sendLimit(nodeId);
     }
 
+    /** The host probes once for all groups. */
+    @Override
+    public boolean isPortClosed(int nodeId, long silentNs) {
+        return hosts.isPortClosed(nodeId);
+    }
+
     /** The link stays, because the client uses it for other groups too. */
     @Override
     public void disconnect(long clientLink) {}

@@ -12,6 +12,7 @@ import io.balsa.config.RaftConfig;
 import io.balsa.core.Quiescence;
 import io.balsa.core.SyncTime;
 import io.balsa.internal.membership.Generations;
+import io.balsa.internal.peer.PortWatch;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
@@ -80,12 +81,16 @@ final class HostLinks implements Quiescence.Hosts {
         /** A host went down, came up, restarted, or may lead again or no longer. This one, too. */
         void onHostChanged(int host);
 
+        /** That host's process has probably died (Rule 87). It counts as up until the election timeout. */
+        void onPortClosed(int host);
+
         /** That host no longer has a running replica of the group. */
         void onGivenUp(int host, int groupId);
     }
 
     private static final class Peer {
         final int id;
+        final PortWatch port;
         long incarnation;
         /** Of the last heartbeat. */
         long receivedAtNs;
@@ -117,8 +122,9 @@ final class HostLinks implements Quiescence.Hosts {
         boolean isFit;
         boolean isSteady;
 
-        Peer(int id, long heardAtNs) {
+        Peer(int id, long heardAtNs, PortWatch port) {
             this.id = id;
+            this.port = port;
             this.receivedAtNs = heardAtNs;
             this.heardAtNs = heardAtNs;
             this.delayedAtNs = heardAtNs;
@@ -176,7 +182,8 @@ final class HostLinks implements Quiescence.Hosts {
         }
         for (Member host : hosts.all()) {
             if (host.id() != self() && !byId.containsKey(host.id())) {
-                Peer peer = new Peer(host.id(), longAgoNs());
+                PortWatch port = new PortWatch(transport, config.heartbeatIntervalNs(), config.electionTimeoutNs());
+                Peer peer = new Peer(host.id(), longAgoNs(), port);
                 byId.put(host.id(), peer);
                 peers.add(peer);
             }
@@ -276,6 +283,7 @@ final class HostLinks implements Quiescence.Hosts {
                 || Generations.startsOf(header.senderIncarnation()) < peer.incarnation) {
             return;
         }
+        peer.port.onHeard(peer.id, Generations.startsOf(header.senderIncarnation()));
         if (peer.isUp && peer.heardAtNs == peer.receivedAtNs) {
             peer.heardAtNs = nowNs;
         }
@@ -320,6 +328,7 @@ final class HostLinks implements Quiescence.Hosts {
         for (int i = 0; i < peers.size(); i++) {
             Peer peer = peers.get(i);
             watchLoad(peer);
+            watchPort(peer);
             // Before any group has its turn, so a heartbeat that a full link refused gets the next room.
             peer.isHeartbeatOwed = peer.isHeartbeatOwed && !sendHeartbeat(peer, namedGroup) && peer.isUp;
             boolean isUp = peer.isUp && nowNs - peer.heardAtNs < config.electionTimeoutNs();
@@ -335,6 +344,18 @@ final class HostLinks implements Quiescence.Hosts {
                 listener.onHostChanged(peer.id);
             }
         }
+    }
+
+    private void watchPort(Peer peer) {
+        if (peer.port.poll(peer.isUp ? peer.id : 0, nowNs)) {
+            listener.onPortClosed(peer.id);
+        }
+    }
+
+    /** Whether that host's port was found closed, and the host has not been heard since. */
+    boolean isPortClosed(int id) {
+        Peer peer = byId.get(id);
+        return peer != null && peer.port.isClosed(id);
     }
 
     private void announceGivenUp() {

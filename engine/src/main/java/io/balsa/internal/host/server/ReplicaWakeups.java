@@ -48,6 +48,16 @@ final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
         }
     }
 
+    @Override
+    public void onPortClosed(int host) {
+        for (Replica replica : shard.replicas()) {
+            LoopView loop = replica.loop();
+            if (replica.sleep() != null && loop != null && loop.raft().leaderId() == host) {
+                shard.queue.addPaced(replica);
+            }
+        }
+    }
+
     private boolean concerns(int groupId, List<Member> members, int host) {
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).id() == host) {
