@@ -44,7 +44,28 @@ final class CrowdedNode {
         System.exit(0);
     }
 
+    /** The clients that fill the memory keep their links as spares. One more waits for their space without being refused. */
+    private void replaceSpares() {
+        open(1, members);
+        crowd();
+        assertThat(clients).anyMatch(ClientTransport::isConnected).anyMatch(client -> client.refusal() != null);
+        ClientTransport late = AeronClientTransport.open(config(roomy, authority.client("late", Identity.Role.WRITE)));
+        clients.forEach(client -> client.setSpare(true));
+        until(() -> clients.stream().noneMatch(ClientTransport::isConnected));
+
+        clients.add(late);
+        late.connect(members.all().getFirst().address());
+        until(() -> {
+            assertThat(late.refusal()).isNull();
+            return late.isConnected();
+        });
+    }
+
     private void run() {
+        if (scenario.equals("spares")) {
+            replaceSpares();
+            return;
+        }
         Transport crowded =
                 open(1, scenario.equals("growing") ? Membership.of(members.all().subList(0, 1)) : members);
         crowd();

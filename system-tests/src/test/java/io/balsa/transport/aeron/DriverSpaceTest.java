@@ -62,6 +62,12 @@ class DriverSpaceTest {
         }
     }
 
+    @Tag("thorough")
+    @Test
+    void spareLinksGiveUpTheirSpace() {
+        assertThat(runInSmallMemory(CrowdedNode.class, "spares")).contains("closing the spare links");
+    }
+
     private String runInSmallMemory(Class<?> main, String argument) {
         TestDisk disk = TestDisk.inMemory(parent.resolve("small"), SmallMemory.MIB);
         List<String> flags = List.of("-Xmx128m", "-XX:-CreateCoredumpOnCrash", "-XX:ErrorFile=/dev/null");
