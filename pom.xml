@@ -58,6 +58,9 @@
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- The phase in which a JDK is searched for, and what exec runs. The jdk-* profiles override both. -->
+    <balsa.jdk.search>validate</balsa.jdk.search>
+    <balsa.java>java</balsa.java>
     <balsa.jvm.args>${maven.multiModuleProjectDirectory}/jvm.args</balsa.jvm.args>
     <balsa.test.heap>1g</balsa.test.heap>
     <!-- Many tests wait for elections, processes and disks: two classes at a time keep two processors busy. -->
@@ -465,7 +468,7 @@
               <sourceFileInclude>io/balsa/simulator/machine/Message.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/simulator/machine/PageCache.java</sourceFileInclude>
             </sourceFileIncludes>
-            <show>public</show>
+            <show>protected</show>
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <detectOfflineLinks>false</detectOfflineLinks>
@@ -511,6 +514,8 @@
             <archive>
               <addMavenDescriptor>false</addMavenDescriptor>
               <manifest>
+                <!-- They would name Maven's JDK, which compiles nothing. -->
+                <addDefaultEntries>false</addDefaultEntries>
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
               <manifestEntries>
@@ -581,6 +586,14 @@
                     </excludes>
                   </filter>
                   <filter>
+                    <!-- The benchmarks have these from their own jars too. -->
+                    <artifact>org.apache.ratis:ratis-thirdparty-misc</artifact>
+                    <excludes>
+                      <exclude>google/protobuf/**/*.proto</exclude>
+                      <exclude>org/jspecify/**</exclude>
+                    </excludes>
+                  </filter>
+                  <filter>
                     <!-- Its command line, and what would find it as a scripting engine. -->
                     <artifact>org.luaj:luaj-jse</artifact>
                     <excludes>
@@ -594,8 +607,10 @@
                       <exclude>META-INF/*.SF</exclude>
                       <exclude>META-INF/*.DSA</exclude>
                       <exclude>META-INF/*.RSA</exclude>
+                      <exclude>META-INF/DEPENDENCIES</exclude>
                       <exclude>META-INF/MANIFEST.MF</exclude>
                       <exclude>META-INF/maven/**</exclude>
+                      <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
                       <exclude>**/module-info.class</exclude>
                     </excludes>
                   </filter>
@@ -614,6 +629,16 @@
                   <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                     <resource>reference.conf</resource>
+                  </transformer>
+                  <!-- Several libraries of the benchmarks have each of the next three. -->
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>LICENSE</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/io.netty.versions.properties</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>ratis-version.properties</resource>
                   </transformer>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
@@ -667,6 +692,7 @@
         <executions>
           <execution>
             <id>Balsa needs an installed JDK 25 or newer, for instance temurin-25-jdk</id>
+            <phase>${balsa.jdk.search}</phase>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
@@ -697,6 +723,57 @@
 
   <profiles>
     <profile>
+      <!-- The next three name the JDK if Debian's or Adoptium's package has installed it, or Maven runs on it; the last match wins. The
+           toolchains plugin then need not search. Its search is not marked as thread-safe, so Maven warns of it in every module. -->
+      <id>jdk-openjdk</id>
+      <activation>
+        <file>
+          <exists>/usr/lib/jvm/java-25-openjdk-${os.arch}/bin/javac</exists>
+        </file>
+      </activation>
+      <properties>
+        <balsa.jdk>/usr/lib/jvm/java-25-openjdk-${os.arch}</balsa.jdk>
+        <balsa.jdk.search>none</balsa.jdk.search>
+        <balsa.java>${balsa.jdk}/bin/java</balsa.java>
+        <jvm>${balsa.java}</jvm>
+        <maven.compiler.executable>${balsa.jdk}/bin/javac</maven.compiler.executable>
+        <javadocExecutable>${balsa.jdk}/bin/javadoc</javadocExecutable>
+      </properties>
+    </profile>
+    <profile>
+      <id>jdk-temurin</id>
+      <activation>
+        <file>
+          <exists>/usr/lib/jvm/temurin-25-jdk-${os.arch}/bin/javac</exists>
+        </file>
+      </activation>
+      <properties>
+        <balsa.jdk>/usr/lib/jvm/temurin-25-jdk-${os.arch}</balsa.jdk>
+        <balsa.jdk.search>none</balsa.jdk.search>
+        <balsa.java>${balsa.jdk}/bin/java</balsa.java>
+        <jvm>${balsa.java}</jvm>
+        <maven.compiler.executable>${balsa.jdk}/bin/javac</maven.compiler.executable>
+        <javadocExecutable>${balsa.jdk}/bin/javadoc</javadocExecutable>
+      </properties>
+    </profile>
+    <profile>
+      <id>jdk-of-maven</id>
+      <activation>
+        <jdk>[25,)</jdk>
+        <file>
+          <exists>${java.home}/bin/javac</exists>
+        </file>
+      </activation>
+      <properties>
+        <balsa.jdk>${java.home}</balsa.jdk>
+        <balsa.jdk.search>none</balsa.jdk.search>
+        <balsa.java>${balsa.jdk}/bin/java</balsa.java>
+        <jvm>${balsa.java}</jvm>
+        <maven.compiler.executable>${balsa.jdk}/bin/javac</maven.compiler.executable>
+        <javadocExecutable>${balsa.jdk}/bin/javadoc</javadocExecutable>
+      </properties>
+    </profile>
+    <profile>
       <!-- mvn -N -Pformat validate exec:exec. Runs from source, so that it also works on code that does not compile. -->
       <id>format</id>
       <dependencies>
@@ -712,7 +789,7 @@
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <configuration>
-              <executable>java</executable>
+              <executable>${balsa.java}</executable>
               <!-- 1 when a source cannot be parsed, which it has said; Maven's stack trace would bury it. -->
               <successCodes>
                 <successCode>0</successCode>

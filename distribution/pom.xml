@@ -48,7 +48,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${balsa.java}</executable>
               <arguments>
                 <argument>@${balsa.jvm.args}</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>

@@ -125,7 +125,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${balsa.java}</executable>
                   <classpathScope>test</classpathScope>
                   <commandlineArgs>@${balsa.jvm.args} ${balsa.thorough.jvm} -cp %classpath io.balsa.simulator.cli.Mutants ${mutants}</commandlineArgs>
                 </configuration>
@@ -183,7 +183,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${balsa.java}</executable>
                   <classpathScope>test</classpathScope>
                   <commandlineArgs>@${balsa.jvm.args} -javaagent:${org.jacoco:org.jacoco.agent:jar:runtime}=output=none,includes=io.balsa.core.* -cp %classpath ${project.basedir}/src/coverage/Coverage.java ${coverage.seeds} ${project.basedir}/../engine/target/classes</commandlineArgs>
                 </configuration>

@@ -128,6 +128,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <!-- This module has only tests. Without any content, the compiler misses its directory of classes, and its jar is empty. -->
+      <resource>
+        <directory>${project.basedir}/..</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
