@@ -17,6 +17,7 @@ import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;
+import io.balsa.simulator.machine.SimClientDriver;
 import io.balsa.simulator.machine.SimClientTransport;
 import io.balsa.simulator.machine.VirtualClock;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process without a node: the client loop that production runs, linked to one node at a time. Half of them, drawn, are polled by
+ * A process without a node: the client loop that production runs, with one link or with spare links. Half of them, drawn, are polled by
  * their only thread, as a client without a thread of its own is.
  */
 final class RemoteProcess implements Caller {
@@ -38,6 +39,9 @@ final class RemoteProcess implements Caller {
     private final Simulation simulation;
     private final EventQueue time;
     private final SimClientTransport transport;
+    /** Replaces the transport if the client keeps spare links. */
+    private final @Nullable SimClientDriver driver;
+
     private final PendingCalls pendingCalls;
     private final IntSupplier loop;
     private final @Nullable SessionTerms kept;
@@ -67,6 +71,7 @@ final class RemoteProcess implements Caller {
         VirtualClock clock = new VirtualClock(time, chance.nextLong() >>> 14);
         ClientSettings settings = settings(readsFromFollowers);
         transport = new SimClientTransport(simulation.wires(), id, this::wake);
+        driver = simulation.hasSpareLinks ? new SimClientDriver(simulation.wires(), id, this::wake) : null;
         simulation.certificates.onRemoteClient(-id, transport);
         pendingCalls = new PendingCalls(
                 settings.limits(),
@@ -74,7 +79,12 @@ final class RemoteProcess implements Caller {
                 (int) chance.nextLong(),
                 CallEvents.logged(),
                 simulation.lender.pool());
-        own = new ClientLoop(settings, transport, pendingCalls, clock::monotonicNs, chance.nextLong() >>> 1);
+        own = new ClientLoop(
+                settings,
+                driver == null ? transport : driver,
+                pendingCalls,
+                clock::monotonicNs,
+                chance.nextLong() >>> 1);
         own.closeSessionAtEnd();
         name = "client " + -id;
         hearing = chance.branch(HEARING);
@@ -118,11 +128,15 @@ final class RemoteProcess implements Caller {
 
     /** As in production, the client of a group gets no turns while it is idle, so that the group can sleep. */
     private boolean mayRest() {
-        return simulation.isHosted() && kept == null && hearer == null && own.isIdle() && !transport.hasWaiting();
+        return simulation.isHosted() && kept == null && hearer == null && own.isIdle() && !hasFrames();
     }
 
     int dialedNode() {
-        return transport.node();
+        return driver == null ? transport.node() : SimClientTransport.nodeAt(own.nodeAddress());
+    }
+
+    private boolean hasFrames() {
+        return driver == null ? transport.hasWaiting() : driver.hasWaiting();
     }
 
     /** The session that it keeps alive; null for none. */
@@ -217,7 +231,7 @@ final class RemoteProcess implements Caller {
             }
             time.schedule(this, time.nowNs() + simulation.tickNs());
             // A turn takes only so many calls and frames, and a real loop does not rest before the others.
-            if (loop.getAsInt() > 0 && (pendingCalls.hasWaiting() || transport.hasWaiting())) {
+            if (loop.getAsInt() > 0 && (pendingCalls.hasWaiting() || hasFrames())) {
                 wake();
             } else if (mayRest()) {
                 time.cancel(this);

@@ -98,6 +98,13 @@ public final class Simulation implements AutoCloseable {
      */
     public final Judgements judgements;
 
+    /**
+     * Whether the remote clients that start from now on keep spare links. They cannot present certificates.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean hasSpareLinks;
+
     final SnapshotReleases snapshotReleases = new SnapshotReleases();
 
     /** Set by {@link UpgradeAudit}. */

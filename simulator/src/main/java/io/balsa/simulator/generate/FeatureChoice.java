@@ -66,6 +66,13 @@ final class FeatureChoice {
         return isFit ? plan.with(parameters.with(Parameter.CATCH_UP_BYTES, 1 << chance.between(12, 20))) : plan;
     }
 
+    static Plan withSpareLinks(Chance chance, Plan plan) {
+        Parameters parameters = plan.parameters();
+        return parameters.get(Parameter.REMOTE_PERCENT) == 0
+                ? plan
+                : plan.with(parameters.with(Parameter.SPARE_LINKS, 1));
+    }
+
     static Plan withPacedRounds(Chance chance, Plan plan) {
         return chance.happens(PACED_SHARE)
                 ? plan.with(plan.parameters().with(Parameter.SYNC_DELAY_US, Parameter.SYNC_DELAY_US.draw(chance)))

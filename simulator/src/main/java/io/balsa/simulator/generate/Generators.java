@@ -64,7 +64,8 @@ public final class Generators {
             exclusive("long-replay", 0.03, Conditions::longReplay),
             exclusive("slow-disks", 0.03, Conditions::slowDisks),
             exclusive("conditions", 0.07, Conditions::constant),
-            of("port-hints", 0.3, PortHints::draw));
+            of("port-hints", 0.3, PortHints::draw),
+            of("spare-links", 0.6, FeatureChoice::withSpareLinks));
 
     private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
 

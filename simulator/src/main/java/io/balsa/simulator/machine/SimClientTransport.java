@@ -42,9 +42,17 @@ public final class SimClientTransport implements ClientTransport {
         return "node" + nodeId + ":1";
     }
 
-    private static int nodeAt(String address) {
+    /** The node at that address; 0 for none. */
+    public static int nodeAt(String address) {
+        if (address.isEmpty() || address.startsWith(SimTransport.NOWHERE)) {
+            return NOBODY;
+        }
         String prefix = address.startsWith("node") ? "node" : "host-";
         return Integer.parseInt(address.substring(prefix.length(), address.lastIndexOf(':')));
+    }
+
+    boolean isClosed() {
+        return isClosed;
     }
 
     int id() {
@@ -70,7 +78,7 @@ public final class SimClientTransport implements ClientTransport {
     @Override
     public void connect(String address) {
         unlink();
-        node = address.startsWith(SimTransport.NOWHERE) ? NOBODY : nodeAt(address);
+        node = nodeAt(address);
     }
 
     @Override

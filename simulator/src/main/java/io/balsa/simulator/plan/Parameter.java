@@ -140,7 +140,9 @@ public enum Parameter {
     /** So many learners, with the ids after those of the voters, are added at the beginning. All nodes then measure their lag as learners. */
     LEARNERS(0, 0, 3),
     /** The wire version of the release with which the first nodes begin, until they are upgraded; 0: the present one. */
-    FIRST_VERSION(0, 0, WireVersions.CURRENT - 1);
+    FIRST_VERSION(0, 0, WireVersions.CURRENT - 1),
+    /** 1: remote clients keep a link to each voter, unless the plan has {@link #IDENTITIES}. 0: they have one link at a time. */
+    SPARE_LINKS(0, 0, 1);
 
     /** Drawn apart from all others: what else a seed gives does not depend on them. */
     public static final List<Parameter> OF_SNAPSHOTS =
@@ -151,6 +153,7 @@ public enum Parameter {
 
     static {
         APART.add(SESSIONS);
+        APART.add(SPARE_LINKS);
         APART.add(LEASE_DRIFT_PPM);
         APART.add(MESSAGES);
         APART.add(SESSION_MS);

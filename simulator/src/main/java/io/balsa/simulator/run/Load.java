@@ -51,6 +51,8 @@ final class Load {
     /** @param areRefusalsFinal false if a recovery may still apply a refused write, so that a retry needs a value of its own */
     void begin(boolean areRefusalsFinal) {
         trustsRefusals = areRefusalsFinal;
+        simulation.hasSpareLinks =
+                parameters.get(Parameter.SPARE_LINKS) != 0 && parameters.get(Parameter.IDENTITIES) == 0;
         for (int i = 0; i < parameters.get(Parameter.CLIENTS); i++) {
             boolean isRemote = happens(Parameter.REMOTE_PERCENT);
             Visitor visitor = new Visitor(isRemote ? simulation.remoteClient() : simulation.client(drawNode()));

@@ -343,6 +343,11 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         return incoming.wasServed() ? addresses.voters() : List.of();
     }
 
+    /** Of the node that it uses or tries; empty before its first turn. */
+    public String nodeAddress() {
+        return search.aimedAt();
+    }
+
     /** The members that nodes have reported. */
     public List<Integer> memberIds() {
         return addresses.ids();
