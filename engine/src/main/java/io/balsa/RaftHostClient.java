@@ -40,7 +40,7 @@ public final class RaftHostClient implements AutoCloseable {
      * Starts a client. Returns at once, and connects in the background.
      *
      * @param settings with the addresses of some hosts. They apply to each group. The transport factory is called once for each link,
-     *     or only once if it returns an {@code AeronClientTransport}, whose links share a driver
+     *     except that links share an {@code AeronClientTransport} while it has room for their buffers
      * @throws IllegalArgumentException if a required setting is missing, or the builder is polled, has a message listener or resumes a session
      */
     public static RaftHostClient start(RaftClient.Builder settings) {

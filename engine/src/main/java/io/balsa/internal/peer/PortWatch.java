@@ -15,7 +15,7 @@ public final class PortWatch {
     private static final long MIN_SILENCE_NS = 5_000_000;
     /** The usual gap between frames shrinks by this fraction with each shorter one. */
     private static final int DECAY_DIVISOR = 8;
-    /** Election timeouts for which hints are ignored after the first false one. Each further one doubles that. */
+    /** Election timeouts for which hints are ignored after the first false one. Each further one doubles that, unless they are rare. */
     private static final int IGNORED_TIMEOUTS = 20;
 
     private static final int MAX_DOUBLINGS = 6;
@@ -101,6 +101,9 @@ public final class PortWatch {
     }
 
     private void ignoreHints(long nowNs) {
+        if (nowNs - ignoredUntilNs > (IGNORED_TIMEOUTS * electionTimeoutNs) << MAX_DOUBLINGS) {
+            falseHints = 0;
+        }
         long ignoredNs = (IGNORED_TIMEOUTS * electionTimeoutNs) << Math.min(falseHints++, MAX_DOUBLINGS);
         ignoredUntilNs = nowNs + ignoredNs;
         LOG.log(

@@ -8,7 +8,9 @@ import io.balsa.api.Outcome;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.Heard;
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.runtime.TurnedCluster.Node;
@@ -19,11 +21,14 @@ import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +47,7 @@ class SpareLinksTest {
     private final Node leader = cluster.leader();
     private final Node follower = cluster.follower();
     private final List<Client> clients = new ArrayList<>();
+    private @Nullable SessionTerms kept;
     private int roundTripMs;
     private int handshakeMs = HANDSHAKE_MS;
 
@@ -64,7 +70,7 @@ class SpareLinksTest {
                     LoopConfig.builder().build(),
                     ClientSettings.Times.DEFAULT,
                     null,
-                    null,
+                    kept,
                     false,
                     false,
                     null,
@@ -247,6 +253,29 @@ class SpareLinksTest {
         pass(100);
 
         assertThat(leader.count(Counter.CLIENTS)).isZero();
+    }
+
+    @Test
+    void aMessageThatArrivesBetweenTwoConnectionsOverOneLinkIsSentAgain() {
+        kept = new SessionTerms(60_000, null, 0);
+        Client client = new Client(true, leader);
+        Heard heard = new Heard();
+        client.loop.deliverTo(heard);
+        client.msToAdd();
+        pass(2_000);
+        long session = Objects.requireNonNull(client.loop.session()).id();
+        String home = client.loop.nodeAddress();
+        Map<Integer, Node> paused = Map.copyOf(cluster.nodes);
+        cluster.nodes.clear();
+        msUntil(() -> !client.loop.nodeAddress().equals(home));
+        msUntil(() -> client.loop.nodeAddress().equals(home));
+
+        cluster.nodes.putAll(paused);
+        cluster.outcome(leader.submit(Adder.addAndTell(4, session, 1)));
+        cluster.turns(20);
+        pass(1_000);
+
+        assertThat(heard.numbers).containsExactly(5L);
     }
 
     @Test

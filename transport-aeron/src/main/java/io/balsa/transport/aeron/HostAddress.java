@@ -107,6 +107,11 @@ final class HostAddress {
         }
     }
 
+    /** Treats the present address as if the node had answered there. */
+    void presumeRight() {
+        onAttempt(true);
+    }
+
     /** What a name stands for; empty for a numeric address. */
     String describe() {
         if (isNumeric) {

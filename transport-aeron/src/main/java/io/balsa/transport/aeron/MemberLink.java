@@ -63,7 +63,7 @@ final class MemberLink {
         return hasMoved;
     }
 
-    /** The member listens at only one of its name's addresses, so each gets a liveness timeout in turn. */
+    /** The member listens at only one of its name's addresses, most likely the first. While it is silent, the others are tried now and then. */
     private void reportAttempt(boolean connected, long nowNs) {
         if (target != null && nowNs - reportedAtNs >= config.livenessNs()) {
             reportedAtNs = nowNs;
@@ -91,11 +91,18 @@ final class MemberLink {
         if (found == null || found.equals(target)) {
             return false;
         }
-        target = found;
-        reportedAtNs = nowNs;
         closeProbe();
         rejections.watchPort(found, probe);
-        restart();
+        if (target != null && address.means(target)) {
+            // The buffers of the last attempt are freed first, which takes part of a liveness timeout.
+            uplink.openWithNewSocket(found);
+            reportedAtNs = nowNs + config.livenessNs() / 4;
+        } else {
+            address.presumeRight();
+            uplink.open(found, 0);
+            reportedAtNs = nowNs;
+        }
+        target = found;
         return true;
     }
 

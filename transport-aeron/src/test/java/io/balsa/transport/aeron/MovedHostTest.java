@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -66,6 +67,7 @@ class MovedHostTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("thorough")
     void everyAddressOfANameIsTriedByMembersAndClients() throws IOException {
         int[] ports = AeronFixture.freePorts(2);
         Membership members = Membership.of(

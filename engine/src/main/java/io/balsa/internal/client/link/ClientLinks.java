@@ -179,7 +179,7 @@ public final class ClientLinks implements Arrivals {
 
     public void close(ClosingSteps ending) {
         isClosed = true;
-        source.owned().forEach(transport -> ending.step("close the transport", transport::close));
+        source.owned.forEach(transport -> ending.step("close the transport", transport::close));
     }
 
     /** The addresses, with the numeric ones that were tried for each name. */

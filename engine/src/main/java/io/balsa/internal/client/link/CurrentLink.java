@@ -2,6 +2,7 @@ package io.balsa.internal.client.link;
 
 import io.balsa.api.Reason;
 import io.balsa.spi.ClientTransport;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class CurrentLink implements ClientTransport {
     private static final long NOT_UP = -1;
+    private static final int MAX_WATCHES = 8;
 
     private @Nullable Link link;
     /** Of the link, when it was first found up. */
@@ -53,6 +55,23 @@ public abstract class CurrentLink implements ClientTransport {
         return link != null && link.silence.ns() >= links().times.keepAliveNs / 2;
     }
 
+    /** Whether this client may ask a follower about the present silence. A few are enough for all groups on a link. */
+    public final boolean takeWatch() {
+        return link != null && link.silence.watches++ < MAX_WATCHES;
+    }
+
+    /** The silent node has lost its lead, so the other groups on the link need not wait for their timeout. */
+    public final void onReplaced() {
+        if (link != null) {
+            link.markDown();
+        }
+    }
+
+    /** Right after {@link #connect}: whether the link was up already. */
+    public final boolean isReused() {
+        return link != null && link.isUp();
+    }
+
     /** How long a link may take to come up once the node has answered. @param limitNs of the back-off */
     public final long handshakeTimeoutNs(long limitNs) {
         return withBackoff(links().times.connectNs * LinkTimes.HANDSHAKE_FACTOR, limitNs);
@@ -76,8 +95,12 @@ public abstract class CurrentLink implements ClientTransport {
 
     public void onLeaderAnswered(long term) {}
 
-    /** The client has said goodbye, and expects no more answers. */
-    public void onGoodbye() {}
+    /** Sends the last frame of a connection, which gets no answer. */
+    public void leave(Consumer<ClientTransport> goodbye) {
+        if (isSameConnection() && link != null) {
+            goodbye.accept(link.transport());
+        }
+    }
 
     /** The addresses of all links, for the log. */
     @Override
@@ -90,8 +113,8 @@ public abstract class CurrentLink implements ClientTransport {
         if (link == null || !link.transport().isConnected()) {
             return false;
         }
-        generation = generation == NOT_UP ? link.generation : generation;
-        return generation == link.generation;
+        generation = generation == NOT_UP ? link.generation() : generation;
+        return generation == link.generation();
     }
 
     @Override
@@ -125,7 +148,7 @@ public abstract class CurrentLink implements ClientTransport {
     }
 
     private boolean isSameConnection() {
-        return link != null && generation == link.generation;
+        return link != null && generation == link.generation();
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class Link implements ClientTransport.FrameHandler {
     final Silence silence;
 
     /** Rises when the link breaks: the node then knows nothing of this client any more. */
-    long generation;
+    private long generation;
 
     // For SpareLinks.
     int spareFailures;
@@ -157,7 +157,7 @@ public final class Link implements ClientTransport.FrameHandler {
         if (transport.isConnected()) {
             watchNode();
         } else if (isUp) {
-            onLost();
+            restart();
         } else {
             watchAttempt();
         }
@@ -171,7 +171,7 @@ public final class Link implements ClientTransport.FrameHandler {
         isDown |= connectingNs / (isAnswered ? LinkTimes.HANDSHAKE_FACTOR : 1) >= times.connectNs;
         long spentNs = attemptNs / (isAnswered ? STUCK_HANDSHAKE_TIMEOUTS : 1);
         if (isSpare) {
-            if (spentNs - times.firstAnswerNs >= times.connectNs || transport.refusal() != null) {
+            if (spentNs - times.firstAnswerNs >= times.connectNs || transport.refusal() == Reason.TOO_MANY_CLIENTS) {
                 failAsSpare();
             }
         } else if (spentNs / backoff >= times.connectNs && !source.isExclusive()) {
@@ -182,16 +182,13 @@ public final class Link implements ClientTransport.FrameHandler {
 
     private void failAsSpare() {
         spareFailures++;
+        silenceBackoff = 1;
         wasRefused = transport.refusal() != null;
         close();
     }
 
-    private void onLost() {
-        trustsHintsAtNs = times.nowNs;
-        restart();
-    }
-
     private void restart() {
+        trustsHintsAtNs = times.nowNs;
         isDown = true;
         if (isSpare) {
             failAsSpare();
@@ -311,6 +308,14 @@ public final class Link implements ClientTransport.FrameHandler {
     /** Whether the node's port was reported closed, and no frame has arrived since. */
     boolean isPortClosed() {
         return isPortClosed;
+    }
+
+    void markDown() {
+        isDown = true;
+    }
+
+    public long generation() {
+        return generation;
     }
 
     boolean isOpen() {

@@ -3,6 +3,7 @@ package io.balsa.internal.client.link;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.MultiLinkTransport;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -14,21 +15,24 @@ public abstract class LinkSource implements Arrivals {
 
     /** The one that the application's supplier returned first. */
     final ClientTransport first;
+    /** The transports that the client flushes and closes. The loop waits in the first. */
+    volatile List<ClientTransport> owned;
 
     private LinkSource(ClientTransport first) {
         this.first = first;
+        owned = List.of(first);
     }
 
     /** For a client that gets only one transport. */
     public static LinkSource of(ClientTransport transport) {
-        return transport instanceof MultiLinkTransport driver ? new SharedDriver(driver) : new OneLink(transport);
+        return transport instanceof MultiLinkTransport driver ? new SharedDriver(driver, null) : new OneLink(transport);
     }
 
     /** For a client that needs several links. The supplier is called now, and again for each link unless they can share a driver. */
     public static LinkSource of(Supplier<? extends ClientTransport> supplier) {
         ClientTransport first = supplier.get();
         return first instanceof MultiLinkTransport driver
-                ? new SharedDriver(driver)
+                ? new SharedDriver(driver, supplier)
                 : new TransportPerLink(first, supplier);
     }
 
@@ -53,46 +57,77 @@ public abstract class LinkSource implements Arrivals {
         return true;
     }
 
-    int flush() {
-        return first.flush();
+    final ClientTransport own(ClientTransport added) {
+        owned = Stream.concat(owned.stream(), Stream.of(added)).toList();
+        return added;
     }
 
-    /** What the client must close at its end. */
-    List<ClientTransport> owned() {
-        return List.of(first);
+    final int flush() {
+        List<ClientTransport> all = owned;
+        int work = 0;
+        for (int i = 0; i < all.size(); i++) {
+            work += all.get(i).flush();
+        }
+        return work;
     }
 
     @Override
-    public boolean await(long ns) {
-        return first.await(ns);
+    public final boolean await(long ns) {
+        List<ClientTransport> all = owned;
+        return all.size() == 1
+                ? all.getFirst().await(ns)
+                : !all.isEmpty() && all.getFirst().awaitAny(all, ns);
     }
 
     @Override
-    public void wake() {
-        first.wake();
+    public final void wake() {
+        List<ClientTransport> all = owned;
+        if (!all.isEmpty()) {
+            all.getFirst().wake();
+        }
     }
 
     private static final class SharedDriver extends LinkSource {
-        private final MultiLinkTransport driver;
+        private final List<ClientTransport> links = new ArrayList<>();
+        private final @Nullable Supplier<? extends ClientTransport> supplier;
+        /** Of new links. */
+        private MultiLinkTransport driver;
 
-        SharedDriver(MultiLinkTransport driver) {
+        SharedDriver(MultiLinkTransport driver, @Nullable Supplier<? extends ClientTransport> supplier) {
             super(driver);
             this.driver = driver;
+            this.supplier = supplier;
         }
 
+        /** A client of many hosts may outgrow the shared memory. A new driver then keeps its buffers on a disk. */
         @Override
         ClientTransport open() {
-            return driver.openLink();
+            int opening =
+                    (int) links.stream().filter(link -> !link.isConnected()).count();
+            if (supplier != null
+                    && owned.size() <= links.size()
+                    && !driver.hasRoomForLinks(opening + 1)
+                    && own(supplier.get()) instanceof MultiLinkTransport next) {
+                driver = next;
+            }
+            links.add(driver.openLink());
+            return links.getLast();
         }
 
         @Override
         void close(ClientTransport link) {
+            links.remove(link);
             link.close();
         }
 
         @Override
         int poll() {
-            return driver.poll(NO_FRAMES, 1);
+            List<ClientTransport> all = owned;
+            int work = 0;
+            for (int i = 0; i < all.size(); i++) {
+                work += all.get(i).poll(NO_FRAMES, 1);
+            }
+            return work;
         }
 
         @Override
@@ -138,62 +173,29 @@ public abstract class LinkSource implements Arrivals {
 
     private static final class TransportPerLink extends LinkSource {
         private final Supplier<? extends ClientTransport> supplier;
-        private @Nullable ClientTransport unused;
-        /** The loop waits in the first. */
-        private volatile List<ClientTransport> open = List.of();
+        private boolean isFirstTaken;
 
         TransportPerLink(ClientTransport first, Supplier<? extends ClientTransport> supplier) {
             super(first);
             this.supplier = supplier;
-            unused = first;
         }
 
         @Override
         ClientTransport open() {
-            ClientTransport link = unused != null ? unused : supplier.get();
-            unused = null;
-            open = Stream.concat(open.stream(), Stream.of(link)).toList();
+            ClientTransport link = isFirstTaken ? own(supplier.get()) : first;
+            isFirstTaken = true;
             return link;
         }
 
         @Override
         void close(ClientTransport link) {
-            open = open.stream().filter(other -> other != link).toList();
+            owned = owned.stream().filter(other -> other != link).toList();
             link.close();
         }
 
         @Override
         int poll() {
             return 0;
-        }
-
-        @Override
-        int flush() {
-            List<ClientTransport> all = open;
-            int work = 0;
-            for (int i = 0; i < all.size(); i++) {
-                work += all.get(i).flush();
-            }
-            return work;
-        }
-
-        @Override
-        List<ClientTransport> owned() {
-            return unused == null ? open : List.of(unused);
-        }
-
-        @Override
-        public boolean await(long ns) {
-            List<ClientTransport> all = open;
-            return !all.isEmpty() && all.getFirst().awaitAny(all, ns);
-        }
-
-        @Override
-        public void wake() {
-            List<ClientTransport> all = open;
-            if (!all.isEmpty()) {
-                all.getFirst().wake();
-            }
         }
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.internal.client.link;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.spi.ClientTransport;
 import java.util.List;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +109,8 @@ public final class NodeLinks extends CurrentLink implements Link.Receiver {
     }
 
     @Override
-    public void onGoodbye() {
+    public void leave(Consumer<ClientTransport> goodbye) {
+        super.leave(goodbye);
         if (link() instanceof Link left) {
             left.silence.end();
         }

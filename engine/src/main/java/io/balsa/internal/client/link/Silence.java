@@ -7,6 +7,9 @@ package io.balsa.internal.client.link;
  * must wait for a whole round trip. That wait is measured, and the next one may take twice as long. Loop thread.
  */
 final class Silence {
+    /** How many clients of groups have asked a follower about it. */
+    int watches;
+
     private final LinkTimes times;
     private boolean isOwed;
     private long ns;
@@ -46,6 +49,7 @@ final class Silence {
     void end() {
         isOwed = false;
         ns = 0;
+        watches = 0;
     }
 
     void onTurn() {

@@ -193,6 +193,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         }
         int work = transport.poll(incoming.at(nowNs), framesPerTurn);
         if (watch.isReplaced(connection.isAtLeader(), search.nodeId(), search.term(), nowNs)) {
+            transport.onReplaced();
             connection.onGoodbye(nowNs);
         }
         return work;

@@ -24,6 +24,7 @@ final class FollowerWatch {
     private final NodeAddresses addresses;
     private final CurrentLink current;
     private @Nullable Link watched;
+    private long generation;
     private long overdueAtNs;
     private int reportedLeader;
     private long reportedTerm;
@@ -40,7 +41,8 @@ final class FollowerWatch {
     /** In each turn. @return whether the silent leader of that id and term has a successor */
     boolean isReplaced(boolean isAtLeader, int nodeId, long term, long nowNs) {
         boolean isOverdue = isAtLeader && current.isOverdue();
-        if (watched != null && (!isAtLeader || nowNs - overdueAtNs >= LINGER_NS)) {
+        if (watched != null
+                && (!isAtLeader || watched.generation() != generation || nowNs - overdueAtNs >= LINGER_NS)) {
             if (watched != current.link()) {
                 greeting.sayGoodbye(watched.transport());
             }
@@ -61,8 +63,12 @@ final class FollowerWatch {
         List<String> voters = addresses.voters();
         for (int i = 0; i < voters.size() && watched == null; i++) {
             Link link = voters.get(i).equals(leader) ? null : current.readyLink(voters.get(i));
-            if (link != null && link != current.link() && greeting.askForLeader(link.transport())) {
+            if (link != null
+                    && link != current.link()
+                    && current.takeWatch()
+                    && greeting.askForLeader(link.transport())) {
                 watched = link;
+                generation = link.generation();
             }
         }
     }

@@ -91,10 +91,12 @@ final class Greeting {
     /**
      * A connection begins: what is said on it is told from everything said before.
      *
-     * @param wasRecovered whether the cluster ever was. A node from before that must not be asked for messages, which can overtake its welcome
+     * @param waitsForWelcome whether to name the session only after the welcome. A node from before a recovery must not be asked for messages, which
+     *     can overtake its welcome. And a node that still knows this client from an earlier connection over the link must forget which messages it
+     *     has sent, because the client has dropped them meanwhile
      */
-    void begin(boolean wasRecovered) {
-        withholdsSession = wasRecovered;
+    void begin(boolean waitsForWelcome) {
+        withholdsSession = waitsForWelcome;
         firstNonce = nonce + 1;
         needsBarriers = false;
         barrierNonce = 0;

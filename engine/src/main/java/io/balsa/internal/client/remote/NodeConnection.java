@@ -389,7 +389,7 @@ final class NodeConnection implements Sender.Listener {
 
     private int connect(String address, long nowNs) {
         transport.connect(address);
-        greeting.begin(history.wasRecovered());
+        greeting.begin(history.wasRecovered() || transport.isReused());
         state = State.CONNECTING;
         sinceNs = nowNs;
         uselessTries = 0;
@@ -513,8 +513,7 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private void sayGoodbye() {
-        greeting.sayGoodbye(transport);
-        transport.onGoodbye();
+        transport.leave(greeting::sayGoodbye);
         transport.flush();
     }
 

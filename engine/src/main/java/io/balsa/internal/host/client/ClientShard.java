@@ -76,6 +76,9 @@ public final class ClientShard implements Loop {
     /** The hosts that have answered at the addresses of the settings, which may spell them in another way than the catalogue does. */
     private final Map<String, Integer> hostsByAddress = new HashMap<>();
 
+    /** The voters of the groups that have been served. The catalogue may report their addresses later, or change them. */
+    private final Set<String> spareMembers = new LinkedHashSet<>();
+
     private final ClientSettings settings;
     private final StatusCalls statusCalls;
     /** Every host has a replica of the catalogue. One group whose replica hangs must not make its host count as down. */
@@ -274,7 +277,13 @@ public final class ClientShard implements Loop {
 
     /** A group that has been served has that voter. */
     void addSpare(String member) {
-        if (settings.keepsSpares() && addressOf(member) instanceof String address) {
+        if (settings.keepsSpares() && spareMembers.add(member)) {
+            linkToSpare(member);
+        }
+    }
+
+    private void linkToSpare(String member) {
+        if (addressOf(member) instanceof String address && catalogue.loop.isMemberAddress(address)) {
             links.addSpare(address, ThreadLocalRandom.current().nextLong());
         }
     }
@@ -332,6 +341,7 @@ public final class ClientShard implements Loop {
         if (nowNs - tidiedAtNs >= TIDY_NS && !catalogue.isSearching()) {
             tidiedAtNs = nowNs;
             links.retain(catalogue.loop::isMemberAddress);
+            spareMembers.forEach(this::linkToSpare);
         }
         queue.collect(nowNs);
         for (int left = queue.size(); left > 0; left--) {

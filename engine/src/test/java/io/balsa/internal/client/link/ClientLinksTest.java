@@ -2,7 +2,11 @@ package io.balsa.internal.client.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testing.MemoryClientDriver;
+import io.balsa.testing.MemoryNetwork;
 import io.balsa.testing.SilentClientTransport;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -58,6 +62,23 @@ class ClientLinksTest {
         link.onProgress();
 
         assertThat(link.progress()).isOne();
+    }
+
+    @Test
+    void linksThatOutgrowTheMemoryOfTheirDriverGetAnother() {
+        List<MemoryClientDriver> drivers = new ArrayList<>();
+        LinkSource source = LinkSource.of(() -> {
+            drivers.add(new MemoryClientDriver(new MemoryNetwork()::client));
+            drivers.getLast().capacity = drivers.size() == 1 ? 3 : 100;
+            return drivers.getLast();
+        });
+        ClientLinks many = new ClientLinks(source, new LinkTimes(CONNECT_NS, 100, 0), (_, _, _, _) -> {});
+
+        for (int id = 1; id <= 10; id++) {
+            many.acquire(MemoryNetwork.address(id));
+        }
+
+        assertThat(drivers).hasSize(2).allMatch(driver -> driver.links().size() <= driver.capacity);
     }
 
     private void pass(long ns) {
