@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A remote client's end of a {@link SimNetwork}. A link comes up once the node is there and can be reached both ways, and is
- * lost at once when the node dies; when it is merely cut, nobody notices.
+ * lost at once when the node dies; when it is merely cut, nobody notices. In a run with {@link SimPorts hints}, only a hint or a timeout
+ * reveals the death, as on a real network.
  */
 public final class SimClientTransport implements ClientTransport {
     private static final long NO_LINK = 0;
@@ -24,6 +25,7 @@ public final class SimClientTransport implements ClientTransport {
     /** Of the present link; null for plain text. */
     private @Nullable CertificateName linkedAs;
 
+    private long lostAtNs = Long.MAX_VALUE;
     private boolean hasPart;
     private boolean isClosed;
 
@@ -87,7 +89,15 @@ public final class SimClientTransport implements ClientTransport {
     }
 
     @Override
+    public boolean isPortClosed(long silentNs) {
+        return node != NOBODY && network.isPortClosed(id, node);
+    }
+
+    @Override
     public int poll(FrameHandler handler, int limit) {
+        if (network.nowNs() >= lostAtNs) {
+            lose();
+        }
         if (clientLink == NO_LINK && node != NOBODY && !isClosed) {
             clientLink = network.linkClient(this);
             linkedAs = network.tls().isOfferedBy(node) ? certificate : null;
@@ -134,8 +144,14 @@ public final class SimClientTransport implements ClientTransport {
         wake.run();
     }
 
+    /** The node has died, and the link seems to be up until then. */
+    void loseAt(long atNs) {
+        lostAtNs = atNs;
+    }
+
     /** The link is no more. */
     void lose() {
+        lostAtNs = Long.MAX_VALUE;
         hasPart = false;
         clientLink = NO_LINK;
         node = NOBODY;

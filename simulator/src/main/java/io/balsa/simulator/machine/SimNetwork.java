@@ -19,6 +19,9 @@ public final class SimNetwork {
     /** Longest frame, bytes. */
     public static final int MAX_FRAME_LENGTH = 2 * 1024 * 1024;
 
+    /** As the default of {@code balsa.transport.links.liveness-timeout}. */
+    private static final long LIVENESS_NS = 2_000_000_000;
+
     public final Histories histories = new Histories();
     public final SimPorts ports;
 
@@ -96,6 +99,10 @@ public final class SimNetwork {
             nodes.put(nodeId, end);
             ports.onOpened(nodeId);
         }
+    }
+
+    long nowNs() {
+        return time.nowNs();
     }
 
     boolean isPortClosed(int from, int to) {
@@ -247,7 +254,11 @@ public final class SimNetwork {
         }
         Arrays.sort(all);
         for (long clientLink : all) {
-            if (client(clientLink, nodeId) != null) {
+            SimClientTransport client = client(clientLink, nodeId);
+            if (client != null && ports.areReported()) {
+                clients.remove(clientLink);
+                client.loseAt(time.nowNs() + LIVENESS_NS);
+            } else if (client != null) {
                 unlinkClient(clientLink, false);
             }
         }

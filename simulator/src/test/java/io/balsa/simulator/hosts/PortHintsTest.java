@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.simulator.Node;
+import io.balsa.simulator.Operation;
+import io.balsa.simulator.Registers;
+import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
 import io.balsa.simulator.plan.Plan;
@@ -52,6 +55,23 @@ class PortHintsTest {
             group.advance(Duration.ofMillis(limitMs));
             assertThat(group.nodes()).as("seed %d", seed).anyMatch(Node::isLeader);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRemoteClientIsServedBeforeAnyTimeout(boolean isHosted) {
+        Simulation group = start(isHosted, 3, 1);
+        group.network().ports().report(1, 0);
+        group.useSessions();
+        SimClient client = group.remoteClient();
+        for (int i = 0; i < 50; i++) {
+            group.await(client.propose(Registers.write(1, i)));
+        }
+        group.leader().crash();
+        long killedAtNs = group.nowNs();
+        Operation write = group.await(client.propose(Registers.write(1, 50)));
+        assertThat(write.isApplied()).isTrue();
+        assertThat(Duration.ofNanos(group.nowNs() - killedAtNs)).isLessThan(Duration.ofMillis(100));
     }
 
     @ParameterizedTest
