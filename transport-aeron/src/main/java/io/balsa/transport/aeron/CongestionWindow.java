@@ -54,6 +54,11 @@ final class CongestionWindow implements CongestionControl {
     /** A gap or a full window was seen since the last probe. */
     private volatile boolean wantsProbe;
 
+    private long advertisedPosition;
+    private long advertisedAtNs;
+    /** Where the sender stays if the last status message was lost; -1 if it has room anyway. */
+    private long blockedPosition = -1;
+
     private long probedAtNs;
     private boolean hasProbed;
 
@@ -98,7 +103,25 @@ final class CongestionWindow implements CongestionControl {
         // sender's next datagram.
         int present = window;
         boolean mayBlockSender = present < maxWindow && present < 2 * mtu && consumed > advertised;
-        return CongestionControl.packOutcome(present, mayBlockSender);
+        return CongestionControl.packOutcome(present, isStatusOverdue(nowNs, advertised, highest) || mayBlockSender);
+    }
+
+    /**
+     * Whether to repeat the last status message, once: the sender has used up the window before it, and has sent nothing for a round trip. Aeron
+     * would repeat it after 200 ms. The sender's {@link TailProbe} wakes a sleeping loop for this.
+     */
+    private boolean isStatusOverdue(long nowNs, long advertised, long highest) {
+        if (advertised != advertisedPosition) {
+            boolean wasFull = window < maxWindow && highest + mtu > advertisedPosition + window;
+            blockedPosition = wasFull ? highest : -1;
+            advertisedPosition = advertised;
+            advertisedAtNs = nowNs;
+        }
+        if (highest != blockedPosition || nowNs - advertisedAtNs < roundTrips.shorterNs() + MS / 2) {
+            return false;
+        }
+        blockedPosition = -1;
+        return true;
     }
 
     /** Once for each window that arrives. Light traffic proves nothing about the path, and opens nothing. */

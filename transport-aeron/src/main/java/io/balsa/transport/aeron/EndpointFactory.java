@@ -24,6 +24,9 @@ final class EndpointFactory {
     /** Null for a driver with threads. */
     @Nullable
     Offload offload;
+    /** Null for a driver with threads. */
+    @Nullable
+    LossTimers lossTimers;
 
     private final Map<UdpChannel, Long2ObjectHashMap<CongestionWindow>> bySocket = new IdentityHashMap<>();
 

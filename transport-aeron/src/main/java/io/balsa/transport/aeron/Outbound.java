@@ -37,6 +37,7 @@ final class Outbound {
     private final ErrorLog log;
     private final int maxFrameLength;
     private final BufferClaim claim = new BufferClaim();
+    private final AwaitedFrames awaitedFrames = new AwaitedFrames();
     private @Nullable String channel;
     private @Nullable ExclusivePublication publication;
     private LinkScheduler.@Nullable Link scheduled;
@@ -49,6 +50,8 @@ final class Outbound {
     private int limitCounter;
     private int windowCounter;
     private boolean queued;
+    /** Whether what is being sent includes one of the {@link AwaitedFrames}. */
+    private boolean isAwaited;
 
     private @Nullable UnsafeBuffer longFrame;
     private int longLength;
@@ -309,6 +312,7 @@ final class Outbound {
     /** @return false when there is no room or no connection; nothing was sent */
     boolean send(DirectBuffer frame, int offset, int length) {
         checkLength(length);
+        isAwaited |= awaitedFrames.isAwaited(frame, offset, length);
         if (!sendsPlainText) {
             return add(frame, offset, length, frame, offset, 0);
         }
@@ -331,6 +335,7 @@ final class Outbound {
     /** As {@link #send(DirectBuffer, int, int)}, for a frame in two parts. */
     boolean send(DirectBuffer head, int headOffset, int headLength, DirectBuffer body, int bodyOffset, int bodyLength) {
         checkLength(headLength + bodyLength);
+        isAwaited |= awaitedFrames.isAwaited(head, headOffset, headLength);
         if (!sendsPlainText) {
             return add(head, headOffset, headLength, body, bodyOffset, bodyLength);
         }
@@ -511,6 +516,10 @@ final class Outbound {
     /** Whether the driver still has something to send for this one; after false it is no longer in the queue. */
     boolean isStillUnsent() {
         queued = hasUnsent();
+        if (isAwaited && publication != null && media.driver() instanceof TurnedDriver embedded) {
+            embedded.lossTimers.onSent(publication.registrationId());
+        }
+        isAwaited &= queued;
         return queued;
     }
 

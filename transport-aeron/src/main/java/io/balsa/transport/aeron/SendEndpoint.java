@@ -50,6 +50,7 @@ final class SendEndpoint extends SendChannelEndpoint {
     private final FeedbackRouter feedback;
     private final InetSocketAddress destination;
     private final @Nullable OutgoingRuns runs;
+    private final ProbeTimeout probeTimeout;
     /** A node's listening socket, if it replies from there. */
     private @Nullable ReceiveEndpoint replySocket;
 
@@ -86,6 +87,7 @@ final class SendEndpoint extends SendChannelEndpoint {
         runs = factory.offload instanceof Offload offload && offload.isPossible()
                 ? new OutgoingRuns(offload, destination, clock, this::onPortClosed)
                 : null;
+        probeTimeout = new ProbeTimeout(clock.nanoTime());
         probedAtNs = clock.nanoTime() - PROBE_INTERVAL_NS;
         shortestAtNs = clock.nanoTime() - SHORTEST_LASTS_NS;
         probe.version(HeaderFlyweight.CURRENT_VERSION)
@@ -104,6 +106,9 @@ final class SendEndpoint extends SendChannelEndpoint {
         if (runs != null) {
             runs.add(publication);
         }
+        if (factory.lossTimers instanceof LossTimers timers) {
+            timers.add(publication.subscribableRegistrationId(), new TailProbe(publication, this, probeTimeout));
+        }
     }
 
     @Override
@@ -111,6 +116,9 @@ final class SendEndpoint extends SendChannelEndpoint {
         super.unregisterForSend(publication);
         if (runs != null) {
             runs.remove(publication);
+        }
+        if (factory.lossTimers instanceof LossTimers timers) {
+            timers.remove(publication.subscribableRegistrationId());
         }
     }
 
@@ -227,6 +235,7 @@ final class SendEndpoint extends SendChannelEndpoint {
         if (factory.findLink(nak.sessionId(), nak.streamId()) instanceof LinkScheduler.Link link) {
             link.onNak();
         }
+        probeTimeout.onLoss();
         linger.ns = shortestNs;
         super.onNakMessage(nak, buffer, length, source);
     }
@@ -243,6 +252,7 @@ final class SendEndpoint extends SendChannelEndpoint {
         if (roundTrips.shorterNs() <= shortestNs || nowNs - shortestAtNs >= SHORTEST_LASTS_NS) {
             shortestNs = roundTrips.shorterNs();
             shortestAtNs = nowNs;
+            probeTimeout.onRoundTrip(shortestNs);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.transport.aeron;
 
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -12,6 +13,7 @@ import org.agrona.concurrent.NanoClock;
 final class TurnClock implements NanoClock {
     static final long MAX_STEP_NS = 100_000_000;
 
+    private LongSupplier source = System::nanoTime;
     private long readAtNs = System.nanoTime();
     private long nowNs = readAtNs;
     private long pausedNs;
@@ -19,7 +21,7 @@ final class TurnClock implements NanoClock {
 
     /** Reads the system's clock. */
     long advance() {
-        long readNs = System.nanoTime();
+        long readNs = source.getAsLong();
         long stepNs = readNs - readAtNs;
         readAtNs = readNs;
         long maxNs = MAX_STEP_NS + allowedSleepNs();
@@ -38,6 +40,12 @@ final class TurnClock implements NanoClock {
 
     long allowedSleepNs() {
         return Math.max(0, sleepsUntilNs - nowNs);
+    }
+
+    /** For tests: goes on from the present time, at the pace of another clock. */
+    void follow(LongSupplier other) {
+        source = other;
+        readAtNs = other.getAsLong();
     }
 
     /** Lets time pass that has not passed. */

@@ -51,8 +51,9 @@ final class TurnedDriver implements Driver {
     final Sockets sockets = new Sockets();
     final LinkScheduler scheduler;
     final Offload offload;
+    final LossTimers lossTimers;
 
-    private final TurnClock clock = new TurnClock();
+    final TurnClock clock = new TurnClock();
     private final CachedNanoClock senderClock;
     private final boolean isNode;
     private final List<Agent> agents = new ArrayList<>();
@@ -85,6 +86,9 @@ final class TurnedDriver implements Driver {
         receivesPerPoll = config.driver().receivesPerPoll();
         bytesPerPoll = config.driver().bytesPerPoll();
         offload = Objects.requireNonNull(endpoints.offload);
+        lossTimers = new LossTimers(clock, context);
+        endpoints.lossTimers = lossTimers;
+        context.unicastFeedbackDelayGenerator(lossTimers);
         endpoints.install(context, config.udp().congestionControl(), sockets);
         driver = launch(context);
         senderClock = context.senderCachedNanoClock();
@@ -221,7 +225,7 @@ final class TurnedDriver implements Driver {
     public int transmit() {
         transmittedAtNs = clock.nanoTime();
         int sent = sender.invoke();
-        if (sent > 0) {
+        if (lossTimers.sendDueProbes() || sent > 0) {
             busyAtNs = transmittedAtNs;
         }
         return sent;
@@ -245,7 +249,7 @@ final class TurnedDriver implements Driver {
 
     @Override
     public boolean isTransmitDue() {
-        return clock.nanoTime() - transmittedAtNs >= pace(TRANSMIT_EVERY_NS);
+        return clock.nanoTime() - transmittedAtNs >= pace(TRANSMIT_EVERY_NS) || lossTimers.isProbeDue();
     }
 
     private long pace(long everyNs) {
@@ -266,6 +270,10 @@ final class TurnedDriver implements Driver {
         }
         // What wakes it may be for the sender.
         transmittedAtNs = clock.nanoTime() - QUIET_EVERY_NS;
+        return Math.min(lossTimers.prepareToSleep(), longestSleepNs());
+    }
+
+    private long longestSleepNs() {
         if (isNode) {
             return Long.MAX_VALUE;
         }
