@@ -43,12 +43,13 @@ final class AwaitedFrames {
         return switch (template) {
             case AppendEntriesDecoder.TEMPLATE_ID -> length >= APPEND_END && isNewAppend(frame, offset + BODY);
             case AppendReplyDecoder.TEMPLATE_ID -> length >= REPLY_END && isNewReply(frame, offset + BODY);
+            // Both begin with the correlation id. It is 0 when idle members ask each other for a sign of life.
+            case ReadIndexRequestDecoder.TEMPLATE_ID, ReadIndexReplyDecoder.TEMPLATE_ID ->
+                length >= BODY + Long.BYTES && frame.getLong(offset + BODY) != 0;
             case RequestsDecoder.TEMPLATE_ID,
                     RepliesDecoder.TEMPLATE_ID,
                     MessagesDecoder.TEMPLATE_ID,
                     FeedPageDecoder.TEMPLATE_ID,
-                    ReadIndexRequestDecoder.TEMPLATE_ID,
-                    ReadIndexReplyDecoder.TEMPLATE_ID,
                     ClusterRequestDecoder.TEMPLATE_ID,
                     ClusterReplyDecoder.TEMPLATE_ID,
                     VoteRequestDecoder.TEMPLATE_ID,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.codec.AppendEntriesEncoder;
 import io.balsa.codec.AppendReplyEncoder;
 import io.balsa.codec.MessageHeaderEncoder;
+import io.balsa.codec.ReadIndexRequestEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,14 @@ class AwaitedFramesTest {
     private void requireAwaitedOnce() {
         assertThat(isAwaited()).isTrue();
         assertThat(isAwaited()).isFalse();
+    }
+
+    @Test
+    void aReadIsAwaitedButNoSignOfLife() {
+        ReadIndexRequestEncoder request = new ReadIndexRequestEncoder().wrapAndApplyHeader(frame, OFFSET, header);
+        assertThat(isAwaited()).isFalse();
+        request.correlationId(1);
+        assertThat(isAwaited()).isTrue();
     }
 
     @Test
