@@ -75,9 +75,9 @@ final class ClientAdmission {
         links = config.links();
         opening = new OpeningStreams(config.settings().maxOpening());
         this.log = log;
-        // Each client takes a socket, and the journal stops the node if it cannot open a file.
-        this.maxClients = (int) Math.min(maxClients, maxOpenFiles(processLimits) / 2);
-        limitName = this.maxClients == maxClients ? "the limit of balsa.limits.max-clients" : "half of ulimit -n";
+        // Each client takes a socket and two files, and the journal stops the node if it cannot open a file.
+        this.maxClients = (int) Math.min(maxClients, maxOpenFiles(processLimits) / 4);
+        limitName = this.maxClients == maxClients ? "the limit of balsa.limits.max-clients" : "a quarter of ulimit -n";
     }
 
     private static long maxOpenFiles(Path processLimits) {

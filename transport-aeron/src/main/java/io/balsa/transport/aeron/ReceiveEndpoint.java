@@ -33,6 +33,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     private final NanoClock clock;
     private final @Nullable AddressValidation validation;
     private final @Nullable SetupQueue queue;
+    private Sockets.@Nullable Readiness readiness;
     private int port;
     private int descriptor;
     /** Set once the socket receives in runs. */
@@ -165,15 +166,25 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         if (offload == null) {
             return super.receive(buffer);
         }
+        if (setupFlags != 0 && readiness != null && !readiness.isWorthReading(clock.nanoTime())) {
+            return null;
+        }
         if (offload.calls() instanceof Offload.Calls calls) {
             receiveRuns(offload, calls.receiver());
             return null;
         }
         InetSocketAddress sender = offload.isPossible() ? super.receive(buffer) : receiveOne(buffer);
+        onRead(sender != null);
         if (sender != null) {
             offload.counts.onReceived(1);
         }
         return sender;
+    }
+
+    private void onRead(boolean hadData) {
+        if (readiness != null) {
+            readiness.onRead(hadData, clock.nanoTime());
+        }
     }
 
     /** Everything is dispatched here, so that no datagram waits where a selector would not see it. */
@@ -187,6 +198,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
             UdpCalls.acceptRuns(descriptor);
         }
         int datagrams = receiver.receive(descriptor, dispatcher);
+        onRead(datagrams > 0);
         if (datagrams > 0) {
             offload.counts.onReceived(datagrams);
             offload.onReceived(dispatcher.takeBytes());
@@ -211,7 +223,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         port = receiveDatagramChannel.socket().getLocalPort();
         factory.shared.onOpened(this);
         if (sockets != null) {
-            sockets.add(receiveDatagramChannel);
+            readiness = sockets.add(receiveDatagramChannel);
         }
     }
 

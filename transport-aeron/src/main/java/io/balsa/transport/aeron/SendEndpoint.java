@@ -54,6 +54,9 @@ final class SendEndpoint extends SendChannelEndpoint {
     /** A node's listening socket, if it replies from there. */
     private @Nullable ReceiveEndpoint replySocket;
 
+    /** Of a client's own sending socket. Its datagrams leave from the listening one, where the feedback arrives too. */
+    private Sockets.@Nullable Readiness unused;
+
     private long shortestNs = RoundTrips.INITIAL_NS;
     private long shortestAtNs;
     private long probedAtNs;
@@ -161,6 +164,12 @@ final class SendEndpoint extends SendChannelEndpoint {
     /** The kernel reports a closed port to the next call on the socket, whether that sends or receives. */
     @Override
     public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
+        if (unused != null) {
+            if (!unused.isWorthReading(clock.nanoTime())) {
+                return null;
+            }
+            unused.onRead(false, clock.nanoTime());
+        }
         buffer.clear();
         try {
             return receiveDatagramChannel.isOpen() ? (InetSocketAddress) receiveDatagramChannel.receive(buffer) : null;
@@ -279,7 +288,8 @@ final class SendEndpoint extends SendChannelEndpoint {
     public void openDatagramChannel(AtomicCounter status) {
         super.openDatagramChannel(status);
         if (sockets != null) {
-            sockets.add(sendDatagramChannel);
+            Sockets.Readiness readiness = sockets.add(sendDatagramChannel);
+            unused = shared.isNode || destination.getAddress().isAnyLocalAddress() ? null : readiness;
         }
     }
 

@@ -11,12 +11,37 @@ import org.jspecify.annotations.Nullable;
 /** All sockets of an embedded driver, to wait for a datagram on any of them. Loop thread, but for {@link #wake}. */
 final class Sockets implements AutoCloseable {
     private static final long NS_PER_MS = 1_000_000;
-    /** Whoever waited reads them all. */
-    private static final Consumer<SelectionKey> ANY = ready -> {};
+    private static final Consumer<SelectionKey> MARK = ready -> ((Readiness) ready.attachment()).mayHaveData = true;
 
     private final Selector selector;
     /** Of another driver on the same loop, which waits on these sockets too. */
     private @Nullable Sockets watcher;
+
+    /** How many waits have ended. */
+    private long waits;
+
+    /**
+     * Saves the system calls on a socket that is nearly always empty, such as that of a spare link. It is read when a wait has found it ready, and
+     * once a millisecond while the loop does not wait.
+     */
+    final class Readiness {
+        private boolean mayHaveData = true;
+        private long checkedAtNs;
+        private long checkedWaits;
+
+        boolean isWorthReading(long nowNs) {
+            if (checkedWaits != waits) {
+                checkedWaits = waits;
+                checkedAtNs = nowNs;
+            }
+            return mayHaveData || nowNs - checkedAtNs >= NS_PER_MS;
+        }
+
+        void onRead(boolean hadData, long nowNs) {
+            mayHaveData = hadData;
+            checkedAtNs = nowNs;
+        }
+    }
 
     Sockets() {
         try {
@@ -27,12 +52,18 @@ final class Sockets implements AutoCloseable {
     }
 
     /** Waits on that one too from now on; it is non-blocking. */
-    void add(DatagramChannel channel) {
+    Readiness add(DatagramChannel channel) {
+        Readiness readiness = new Readiness();
+        register(channel, readiness);
+        return readiness;
+    }
+
+    private void register(DatagramChannel channel, Readiness readiness) {
         if (watcher != null && watcher.selector.isOpen()) {
-            watcher.add(channel);
+            watcher.register(channel, readiness);
         }
         try {
-            channel.register(selector, SelectionKey.OP_READ);
+            channel.register(selector, SelectionKey.OP_READ, readiness);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -45,7 +76,7 @@ final class Sockets implements AutoCloseable {
             other.watcher = this;
             for (SelectionKey key : other.selector.keys()) {
                 if (key.isValid()) {
-                    add((DatagramChannel) key.channel());
+                    register((DatagramChannel) key.channel(), (Readiness) key.attachment());
                 }
             }
         }
@@ -58,7 +89,7 @@ final class Sockets implements AutoCloseable {
         }
         if (selector.isOpen()) {
             try {
-                selector.selectNow(ANY);
+                selector.selectNow(MARK);
                 // It may have taken a wake-up that was meant for the next wait.
                 selector.wakeup();
             } catch (IOException e) {
@@ -70,7 +101,8 @@ final class Sockets implements AutoCloseable {
     /** Waits for a datagram, for {@link #wake}, or for {@code ns}, rounded up to whole milliseconds. */
     void await(long ns) {
         try {
-            selector.select(ANY, Math.max(1, Math.ceilDiv(ns, NS_PER_MS)));
+            selector.select(MARK, Math.max(1, Math.ceilDiv(ns, NS_PER_MS)));
+            waits++;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

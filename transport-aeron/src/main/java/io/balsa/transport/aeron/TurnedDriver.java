@@ -47,6 +47,8 @@ final class TurnedDriver implements Driver {
 
     /** The longest sleep of a client whose link is opening, closing or repairing a loss. */
     private static final long BUSY_SLEEP_NS = 12_000_000;
+    /** The same while such a link only waits for its turn at the node, or lingers. */
+    private static final long QUIET_SLEEP_NS = 50_000_000;
 
     final Sockets sockets = new Sockets();
     final LinkScheduler scheduler;
@@ -277,7 +279,10 @@ final class TurnedDriver implements Driver {
         if (isNode) {
             return Long.MAX_VALUE;
         }
-        return scheduler.isIdle() && clock.allowedSleepNs() > 0 ? clock.allowedSleepNs() : BUSY_SLEEP_NS;
+        if (scheduler.isIdle() && clock.allowedSleepNs() > 0) {
+            return clock.allowedSleepNs();
+        }
+        return clock.nanoTime() - busyAtNs < QUIET_AFTER_NS ? BUSY_SLEEP_NS : QUIET_SLEEP_NS;
     }
 
     @Override

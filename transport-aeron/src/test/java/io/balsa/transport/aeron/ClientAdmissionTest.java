@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientAdmissionTest {
     @ParameterizedTest
-    @CsvSource({"8, 4", "1024, 10", "unlimited, 10"})
-    void clientsGetAtMostHalfOfTheOpenFiles(String softLimit, int admitted, @TempDir Path directory)
+    @CsvSource({"16, 4", "1024, 10", "unlimited, 10"})
+    void clientsGetAtMostAQuarterOfTheOpenFiles(String softLimit, int admitted, @TempDir Path directory)
             throws IOException {
         Path limits = Files.writeString(directory.resolve("limits"), """
             Max processes             2                    2                    processes

@@ -52,7 +52,7 @@ public abstract class CurrentLink implements ClientTransport {
 
     /** Whether the node has owed an answer for half a keep-alive interval. */
     public final boolean isOverdue() {
-        return link != null && link.silence.ns() >= links().times.keepAliveNs / 2;
+        return link != null && link.silence.isOverdue();
     }
 
     /** Whether this client may ask a follower about the present silence. A few are enough for all groups on a link. */

@@ -215,7 +215,7 @@ public final class Link implements ClientTransport.FrameHandler {
         if (!isUp) {
             onConnected();
         }
-        if (silence.ns() >= OVERDUE_NS && trustsHints() && transport.isPortClosed(silence.ns())) {
+        if (trustsHints() && silence.takeProbe(OVERDUE_NS) && transport.isPortClosed(silence.ns())) {
             isPortClosed = true;
             trustsHintsAtNs = times.nowNs + DISTRUST_NS;
         }
@@ -248,7 +248,7 @@ public final class Link implements ClientTransport.FrameHandler {
             return Long.MAX_VALUE;
         }
         long stepNs = times.keepAliveNs / 2;
-        return isUp && trustsHints() ? Math.min(Math.max(OVERDUE_NS, silence.ns()), stepNs) : stepNs;
+        return isUp && trustsHints() ? Math.min(Math.max(2 * OVERDUE_NS, silence.ns()), stepNs) : stepNs;
     }
 
     /** Sends a frame that the node will answer. */
@@ -316,6 +316,11 @@ public final class Link implements ClientTransport.FrameHandler {
 
     public long generation() {
         return generation;
+    }
+
+    /** Whether calls wait for it, because the node is slow to answer. */
+    boolean isWaiting() {
+        return isUsed() && !isDown && (!isUp || silence.isOverdue());
     }
 
     boolean isOpen() {

@@ -13,6 +13,7 @@ final class Silence {
     private final LinkTimes times;
     private boolean isOwed;
     private long ns;
+    private long probedAfterNs;
     private boolean hasSent;
     private long sentAtNs;
     private boolean followsPause;
@@ -50,6 +51,7 @@ final class Silence {
         isOwed = false;
         ns = 0;
         watches = 0;
+        probedAfterNs = 0;
     }
 
     void onTurn() {
@@ -69,6 +71,17 @@ final class Silence {
         return firstAnswerNs / LinkTimes.MAX_BACKOFF > times.answerNs
                 ? LinkTimes.MAX_BACKOFF * times.answerNs
                 : firstAnswerNs;
+    }
+
+    /** Whether to check the node's port now. The intervals grow, because many clients must not add to the load of a slow node. */
+    boolean takeProbe(long leastNs) {
+        boolean isDue = ns - probedAfterNs >= Math.max(leastNs, probedAfterNs / 2);
+        probedAfterNs = isDue ? ns : probedAfterNs;
+        return isDue;
+    }
+
+    boolean isOverdue() {
+        return ns >= times.keepAliveNs / 2;
     }
 
     boolean hasTimedOut() {

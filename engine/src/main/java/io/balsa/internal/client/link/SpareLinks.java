@@ -35,7 +35,7 @@ final class SpareLinks {
     void maintain(List<Link> links) {
         for (int i = 0; i < links.size(); i++) {
             if (!links.get(i).isOpen()) {
-                openIfDue(links.get(i));
+                openIfDue(links.get(i), links);
             }
         }
         if (times.nowNs - checkedRoomAtNs >= ROOM_CHECK_NS) {
@@ -44,12 +44,12 @@ final class SpareLinks {
         }
     }
 
-    private void openIfDue(Link link) {
+    private void openIfDue(Link link, List<Link> all) {
         if (link.isScheduled && times.nowNs - link.opensAtNs < 0) {
             return;
         }
-        // Twice the reserve, so that a spare does not come and go.
-        if (link.isScheduled && source.hasRoomForLinks(2 * RESERVED_LINKS)) {
+        // Twice the reserve, so that a spare does not come and go. A handshake must not add to a failover or an overload.
+        if (link.isScheduled && all.stream().noneMatch(Link::isWaiting) && source.hasRoomForLinks(2 * RESERVED_LINKS)) {
             link.open();
             return;
         }

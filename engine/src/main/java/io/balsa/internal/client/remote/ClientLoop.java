@@ -238,12 +238,13 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         if (!connection.isOpen() && ownLinks != null) {
             return Math.clamp(Math.min(pendingCalls.idleNs(turnedAtNs), connection.connectingIdleNs()), 0, WAITING_NS);
         }
-        if (own.hasWork() || !fetches.isIdle()) {
+        if (!fetches.isIdle() || (own.hasWork() && pendingCalls.isQuiet())) {
             return 0;
         }
         long callsNs = Math.min(pendingCalls.idleNs(turnedAtNs), pendingCalls.isQuiet() ? Long.MAX_VALUE : WAITING_NS);
+        long sessionNs = own.hasWork() ? WAITING_NS / 2 : own.untilKeepAliveNs();
         long linksNs = Math.min(connection.idleNs(), ownLinks == null ? Long.MAX_VALUE : ownLinks.idleNs());
-        return Math.max(0, Math.min(callsNs, Math.min(linksNs, own.untilKeepAliveNs())));
+        return Math.max(0, Math.min(callsNs, Math.min(linksNs, sessionNs)));
     }
 
     private int refuseAll(long nowNs) {

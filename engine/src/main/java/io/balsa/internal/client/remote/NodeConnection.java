@@ -36,6 +36,8 @@ final class NodeConnection implements Sender.Listener {
     private static final int FAST_DETOURS = 5;
     /** Clients on shared links together ask about as often as so many would alone. */
     private static final int FAST_SEARCHES = 16;
+    /** A monitored link loses neither a hello nor the announcement of a leader, so the client asks this many times less often. */
+    private static final int MONITORED_SLOWDOWN = 5;
     /** How long a move waits for answers that a node owes which does not lead, and requests for the move. */
     private static final long MOVE_PATIENCE_NS = 250 * MS;
     /** No restored cluster is there in less time after the one before. */
@@ -183,8 +185,11 @@ final class NodeConnection implements Sender.Listener {
 
     /** From the last turn to the next timer. A longer sleep than this would count as a pause. */
     long idleNs() {
-        if (!isSettled() || greeting.hasNews()) {
+        if (state != State.OPEN || !transport.monitorsLink() || greeting.hasNews()) {
             return 0;
+        }
+        if (isMoving) {
+            return RETRY_NS;
         }
         return isResting ? REPLACEMENT_NS : Math.min(helloNs + helloIntervalNs() - drivenNs, untilTimeoutNs(heardNs));
     }
@@ -197,6 +202,9 @@ final class NodeConnection implements Sender.Listener {
     /** As {@link #idleNs}, until it {@link #isOpen}. Many clients that polled for a slow node would take its processors. */
     long connectingIdleNs() {
         long ns = state == State.DOWN ? pausedUntilNs - drivenNs : (drivenNs - sinceNs) / LATENESS_DIVISOR;
+        if (state == State.GREETING && transport.monitorsLink()) {
+            ns = Math.max(ns, helloNs + retryNs() - drivenNs);
+        }
         return Math.min(ns, times.keepAliveNs() / 2);
     }
 
@@ -478,9 +486,10 @@ final class NodeConnection implements Sender.Listener {
         return Math.min(slowdown() * RETRY_NS << doublings, times.keepAliveNs());
     }
 
-    /** Each hello costs a host a turn, so those of many groups would delay their elections. A node announces a new leader unasked. */
+    /** Each hello costs a node a turn, so those of many clients or groups would delay the election. A node announces a new leader unasked. */
     private int slowdown() {
-        return isAtLeader() ? 1 : 1 + search.concurrentSearches() / FAST_SEARCHES;
+        int least = transport.monitorsLink() ? MONITORED_SLOWDOWN : 1;
+        return isAtLeader() ? 1 : Math.max(least, 1 + search.concurrentSearches() / FAST_SEARCHES);
     }
 
     /** Unless told otherwise a little less patient than followers are, so that this is elsewhere before they elect. */
