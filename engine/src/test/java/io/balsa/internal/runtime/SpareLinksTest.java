@@ -279,6 +279,20 @@ class SpareLinksTest {
     }
 
     @Test
+    void aLeaderThatAnswersJustTooLateIsNotAvoided() {
+        Client client = withSpares();
+        cluster.nodes.remove(leader.id);
+        CompletableFuture<Outcome> call = client.add();
+        msUntil(client.loop::isSearching);
+        pass(10);
+
+        cluster.nodes.put(leader.id, leader);
+
+        assertThat(msUntil(call::isDone)).isLessThan(HELLOS_MS);
+        assertThat(leader.isLeader()).isTrue();
+    }
+
+    @Test
     void aLinkThatStaysUpButDeliversNothingIsReplaced() {
         Client client = withSpares();
         client.driver.linkTo(leader.id).getStuck();

@@ -131,6 +131,9 @@ public final class NodeLinks extends CurrentLink implements Link.Receiver {
 
     @Override
     public void onLeaderTimeout(long term) {
+        if (link() instanceof Link silent && silent.silence.isOwed()) {
+            silent.markDown();
+        }
         if (monitorsLink() || isHandshaking()) {
             backoff.onLeaderAbandoned(term);
         }

@@ -48,7 +48,8 @@ final class SpareLinks {
         if (link.isScheduled && times.nowNs - link.opensAtNs < 0) {
             return;
         }
-        // Twice the reserve, so that a spare does not come and go. A handshake must not add to a failover or an overload.
+        // Twice the reserve, so that a spare does not come and go. A handshake must not add to a failover or an
+        // overload.
         if (link.isScheduled && all.stream().noneMatch(Link::isWaiting) && source.hasRoomForLinks(2 * RESERVED_LINKS)) {
             link.open();
             return;

@@ -50,8 +50,13 @@ final class LeaderSearch {
     /** Whether the address may be that of a dead voter, without which the others elect. */
     private boolean isDispensable;
 
-    /** An address that could not be reached. @param term known then: who is elected in a later one can be reached by somebody */
-    private record Avoided(long sinceNs, long term) {}
+    /**
+     * An address that could not be reached.
+     *
+     * @param term known then: a node that is elected in a later one can be reached by others
+     * @param wasSilent whether its link was down. If that link is ready again, the node was only slow
+     */
+    private record Avoided(long sinceNs, long term, boolean wasSilent) {}
 
     /** @param isReady whether a link to that address is up */
     LeaderSearch(NodeAddresses addresses, SharedLinks shared, Predicate<String> isReady) {
@@ -240,7 +245,10 @@ final class LeaderSearch {
         Avoided known = avoided.get(address);
         return address != null
                 && !shared.isDown(address)
-                && (known == null || nowNs - known.sinceNs >= avoidLeaderNs() || known.term < term);
+                && (known == null
+                        || nowNs - known.sinceNs >= avoidLeaderNs()
+                        || known.term < term
+                        || (known.wasSilent && isReady.test(address)));
     }
 
     /** How long a node is avoided even when others name it as the leader: as long as they may take to notice its death and elect. */
@@ -265,7 +273,7 @@ final class LeaderSearch {
 
     private void avoid(@Nullable String address, long nowNs) {
         if (address != null) {
-            avoided.put(address, new Avoided(nowNs, term));
+            avoided.put(address, new Avoided(nowNs, term, !isReady.test(address)));
         }
     }
 }
