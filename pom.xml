@@ -759,7 +759,7 @@
     <profile>
       <id>jdk-of-maven</id>
       <activation>
-        <jdk>[25,)</jdk>
+        <jdk>25</jdk>
         <file>
           <exists>${java.home}/bin/javac</exists>
         </file>
