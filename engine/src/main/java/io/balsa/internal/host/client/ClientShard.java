@@ -426,16 +426,11 @@ public final class ClientShard implements Loop {
     public @Nullable Throwable awaitStop() throws InterruptedException {
         runner.checkMayWait();
         stopped.await();
-        return failure();
+        return runner.failure();
     }
 
     public boolean isStopped() {
         return stopped.getCount() == 0;
-    }
-
-    @Nullable
-    Throwable failure() {
-        return runner.failure();
     }
 
     /** Closes the clients of all groups and the links, and waits for that a bounded time. Any thread. */

@@ -246,7 +246,8 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         checkMayWait();
         // A shard without memory may end before it has ended its groups.
         while (!isStopped() && !stopped.await(STOP_CHECK_MS, TimeUnit.MILLISECONDS)) {}
-        return wasClosed ? null : shard.failure();
+        // A shard that fails ends its groups before it knows its last failure.
+        return wasClosed ? null : shard.awaitStop();
     }
 
     @Override
