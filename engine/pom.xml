@@ -184,18 +184,6 @@
               <excludedGroups>lincheck,${balsa.test.excluded}</excludedGroups>
             </configuration>
           </execution>
-          <execution>
-            <id>lincheck</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>lincheck</groups>
-              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-              <!-- Its agent comes late and appends to the boot class path, which -Xshare would remark upon. -->
-              <argLine>@${balsa.jvm.args} ${balsa.test.jvm} -XX:+EnableDynamicAgentLoading -Xshare:off -Xmx${balsa.test.heap}</argLine>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -212,4 +200,33 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- All tests with Lincheck are in the second tier, and Surefire warns of an execution without tests. -->
+      <id>thorough</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lincheck</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>lincheck</groups>
+                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+                  <!-- Its agent comes late and appends to the boot class path, which -Xshare would remark upon. -->
+                  <argLine>@${balsa.jvm.args} ${balsa.test.jvm} -XX:+EnableDynamicAgentLoading -Xshare:off -Xmx${balsa.test.heap}</argLine>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
