@@ -102,6 +102,7 @@ class TlsClusterTest {
             }
             until(() -> nodes.stream().allMatch(Node::hasOnlyTls));
         }
+        until(() -> sessions(all) == all.stream().mapToInt(Process::links).sum());
         rotate(all, load);
 
         load.close();
@@ -283,7 +284,7 @@ class TlsClusterTest {
 
         abstract LinkSecurity security();
 
-        /** Sessions that it has dialed or accepted. */
+        /** Sessions that it has dialed or accepted, including those of the client's spare links. */
         abstract int links();
 
         final Credentials.View view() {
@@ -328,7 +329,7 @@ class TlsClusterTest {
 
         @Override
         int links() {
-            return status().leaderId() == id ? 5 : 4;
+            return 5;
         }
     }
 
@@ -354,7 +355,7 @@ class TlsClusterTest {
 
         @Override
         int links() {
-            return 1;
+            return 3;
         }
     }
 
