@@ -29,11 +29,8 @@ final class ClientAdmission {
     /** Both directions, each with its answer. */
     private static final int HANDSHAKE_STREAMS_PER_MEMBER = 4;
 
-    /** A new spare link leaves room for so many more links. */
-    private static final int HEADROOM_LINKS = 24;
-
-    /** Spare links are closed when there is room for fewer. By default, that also fits the driver of a client on this machine. */
-    private static final int MIN_HEADROOM_LINKS = 10;
+    /** Spare links are closed when less of the headroom is left. By default, that also fits the driver of a client on this machine. */
+    private static final int MIN_HEADROOM_PERCENT = 40;
 
     /** Aeron frees the buffers of a rejected stream after two liveness timeouts and this long, at the latest. */
     private static final long LINGER_NS = 5_000_000_000L;
@@ -47,6 +44,7 @@ final class ClientAdmission {
     private final AeronConfig.LinkConfig links;
     private final ErrorLog log;
     private final int maxClients;
+    private final int headroomLinks;
     private final String limitName;
     private final LinkedHashMap<Long, Pending> pending = new LinkedHashMap<>();
     private final Map<Long, Setup> linked = new HashMap<>();
@@ -73,6 +71,7 @@ final class ClientAdmission {
     ClientAdmission(int peers, int maxClients, AeronConfig config, ErrorLog log, Path processLimits) {
         this.peers = peers;
         links = config.links();
+        headroomLinks = config.settings().spareHeadroom();
         opening = new OpeningStreams(config.settings().maxOpening());
         this.log = log;
         // Each client takes a socket and two files, and the journal stops the node if it cannot open a file.
@@ -142,7 +141,7 @@ final class ClientAdmission {
         }
         long needed = bytesOf(setup) + (isDial && !isRenewal ? bytesOfLinks(1) : 0);
         if (setup.isSpare() && !isRenewal) {
-            boolean fits = !isFreeing() && hasRoom(needed + bytesOfLinks(HEADROOM_LINKS));
+            boolean fits = !isFreeing() && hasRoom(needed + bytesOfLinks(headroomLinks));
             return fits ? Verdict.ADMIT : Verdict.reject(Rejection.NO_ROOM);
         }
         return hasRoom(needed) ? Verdict.ADMIT : withoutRoom(setup, needed);
@@ -182,7 +181,7 @@ final class ClientAdmission {
     synchronized boolean reclaimsSpares(long nowNs) {
         if (Math.abs(nowNs - roomCheckedAtNs) >= ROOM_CHECK_NS) {
             roomCheckedAtNs = nowNs;
-            isRoomWanted |= !hasRoom(bytesOfLinks(MIN_HEADROOM_LINKS));
+            isRoomWanted |= !hasRoom(bytesOfLinks(Math.ceilDiv(headroomLinks * MIN_HEADROOM_PERCENT, 100)));
         }
         if (!isRoomWanted) {
             return false;

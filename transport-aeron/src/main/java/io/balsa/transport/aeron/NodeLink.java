@@ -42,6 +42,12 @@ final class NodeLink implements ClientTransport {
     private @Nullable FrameHandler handler;
     private @Nullable Reason refusal;
     private @Nullable InetSocketAddress fullNode;
+    private ConnectPermits.@Nullable Permit permit;
+    /** Whether it waits for a permit behind links that the node has answered. */
+    private boolean isQueued;
+
+    private long yieldsUntilNs = System.nanoTime();
+    private long begunAtNs;
     private long fullAtNs;
     private int port;
     private boolean wasAnswered;
@@ -97,6 +103,8 @@ final class NodeLink implements ClientTransport {
         listening = false;
         publishing = false;
         wasAnswered = false;
+        isQueued = false;
+        releasePermit();
     }
 
     private void begin(HostAddress to) {
@@ -105,6 +113,7 @@ final class NodeLink implements ClientTransport {
         wasConnected = false;
         changedAtNs = media.nowNs();
         challengedAtNs = changedAtNs;
+        begunAtNs = changedAtNs;
         life = media.life();
         media.hurry();
     }
@@ -116,7 +125,7 @@ final class NodeLink implements ClientTransport {
 
     @Override
     public boolean isHandshaking() {
-        boolean isAnswered = wasAnswered && refusal() == null;
+        boolean isAnswered = (wasAnswered || isQueued) && refusal() == null;
         return (isAnswered || uplink.isHandshaking() || uplink.hasSession()) && !isConnected();
     }
 
@@ -160,6 +169,15 @@ final class NodeLink implements ClientTransport {
         } else {
             outbound.unschedule();
         }
+        updateRefusal(nowNs);
+        if (isConnected() || refusal() != null) {
+            releasePermit();
+        } else if (wasAnswered && permit != null) {
+            permit.onAnswered();
+        }
+    }
+
+    private void updateRefusal(long nowNs) {
         if (uplink.takeTurnedAway()) {
             fullNode = node;
             fullAtNs = nowNs;
@@ -231,7 +249,7 @@ final class NodeLink implements ClientTransport {
             to.refresh(nowNs, config.links().resolveEveryNs());
         }
         InetSocketAddress found = to.resolved();
-        if (found == null) {
+        if (found == null || !(listening || acquirePermit(found, nowNs))) {
             return;
         }
         if (!listening) {
@@ -256,6 +274,38 @@ final class NodeLink implements ClientTransport {
         spare.maintain(port);
         if (!uplink.maintain(nowNs)) {
             begin(to);
+        }
+    }
+
+    private boolean acquirePermit(InetSocketAddress to, long nowNs) {
+        ConnectPermits permits = ConnectPermits.OF_PROCESS;
+        // Each driver has its own clock.
+        long systemNs = System.nanoTime();
+        if (systemNs - yieldsUntilNs >= 0) {
+            permit = permits.tryAcquire(to, uplink.isSpare, config.settings().maxOpening(), systemNs);
+        }
+        // With a permit it stays set, because the node may take a round trip to answer this link too.
+        isQueued = permit == null ? permits.isAnswering(to) : isQueued;
+        changedAtNs = nowNs;
+        challengedAtNs = nowNs;
+        return permit != null;
+    }
+
+    /** How long it has waited for a permit; 0 if it does not. */
+    long queuedNs() {
+        return closed || listening || address == null ? 0 : changedAtNs - begunAtNs;
+    }
+
+    /** Whether it has a socket. */
+    boolean isActive() {
+        return listening;
+    }
+
+    private void releasePermit() {
+        if (permit != null) {
+            yieldsUntilNs = permit.wantedUntilNs();
+            permit.release();
+            permit = null;
         }
     }
 
@@ -307,6 +357,7 @@ final class NodeLink implements ClientTransport {
     /** Leaves the streams to the driver, which sends their last frames before it closes. */
     void onDriverClosing() {
         closed = true;
+        releasePermit();
         portProbe.close();
     }
 

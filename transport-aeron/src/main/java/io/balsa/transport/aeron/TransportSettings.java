@@ -6,11 +6,14 @@ import io.balsa.config.SectionReader;
  * The keys of {@code balsa.transport} that the public records of {@link AeronConfig} have no component for, because their shapes are
  * frozen. A new key goes here. {@code reference.conf} explains the keys.
  */
-record TransportSettings(boolean detectsClosedPorts, int maxOpening) {
+record TransportSettings(boolean detectsClosedPorts, int maxOpening, int spareHeadroom) {
     /** The defaults of {@code reference.conf}, for an {@link AeronConfig} that a program builds from its parts. */
-    static final TransportSettings DEFAULT = new TransportSettings(true, 8);
+    static final TransportSettings DEFAULT = new TransportSettings(true, 8, 24);
 
     static TransportSettings read(SectionReader in) {
-        return new TransportSettings(in.flag("links.detect-closed-ports"), in.integer("links.max-opening", 1, 65_536));
+        return new TransportSettings(
+                in.flag("links.detect-closed-ports"),
+                in.integer("links.max-opening", 1, 65_536),
+                in.integer("links.spare-headroom", 0, 65_536));
     }
 }

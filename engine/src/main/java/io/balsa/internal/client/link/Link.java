@@ -247,7 +247,7 @@ public final class Link implements ClientTransport.FrameHandler {
         if (isUp && !silence.isOwed()) {
             return Long.MAX_VALUE;
         }
-        long stepNs = times.keepAliveNs / 2;
+        long stepNs = isSpare && !isUp ? times.keepAliveNs : times.keepAliveNs / 2;
         return isUp && trustsHints() ? Math.min(Math.max(2 * OVERDUE_NS, silence.ns()), stepNs) : stepNs;
     }
 

@@ -236,7 +236,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
     @Override
     public long idleNs() {
         if (!connection.isOpen() && ownLinks != null) {
-            return Math.clamp(Math.min(pendingCalls.idleNs(turnedAtNs), connection.connectingIdleNs()), 0, WAITING_NS);
+            return Math.max(0, Math.min(pendingCalls.idleNs(turnedAtNs), connection.connectingIdleNs()));
         }
         if (!fetches.isIdle() || (own.hasWork() && pendingCalls.isQuiet())) {
             return 0;

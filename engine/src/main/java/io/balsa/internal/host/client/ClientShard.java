@@ -351,7 +351,7 @@ public final class ClientShard implements Loop {
                 groups.remove(client.groupId, client);
                 deleted.onGone(client);
             }
-            workedAtNs = client.loop.isLively() ? nowNs : workedAtNs;
+            workedAtNs = client.isLively(nowNs) ? nowNs : workedAtNs;
             work++;
         }
         return work + links.flush();

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     private static final long TICK_NS = 1_000_000;
+    /** A client that waits is late by at most this part of the time that it has waited. */
+    private static final int LATENESS_DIVISOR = 8;
+
     private static final long STOP_CHECK_MS = 100;
     private static final long CONFIRMATION_NS = 10_000_000_000L;
 
@@ -61,6 +64,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     private boolean isStopping;
     private long stopByNs;
     private long confirmByNs;
+    private long waitingSinceNs;
     /** As the shard was last told. */
     private List<String> spareAddresses = List.of();
 
@@ -81,6 +85,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         SessionTerms kept = settings.kept();
         hasSessionTimeout = kept != null;
         confirmByNs = shard.clock.nanoTime();
+        waitingSinceNs = confirmByNs;
         long sessionTimeoutNs = kept == null ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(kept.timeoutMs());
         idleTickNs = Math.min(settings.times().keepAliveNs() / 2, sessionTimeoutNs / TICKS_PER_SESSION_TIMEOUT);
         ClientSettings.Messages wanted = settings.messages();
@@ -105,6 +110,10 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
     @SuppressWarnings("ReferenceEquality")
     boolean turn(long nowNs) {
         int work = loop.turn();
+        // The attempts of a long search are no sign that it will end soon.
+        if (isSearching != loop.isSearching() || (work > 0 && !isSearching)) {
+            waitingSinceNs = nowNs;
+        }
         countSearch(loop.isSearching());
         if (loop.spareAddresses() != spareAddresses) {
             spareAddresses = loop.spareAddresses();
@@ -121,18 +130,29 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         if (work > 0) {
             shard.queue.add(this);
         } else if (isStopping || !loop.isIdle()) {
-            shard.queue.addAt(this, nowNs + TICK_NS);
+            shard.queue.addAt(this, nowNs + tickNs(nowNs));
         } else {
             rest(nowNs);
         }
         return true;
     }
 
+    /** Many clients that polled every millisecond for a slow host would take its processors. */
+    private long tickNs(long nowNs) {
+        long longestNs = Math.min(idleTickNs, calls.idleNs(nowNs));
+        return Math.max(TICK_NS, Math.min((nowNs - waitingSinceNs) / LATENESS_DIVISOR, longestNs));
+    }
+
+    /** Whether an answer is likely so soon that the shard should stay awake. */
+    boolean isLively(long nowNs) {
+        return loop.isLively() && nowNs - waitingSinceNs <= LATENESS_DIVISOR * TICK_NS;
+    }
+
     private void rest(long nowNs) {
         loop.releaseBuffers();
         if (staysConnected(nowNs)) {
             long idleNs = loop.idleNs();
-            shard.queue.addAt(this, nowNs + (loop.isLively() ? TICK_NS : idleNs > 0 ? idleNs : idleTickNs));
+            shard.queue.addAt(this, nowNs + (loop.isLively() ? tickNs(nowNs) : idleNs > 0 ? idleNs : idleTickNs));
         } else {
             countSearch(false);
             shard.queue.cancelTimer(this);
