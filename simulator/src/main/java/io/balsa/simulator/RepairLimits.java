@@ -38,9 +38,25 @@ public final class RepairLimits {
 
     /** Whether a node has stopped because of a hole that it has not applied. A restart must bring it back. */
     public static boolean hasStoppedAtHole(Node node) {
-        return node.failure() instanceof JournalException
-                && node.repairProblem() != null
-                && holes(node).stream().anyMatch(hole -> hole.last() > node.appliedIndex());
+        return node.failure() instanceof JournalException && (waitsAtHole(node) || waitsAtHole(catalogueOf(node)));
+    }
+
+    /** After {@link #hasStoppedAtHole}: whether no running member has a copy of the entries. */
+    public static boolean hasStoppedWithoutCopy(Node node, List<Node> members) {
+        return waitsAtHole(node)
+                ? hasOnlyHolesWithoutCopy(node, members)
+                : hasOnlyHolesWithoutCopy(
+                        catalogueOf(node),
+                        members.stream().map(RepairLimits::catalogueOf).toList());
+    }
+
+    private static boolean waitsAtHole(Node node) {
+        return node.repairProblem() != null && holes(node).stream().anyMatch(hole -> hole.last() > node.appliedIndex());
+    }
+
+    /** A catalogue that stops takes all replicas of its host with it. Without a host, the node itself. */
+    private static Node catalogueOf(Node node) {
+        return node.host().admitting().node;
     }
 
     /** Whether a node has holes, and no running member has a copy of any entry in them. */

@@ -384,6 +384,43 @@ class RepairTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnappliedHoleThatTheOthersHavePurgedIsCoveredWithTheirSnapshot(boolean leads) {
+        try (Simulation simulation = clusterWithSnapshots()) {
+            Node node = simulation.leader();
+            List<Node> others =
+                    simulation.nodes().stream().filter(other -> other != node).toList();
+            for (int i = 0; i < 2; i++) {
+                write(simulation, 1);
+                others.forEach(Node::takeSnapshot);
+                simulation.advance(Duration.ofSeconds(1));
+            }
+            assertThat(others).allMatch(other -> other.firstIndex() > 2);
+            if (leads) {
+                others.forEach(Node::stop);
+                long last = node.lastIndex();
+                simulation.client(node.id()).propose(Registers.write(1, 10));
+                simulation.until("it has the longest log", () -> node.durableIndex() > last);
+            }
+            node.stop();
+            simulation.advance(Duration.ofSeconds(2));
+            List<Place> records = records(node);
+            node.start();
+            damage(node, records, 2, false);
+            if (leads) {
+                others.getFirst().start();
+            }
+
+            simulation.advance(LONG.multipliedBy(2));
+
+            assertThat(node.failure()).isNull();
+            assertThat(count(node, Counter.SNAPSHOTS_INSTALLED)).isOne();
+            assertThat(count(node, Counter.LEADERSHIPS) > 0).isEqualTo(leads);
+            assertHeals(simulation);
+        }
+    }
+
     @Test
     void aPatchThatFindsNoRoomIsReportedAndThenStored() {
         try (Simulation simulation = new Simulation(1)) {

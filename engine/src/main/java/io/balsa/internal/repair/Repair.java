@@ -247,6 +247,10 @@ final class Repair {
         if (compaction == null || compaction.heldFrom().getAsLong() <= upTo && !journal.isAnyWaiting()) {
             return false;
         }
+        if (setup.appliedIndex().getAsLong() < upTo && journal.isWaiting(setup.applierToken())) {
+            // The state machine waits at a hole, so only another member can make that snapshot.
+            return raft.commitIndex() >= upTo && compaction.fetchSnapshot().test(upTo);
+        }
         if (compaction.usableIndex().getAsLong() >= upTo && raft.commitIndex() >= upTo) {
             compaction.purgeBefore().accept(upTo + 1);
             return raft.firstIndex() > upTo;

@@ -8,6 +8,7 @@ import io.balsa.node.LoopCounters;
 import io.balsa.spi.Journal;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +37,14 @@ public record RepairSetup(
      *
      * @param usableIndex of the newest snapshot that can be read; 0 for none
      * @param heldFrom    the lowest index that a feed cursor holds
+     * @param fetchSnapshot asks the other members for a snapshot that reaches an index, and returns whether one is being fetched
      */
     public record Compaction(
-            LongSupplier usableIndex, LongSupplier heldFrom, Runnable takeSnapshot, LongConsumer purgeBefore) {}
+            LongSupplier usableIndex,
+            LongSupplier heldFrom,
+            Runnable takeSnapshot,
+            LongPredicate fetchSnapshot,
+            LongConsumer purgeBefore) {}
 
     /** Of entries in one fetch, unless a single one is longer: what one append carries, and one record takes. */
     int maxBytes() {

@@ -249,7 +249,11 @@ final class LoopParts {
         var compaction = snapshots == null
                 ? null
                 : new RepairSetup.Compaction(
-                        snapshots::usableIndex, snapshots::heldFrom, snapshots::want, snapshots::purgeBefore);
+                        snapshots::usableIndex,
+                        snapshots::heldFrom,
+                        snapshots::want,
+                        snapshots::fetchOverHole,
+                        snapshots::purgeBefore);
         RepairSetup setup = new RepairSetup(
                 raft,
                 journal,

@@ -27,6 +27,7 @@ import io.balsa.internal.snapshot.RepairSnapshots;
 import io.balsa.internal.snapshot.SnapshotFetch;
 import io.balsa.internal.snapshot.SnapshotOffers;
 import io.balsa.internal.snapshot.SnapshotRequests;
+import io.balsa.internal.snapshot.SnapshotSearch;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.snapshot.SnapshotSource;
 import io.balsa.internal.snapshot.SnapshotTaker;
@@ -84,6 +85,8 @@ final class NodeSnapshots
     private long skippedTo;
     /** Null unless this node has no state. */
     private @Nullable LostState lost;
+    /** The last search for a snapshot that covers a hole in the log; null for none. */
+    private @Nullable SnapshotSearch overHole;
     /** When a snapshot may next be taken for a member that has lost its state. */
     private long helpsAtNs = Long.MIN_VALUE;
 
@@ -465,6 +468,32 @@ final class NodeSnapshots
         cursors.onPurged();
     }
 
+    /**
+     * The state machine waits at a hole that no member's log fills. Asks for a snapshot that reaches this committed index, unless the state is in
+     * question: the members take the request to mean that it is gone (Rule 53).
+     *
+     * @return whether one is being fetched
+     */
+    boolean fetchOverHole(long index) {
+        if (lost == null && !service.isFenced() && !applier.divergence.isUndecided()) {
+            if (overHole == null || overHole.leastIndex() != index) {
+                overHole = new SnapshotSearch(
+                        raft(), context.links(), context.raftConfig().heartbeatIntervalNs(), index);
+            }
+            overHole.poll(nowNs());
+        }
+        return isFetching();
+    }
+
+    /** Such a snapshot may come from any member, because it commits nothing here. */
+    private boolean coversHole(SnapshotOfferDecoder offer) {
+        return overHole != null
+                && applier.appliedIndex() < overHole.leastIndex()
+                && offer.index() >= overHole.leastIndex()
+                && offer.index() <= raft().commitIndex()
+                && raft().isTermDurable();
+    }
+
     /** What is fetched may end with an entry of this term, and so the term is durable first (Rule 1). */
     void onOffer(int member, SnapshotOfferDecoder offer) {
         Raft raft = context.raft();
@@ -488,7 +517,7 @@ final class NodeSnapshots
                 resolution.awaitedMember() != 0 && raft.isTermDurable() && offer.index() <= raft.commitIndex();
         // The leader repeats its offers until it hears of the install.
         boolean isStale = lost == null && !applier.divergence.awaitsState() && fetch.hasJustInstalled();
-        if ((isOfLeader || isChosen)
+        if ((isOfLeader || isChosen || coversHole(offer))
                 && !isStale
                 && applier.divergence.acceptsSnapshots()
                 && raft.admitsSnapshot(offer.index(), offer.indexTerm())) {

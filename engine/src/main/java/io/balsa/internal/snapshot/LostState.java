@@ -1,16 +1,12 @@
 package io.balsa.internal.snapshot;
 
 import io.balsa.api.Member;
-import io.balsa.codec.SnapshotWantedEncoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.peer.Links;
-import io.balsa.internal.peer.Links.Link;
-import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.CarrierSafeLogger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.Map;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Rule 52: a node that has its log, but no snapshot of what precedes it, asks all members for one. It stores entries and votes meanwhile, and
@@ -19,17 +15,12 @@ import org.agrona.ExpandableArrayBuffer;
 public final class LostState {
     private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.snapshot.LostState");
 
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
-    private final SnapshotWantedEncoder wanted = new SnapshotWantedEncoder();
     /** Members that cannot help, with what each said last. */
     private final Map<Integer, Answer> answers = new HashMap<>();
 
     private final Raft raft;
-    private final Links links;
-    private final long intervalNs;
     private final long leastIndex;
-    private long askedAtNs;
-    private boolean hasAsked;
+    private final SnapshotSearch search;
     private boolean isReportedGone;
 
     /** @param index with state, the end of its log; without, the index that it needs a snapshot of */
@@ -41,9 +32,8 @@ public final class LostState {
      */
     public LostState(Raft raft, Links links, long intervalNs, long appliedIndex) {
         this.raft = raft;
-        this.links = links;
-        this.intervalNs = intervalNs;
         this.leastIndex = Math.max(raft.firstIndex() - 1, appliedIndex + 1);
+        this.search = new SnapshotSearch(raft, links, intervalNs, leastIndex);
         if (appliedIndex == 0 && raft.membership().all().stream().noneMatch(this::isOther)) {
             throw new NoCopyException("the log begins at index " + raft.firstIndex()
                     + ", and no snapshot of what came before can be read. The cluster has no other member, so entries"
@@ -72,27 +62,7 @@ public final class LostState {
 
     /** Once a turn. Goes on during a transfer, whose source may fail. */
     public void poll(long nowNs) {
-        if (hasAsked && nowNs - askedAtNs < intervalNs || !raft.isTermDurable()) {
-            return;
-        }
-        hasAsked = true;
-        askedAtNs = nowNs;
-        for (Member member : raft.membership().all()) {
-            if (isOther(member)) {
-                ask(links.to(member.id()));
-            }
-        }
-    }
-
-    private void ask(Link link) {
-        long purged = raft.firstIndex() - 1;
-        link.envelope(frame, SnapshotWantedEncoder.TEMPLATE_ID, SnapshotWantedEncoder.BLOCK_LENGTH);
-        wanted.wrap(frame, Envelope.LENGTH)
-                .term(raft.term())
-                .leastIndex(leastIndex)
-                .committedIndex(purged)
-                .committedTerm(raft.termAt(purged));
-        link.send(frame, 0, wanted.limit());
+        search.poll(nowNs);
     }
 
     /** A member has offered a snapshot. */

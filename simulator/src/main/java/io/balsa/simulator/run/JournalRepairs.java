@@ -132,7 +132,7 @@ final class JournalRepairs {
         for (Node node : stopped) {
             boolean hasAskedAll = electorate.has(node) && simulation.nowNs() - healedAtNs > SETTLED_AFTER * electionNs;
             require(
-                    !hasAskedAll || RepairLimits.hasOnlyHolesWithoutCopy(node, electorate.members()),
+                    !hasAskedAll || RepairLimits.hasStoppedWithoutCopy(node, electorate.members()),
                     node,
                     "stops at a hole that another member can fill");
             require(restarted.add(node.id()), node, "stops at a hole again");
