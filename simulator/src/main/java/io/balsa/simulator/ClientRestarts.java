@@ -10,6 +10,7 @@ import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.EventQueue;
+import io.balsa.simulator.machine.Histories;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +72,11 @@ public final class ClientRestarts {
                 keptAlive.removeIfLong(session -> session > sharedIndex);
             }
         });
+    }
+
+    /** Whether a survivor of the last recovery has answered the process that made this call. */
+    public static boolean hasReachedOwn(Operation call, Histories histories) {
+        return call.process instanceof RemoteProcess remote && histories.hasReachedOwn(remote.onArrival);
     }
 
     void onUnknown(CommandId id) {

@@ -71,6 +71,11 @@ public final class Divergences {
         return true;
     }
 
+    /** Whether the fault was caused on any node of that node's cluster. */
+    public static boolean wasCaused(Node node) {
+        return node.host().simulation.divergences.faults > 0;
+    }
+
     /** Whether the fault was caused more than once in the node's cluster, so that independent nodes may agree on a wrong state. */
     public static boolean wasCausedRepeatedly(Node node) {
         return node.host().simulation.divergences.faults > 1;

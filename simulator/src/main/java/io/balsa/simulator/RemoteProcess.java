@@ -36,6 +36,7 @@ final class RemoteProcess implements Caller {
     private static final LoopConfig UNUSED = LoopConfig.builder().build();
 
     final List<LossNotice> losses = new ArrayList<>();
+    final Runnable onArrival = this::wake;
     private final Simulation simulation;
     private final EventQueue time;
     private final SimClientTransport transport;
@@ -70,8 +71,8 @@ final class RemoteProcess implements Caller {
         this.time = time;
         VirtualClock clock = new VirtualClock(time, chance.nextLong() >>> 14);
         ClientSettings settings = settings(readsFromFollowers);
-        transport = new SimClientTransport(simulation.wires(), id, this::wake);
-        driver = simulation.hasSpareLinks ? new SimClientDriver(simulation.wires(), id, this::wake) : null;
+        transport = new SimClientTransport(simulation.wires(), id, onArrival);
+        driver = simulation.hasSpareLinks ? new SimClientDriver(simulation.wires(), id, onArrival) : null;
         simulation.certificates.onRemoteClient(-id, transport);
         pendingCalls = new PendingCalls(
                 settings.limits(),

@@ -85,7 +85,8 @@ final class DivergedFenced extends Checker {
         }
         count.judge();
         if (state == State.DISPUTED) {
-            require(isAnyFaulty(), view, "reports a divergence, and no node has diverged");
+            // The node that has diverged may be one that a recovery has given up since.
+            require(Divergences.wasCaused(node), view, "reports a divergence, and no node has diverged");
             return;
         }
         if (isOverruled(node)) {
@@ -145,15 +146,5 @@ final class DivergedFenced extends Checker {
             }
         }
         return true;
-    }
-
-    private boolean isAnyFaulty() {
-        for (NodeView view : cluster.nodes()) {
-            Node node = view.node();
-            if (node != null && Divergences.wasMadeToDiverge(node)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
 import io.balsa.api.Outcome;
+import io.balsa.simulator.ClientRestarts;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.machine.Histories;
 import io.balsa.spi.RestoredTerms;
@@ -104,7 +105,9 @@ final class SurvivingHistory {
             return histories.isApart(operation.nodeId()) ? Origin.DOUBTFUL : Origin.OWN;
         }
         if (operation.outcome() instanceof Outcome.NotAppended) {
-            return mayRevive(operation) && !histories.hasReachedOwn(client) ? Origin.DOUBTFUL : Origin.OWN;
+            return mayRevive(operation) && !ClientRestarts.hasReachedOwn(operation, histories)
+                    ? Origin.DOUBTFUL
+                    : Origin.OWN;
         }
         if (!operation.isApplied() || !histories.hasHeardOtherSince(client, operation.invokedNs())) {
             return Origin.OWN;

@@ -1,5 +1,7 @@
 package io.balsa.simulator.machine;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.agrona.collections.IntHashSet;
 import org.agrona.collections.Long2LongHashMap;
 
@@ -13,7 +15,7 @@ public final class Histories {
     private final IntHashSet apart = new IntHashSet();
     private final Long2LongHashMap heardAnyAtNs = new Long2LongHashMap(NEVER);
     private final Long2LongHashMap heardOtherAtNs = new Long2LongHashMap(NEVER);
-    private final IntHashSet haveReachedOwn = new IntHashSet();
+    private final Set<Runnable> haveReachedOwn = new HashSet<>();
     private boolean hasForked;
 
     /** Whether there ever was another history. */
@@ -46,17 +48,17 @@ public final class Histories {
         return heardOtherAtNs.get(client) >= timeNs;
     }
 
-    /** Whether a survivor of the last recovery has answered that client. */
-    public boolean hasReachedOwn(int client) {
-        return haveReachedOwn.contains(client);
+    /** Whether a survivor of the last recovery has answered the client's process that this wakes. A client may have several at a time. */
+    public boolean hasReachedOwn(Runnable wake) {
+        return haveReachedOwn.contains(wake);
     }
 
-    void onArrivalAtClient(int from, int client, long nowNs) {
+    void onArrivalAtClient(int from, int client, Runnable wake, long nowNs) {
         heardAnyAtNs.put(client, nowNs);
         if (isApart(from)) {
             heardOtherAtNs.put(client, nowNs);
         } else if (hasForked) {
-            haveReachedOwn.add(client);
+            haveReachedOwn.add(wake);
         }
     }
 }

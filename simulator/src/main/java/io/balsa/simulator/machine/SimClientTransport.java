@@ -17,7 +17,7 @@ public final class SimClientTransport implements ClientTransport {
 
     private final SimNetwork network;
     private final int id;
-    private final Runnable wake;
+    final Runnable wake;
     private final ArrayDeque<Message> inbox = new ArrayDeque<>();
     private int node = NOBODY;
     private long clientLink = NO_LINK;

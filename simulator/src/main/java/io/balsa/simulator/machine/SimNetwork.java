@@ -195,7 +195,7 @@ public final class SimNetwork {
         if (end == null) {
             lose(message);
         } else {
-            histories.onArrivalAtClient(message.from(), message.to(), time.nowNs());
+            histories.onArrivalAtClient(message.from(), message.to(), end.wake, time.nowNs());
             end.receive(message);
         }
     }
