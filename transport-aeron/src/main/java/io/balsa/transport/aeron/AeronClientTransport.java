@@ -178,19 +178,7 @@ public final class AeronClientTransport implements ClientTransport, MultiLinkTra
 
     @Override
     public boolean await(long ns) {
-        return !closed && media.await(Math.max(ns, permitRetryNs()));
-    }
-
-    /** The pause doubles while all links wait for a permit, and is 0 otherwise. */
-    private long permitRetryNs() {
-        long ns = 0;
-        for (int i = 0; i < links.size(); i++) {
-            if (links.get(i).isActive()) {
-                return 0;
-            }
-            ns = Math.max(ns, links.get(i).queuedNs());
-        }
-        return Math.min(ns, ConnectPermits.MAX_RETRY_NS);
+        return !closed && media.await(ns);
     }
 
     /** @hidden Internal, not part of the API. */

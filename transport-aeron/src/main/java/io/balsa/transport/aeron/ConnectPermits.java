@@ -18,11 +18,8 @@ final class ConnectPermits {
     /** A permit expires, so that a client that is stuck, or no longer polled, delays the others only briefly. */
     static final long LEASE_NS = 3_000_000_000L;
 
-    /** The longest sleep of a client that only waits for a permit. Each turn costs, and hundreds of clients may wait. */
-    static final long MAX_RETRY_NS = 200_000_000;
-
     /** After a needed link had to wait, spare links and repeated attempts yield for so long. */
-    static final long YIELD_NS = 2 * MAX_RETRY_NS;
+    static final long YIELD_NS = 200_000_000;
 
     private final Queue<Permit> permits = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isGranting = new AtomicBoolean();

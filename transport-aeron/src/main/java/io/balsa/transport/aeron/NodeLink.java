@@ -47,7 +47,7 @@ final class NodeLink implements ClientTransport {
     private boolean isQueued;
 
     private long yieldsUntilNs = System.nanoTime();
-    private long begunAtNs;
+    private long queueMovedAtNs;
     private long fullAtNs;
     private int port;
     private boolean wasAnswered;
@@ -94,12 +94,13 @@ final class NodeLink implements ClientTransport {
     }
 
     private void endAttempt() {
-        if (listening && address != null && Objects.equals(node, address.resolved())) {
-            address.onAttempt(wasAnswered);
+        if (node != null && address != null && node.equals(address.resolved())) {
+            address.onAttempt(wasAnswered || isQueued);
         }
         uplink.close();
         inlet.close();
         inbound.clear();
+        node = null;
         listening = false;
         publishing = false;
         wasAnswered = false;
@@ -113,7 +114,6 @@ final class NodeLink implements ClientTransport {
         wasConnected = false;
         changedAtNs = media.nowNs();
         challengedAtNs = changedAtNs;
-        begunAtNs = changedAtNs;
         life = media.life();
         media.hurry();
     }
@@ -255,7 +255,6 @@ final class NodeLink implements ClientTransport {
         if (!listening) {
             inlet.target(channels.listening(Channels.anyPort(found)));
             listening = true;
-            node = found;
         }
         inlet.maintain(nowNs);
         if (!publishing) {
@@ -284,21 +283,17 @@ final class NodeLink implements ClientTransport {
         if (systemNs - yieldsUntilNs >= 0) {
             permit = permits.tryAcquire(to, uplink.isSpare, config.settings().maxOpening(), systemNs);
         }
-        // With a permit it stays set, because the node may take a round trip to answer this link too.
-        isQueued = permit == null ? permits.isAnswering(to) : isQueued;
+        // No link is answered for a round trip after the permits have changed hands.
+        if (permits.isAnswering(to)) {
+            isQueued = true;
+            queueMovedAtNs = nowNs;
+        } else if (nowNs - queueMovedAtNs > ConnectPermits.LEASE_NS) {
+            isQueued = false;
+        }
+        node = to;
         changedAtNs = nowNs;
         challengedAtNs = nowNs;
         return permit != null;
-    }
-
-    /** How long it has waited for a permit; 0 if it does not. */
-    long queuedNs() {
-        return closed || listening || address == null ? 0 : changedAtNs - begunAtNs;
-    }
-
-    /** Whether it has a socket. */
-    boolean isActive() {
-        return listening;
     }
 
     private void releasePermit() {

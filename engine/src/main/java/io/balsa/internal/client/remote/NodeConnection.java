@@ -515,7 +515,7 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private int abandon(long nowNs) {
-        if (!transport.isHandshaking() && (!(transport instanceof SharedLinks shared) || shared.logsOutages())) {
+        if (!(transport instanceof SharedLinks shared) || shared.logsOutages()) {
             unreached.onTimeout(transport, search.hasFailed(search.aimedAt()), nowNs);
         }
         return lose(nowNs);

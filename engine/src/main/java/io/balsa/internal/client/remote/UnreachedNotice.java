@@ -26,10 +26,14 @@ final class UnreachedNotice {
             sinceNs = nowNs;
         } else if (isRepeated && !isLogged && nowNs - sinceNs >= AFTER_NS && links.refusal() == null) {
             isLogged = true;
+            String tried = "It has tried " + links.triedAddresses() + ", and goes on trying. ";
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "no node answers this client. It has tried " + links.triedAddresses() + ", and goes on trying."
-                            + " Check that the members run at these addresses, and that UDP reaches them");
+                    links.isHandshaking()
+                            ? "this client has no link yet, although a node answers. " + tried
+                                    + "Many clients may be connecting at once; otherwise see the node's log"
+                            : "no node answers this client. " + tried
+                                    + "Check that the members run at these addresses, and that UDP reaches them");
         }
     }
 }
