@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints the binary commands of a typed state machine for {@code balsa tail}, with schemas that it asks the cluster for. */
 final class TypedFeed {
-    private static final long RETRY_INTERVAL_NS = 60_000_000_000L;
+    private static final long RETRY_INTERVAL_NS = 10_000_000_000L;
 
     private final ReplicatedStateMachine cluster;
     private final Duration timeout;

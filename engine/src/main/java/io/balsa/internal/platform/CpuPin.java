@@ -1,5 +1,6 @@
 package io.balsa.internal.platform;
 
+import io.balsa.spi.CarrierSafeLogger;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -13,6 +14,8 @@ import java.lang.invoke.VarHandle;
 public final class CpuPin {
     private static final int MASK_BYTES = 512;
     private static final int THIS_THREAD = 0;
+    private static final int NO_SUCH_THREAD = 3;
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.platform.CpuPin");
 
     private CpuPin() {}
 
@@ -46,12 +49,22 @@ public final class CpuPin {
 
     /** Fills a mask with the processors that the present thread may use. */
     static void read(MemorySegment mask) {
-        call("sched_getaffinity", THIS_THREAD, mask);
+        callOrWarn("sched_getaffinity", THIS_THREAD, mask);
     }
 
     /** Lets a thread use the processors of a mask. One that has ended meanwhile needs none. */
     static void give(int thread, MemorySegment mask) {
-        call("sched_setaffinity", thread, mask);
+        callOrWarn("sched_setaffinity", thread, mask);
+    }
+
+    private static void callOrWarn(String function, int thread, MemorySegment mask) {
+        int error = call(function, thread, mask);
+        if (error != 0 && error != NO_SUCH_THREAD) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    function + " failed with errno " + error
+                            + ", so other threads may share the processor of balsa.loop.cpu");
+        }
     }
 
     /** @return 0, or the error's number */

@@ -22,6 +22,16 @@ final class Ethernet implements AutoCloseable {
         done
         """;
 
+    private static final String SECOND_NETWORK = """
+        for id in 1 2 3 4; do
+          ip -n $0-switch link add second$id type veth peer name eth1 netns $0-$id
+          ip -n $0-switch link set second$id up
+          ip -n $0-$id addr add 198.51.100.$id/24 dev eth1
+          ip -n $0-$id link set eth1 up
+          ip -n $0-$id route add default via 198.51.100.254
+        done
+        """;
+
     private final String name = "balsa-" + UUID.randomUUID();
 
     static boolean isPossible() {
@@ -34,6 +44,21 @@ final class Ethernet implements AutoCloseable {
 
     void build() {
         run(BUILD);
+    }
+
+    /** Gives each machine a second interface with the default route, over which it reaches no other. */
+    void addSecondNetwork() {
+        run(SECOND_NETWORK);
+    }
+
+    /** @return the script's output */
+    String on(int machine, String script) {
+        return program(machine, List.of("sh", "-ec", script)).run(0);
+    }
+
+    /** Applies a rule of nftables to the packets that a machine receives. */
+    void filter(int machine, String rule) {
+        on(machine, "nft 'table ip firewall { chain input { type filter hook input priority 0; " + rule + "; }; }'");
     }
 
     /** With them off, the sender's kernel splits each run before it reaches the device, and the receiver's joins nothing. */

@@ -66,6 +66,8 @@ public final class AeronClientTransport implements ClientTransport, MultiLinkTra
                         gate,
                         new Rejections(),
                         SharedSockets.ofClient(),
+                        SourceAddresses.NONE,
+                        new NarrowPaths(log, System::nanoTime),
                         null,
                         log));
         log.opened();

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
@@ -146,13 +147,13 @@ public final class AeronTransport implements Transport {
         // The stream of a spare link outlasts it by seconds when another client takes its place.
         int sessions = 2 * maxClients + SPARE_SESSIONS;
         SharedSockets shared = SharedSockets.ofNode(sessions);
+        SourceAddresses sources =
+                new SourceAddresses(addresses).usableBy(config.driver().mode());
         ClientAdmission admission = new ClientAdmission(initial.all().size() - 1, maxClients, config, log);
-        LinkSecurity security = LinkSecurity.open(
-                credentials,
-                config,
-                log,
-                gate -> new DriverStarter(
-                        name, config, buffers, space, sessions, gate, new Rejections(), shared, admission, log));
+        NarrowPaths paths = new NarrowPaths(log, System::nanoTime);
+        Function<StreamGate, DriverStarter> starter = gate -> new DriverStarter(
+                name, config, buffers, space, sessions, gate, new Rejections(), shared, sources, paths, admission, log);
+        LinkSecurity security = LinkSecurity.open(credentials, config, log, starter);
         try {
             AeronTransport transport =
                     new AeronTransport(identity, self.address(), limits.clientBufferShare(), addresses, security);

@@ -39,10 +39,15 @@ final class Channels {
     private static final int PORT_SHIFT = 16;
     private static final String PREFIX = "aeron:udp?endpoint=";
 
+    final SourceAddresses sources;
+
     private final AeronConfig config;
     private final SocketBuffers buffers;
+    private final NarrowPaths narrowPaths;
 
-    Channels(AeronConfig config, SocketBuffers buffers) {
+    Channels(AeronConfig config, SocketBuffers buffers, SourceAddresses sources, NarrowPaths narrowPaths) {
+        this.narrowPaths = narrowPaths;
+        this.sources = sources;
         this.config = config;
         this.buffers = buffers;
     }
@@ -106,6 +111,9 @@ final class Channels {
     }
 
     private String sending(InetSocketAddress to, int termLength) {
+        if (narrowPaths.isNarrow(to.getAddress())) {
+            return sending(to, termLength, NarrowPaths.MTU);
+        }
         return sending(
                 to,
                 termLength,
@@ -122,7 +130,11 @@ final class Channels {
     }
 
     /** Aeron binds a sending socket to the JVM's wildcard address. With {@code java.net.preferIPv6Addresses}, an IPv4 socket refuses that. */
-    private static String localInterface(InetSocketAddress to) {
+    private String localInterface(InetSocketAddress to) {
+        if (config.driver().mode() == AeronConfig.DriverMode.EXTERNAL
+                && sources.toward(to) instanceof InetAddress own) {
+            return "|interface=" + endpoint(new InetSocketAddress(own, 0));
+        }
         boolean prefersV6 = new InetSocketAddress(0).getAddress() instanceof Inet6Address;
         return prefersV6 && !(to.getAddress() instanceof Inet6Address) ? "|interface=0.0.0.0:0" : "";
     }

@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.DataTransportPoller;
+import io.aeron.driver.media.SendChannelEndpoint;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -26,6 +27,19 @@ final class DriverInternals {
     /** From the conductor to the receiver. */
     static Queue<?> receiverCommands(MediaDriver.Context context) {
         return (Queue<?>) get(context, "receiverCommandQueue");
+    }
+
+    /** As the conductor does after a socket's last publication. Conductor thread only. */
+    static void closeSocket(MediaDriver.Context context, SendChannelEndpoint socket) {
+        String name = "closeSendChannelEndpoint";
+        try {
+            Object sender = get(context, "senderProxy");
+            Method close = sender.getClass().getDeclaredMethod(name, SendChannelEndpoint.class);
+            close.setAccessible(true);
+            close.invoke(sender, socket);
+        } catch (ReflectiveOperationException failure) {
+            throw missing(name, failure);
+        }
     }
 
     static MethodHandle method(Class<?> type, String name, Class<?>... parameters) {

@@ -35,6 +35,8 @@ record DriverStarter(
         StreamGate gate,
         Rejections rejections,
         SharedSockets shared,
+        SourceAddresses sources,
+        NarrowPaths narrowPaths,
         @Nullable ClientAdmission admission,
         ErrorLog log)
         implements Supplier<Driver> {
@@ -68,8 +70,8 @@ record DriverStarter(
 
     private EndpointFactory endpoints(MediaDriver.Context context) {
         boolean hasThreads = config.driver().mode() == AeronConfig.DriverMode.DEDICATED;
-        EndpointFactory factory =
-                new EndpointFactory(gate, rejections, shared, new FeedbackRouter(context, hasThreads), admission);
+        EndpointFactory factory = new EndpointFactory(
+                gate, rejections, narrowPaths, shared, new FeedbackRouter(context, hasThreads), admission);
         if (!hasThreads) {
             factory.offload = new Offload(
                     config.udp().offload(),
@@ -135,6 +137,7 @@ record DriverStarter(
                 .dirDeleteOnShutdown(true)
                 .warnIfDirectoryExists(false)
                 .errorHandler(log)
+                .senderPortManager(sources)
                 .threadingMode(ThreadingMode.DEDICATED)
                 .conductorThreadFactory(threads)
                 .senderThreadFactory(threads)

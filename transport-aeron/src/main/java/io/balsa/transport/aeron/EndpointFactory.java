@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class EndpointFactory {
     final StreamGate gate;
     final Rejections rejections;
+    final NarrowPaths narrowPaths;
     final SharedSockets shared;
     final FeedbackRouter feedback;
     final @Nullable ClientAdmission admission;
@@ -33,6 +34,7 @@ final class EndpointFactory {
     EndpointFactory(
             StreamGate gate,
             Rejections rejections,
+            NarrowPaths narrowPaths,
             SharedSockets shared,
             FeedbackRouter feedback,
             @Nullable ClientAdmission admission) {
@@ -41,6 +43,7 @@ final class EndpointFactory {
         this.feedback = feedback;
         this.gate = gate;
         this.rejections = rejections;
+        this.narrowPaths = narrowPaths;
     }
 
     /**
@@ -48,15 +51,17 @@ final class EndpointFactory {
      * @param sockets            of the embedded driver; null for a dedicated driver
      */
     void install(MediaDriver.Context context, boolean controlsCongestion, @Nullable Sockets sockets) {
+        FailedPublications failed = new FailedPublications(context);
+        context.conductorDutyCycleTracker(failed);
         context.retransmitUnicastLingerGenerator(linger)
                 .sendChannelEndpointSupplier(
-                        (channel, status, of) -> new SendEndpoint(channel, status, of, this, sockets))
+                        (channel, status, of) -> new SendEndpoint(channel, status, of, this, failed, sockets))
                 .receiveChannelEndpointSupplier((channel, dispatcher, status, of) ->
                         new ReceiveEndpoint(channel, dispatcher, status, of, this, sockets));
-        context.unicastFlowControlSupplier(
-                (_, streamId, _) -> streamId == Channels.PEER_STREAM || streamId == Channels.REPLY_STREAM
+        context.unicastFlowControlSupplier((_, streamId, _) -> failed.onAttempt(
+                streamId == Channels.PEER_STREAM || streamId == Channels.REPLY_STREAM
                         ? new AdvertisedWindow()
-                        : new UnicastFlowControl());
+                        : new UnicastFlowControl()));
         if (sockets == null) {
             context.senderDutyCycleTracker(feedback);
         }

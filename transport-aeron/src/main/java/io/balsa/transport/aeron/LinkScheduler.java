@@ -213,6 +213,8 @@ final class LinkScheduler {
             nakAtNs = clock.nanoTime();
             dataAtNs = nakAtNs;
             activate();
+            // The owner replaces a stream that is stuck; see NarrowPaths.
+            listener.run();
         }
 
         /** Sends what was published, as far as one system call takes it. @return the bytes */

@@ -95,7 +95,8 @@ final class LinkSecurity implements AutoCloseable {
             StreamGate gate = new StreamGate(credentials, config.handshakes(), log);
             DriverStarter starter = starters.apply(gate);
             Media media = Media.open(starter, config, log);
-            return new LinkSecurity(credentials, media, new Channels(config, starter.buffers()), config, gate, log);
+            Channels channels = new Channels(config, starter.buffers(), starter.sources(), starter.narrowPaths());
+            return new LinkSecurity(credentials, media, channels, config, gate, log);
         } catch (RuntimeException | Error e) {
             credentials.close();
             throw e;

@@ -29,6 +29,7 @@ final class Media implements AutoCloseable {
     private static final int CATCH_UP_DIVISOR = 4;
 
     final Rejections rejections;
+    final NarrowPaths narrowPaths;
     final SharedSockets shared;
     final DatagramCounts counts;
     final @Nullable ClientAdmission admission;
@@ -49,6 +50,7 @@ final class Media implements AutoCloseable {
 
     private Media(DriverStarter starter, AeronConfig config, ErrorLog log) {
         this.rejections = starter.rejections();
+        this.narrowPaths = starter.narrowPaths();
         this.shared = starter.shared();
         this.counts = shared.counts;
         this.admission = starter.admission();

@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 final class MemberLink {
     /** The name of a connected member is looked up this many times less often. It may have moved, and another process may answer there. */
     private static final int LOOKUP_FACTOR_WHILE_CONNECTED = 30;
-    /** Longest time between renewals. Creating a publication stalls the loop, and most members without a connection are simply down. */
-    private static final long MAX_RENEW_INTERVAL_NS = 3600_000_000_000L;
+    /** Longest time between renewals, unless the liveness timeout needs more. An outage can last this much longer than its cause. */
+    private static final long MAX_RENEW_INTERVAL_NS = 8_000_000_000L;
+
+    /** Linux reports a closed port once a second. */
+    private static final long REFUSAL_LASTS_NS = 3_000_000_000L;
 
     final int nodeId;
     final Uplink uplink;
@@ -18,10 +21,12 @@ final class MemberLink {
     private final AeronConfig.LinkConfig config;
     private final Rejections rejections;
     private final PortProbe probe;
+    private final SourceAddresses sources;
     private @Nullable InetSocketAddress target;
     private long reportedAtNs;
     private long disconnectedSinceNs;
     private long renewIntervalNs;
+    private boolean wasRenewed;
 
     /** @throws io.balsa.spi.TransportException when the member's address is not {@code host:port} */
     MemberLink(Uplink.Members ends, String peerAddress, LinkSecurity security) {
@@ -31,7 +36,8 @@ final class MemberLink {
         uplink = new Uplink(security, ends);
         outbound = uplink.outbound;
         rejections = security.media.rejections;
-        probe = new PortProbe(security.config);
+        sources = security.channels.sources;
+        probe = new PortProbe(security.config, sources);
         resetRenewal(security.media.nowNs());
     }
 
@@ -109,17 +115,25 @@ final class MemberLink {
     private void resetRenewal(long nowNs) {
         disconnectedSinceNs = nowNs;
         renewIntervalNs = 2 * config.livenessNs();
+        wasRenewed = false;
     }
 
     /**
-     * A driver that once had no room for the buffers of a publication never answers that publication again. A socket also does not follow a
-     * change of its machine's address.
+     * A driver that once had no room for the buffers of a publication never answers that publication again. A socket whose source address the
+     * kernel chose also does not follow a change of the routes.
      */
     private void renew(long nowNs) {
         disconnectedSinceNs = nowNs;
         renewIntervalNs = Math.max(renewIntervalNs, Math.min(2 * renewIntervalNs, MAX_RENEW_INTERVAL_NS));
-        if (target != null) {
+        // The first renewal also drops the frames that were never sent.
+        if (target != null && !(wasRenewed && isDown(target))) {
+            wasRenewed = true;
             uplink.openWithNewSocket(target);
         }
+    }
+
+    /** Creating a publication stalls the loop, and cannot help while no process listens. A firewall may also refuse a wrong source address. */
+    private boolean isDown(InetSocketAddress member) {
+        return sources.toward(member) != null && probe.wasRefusedSince(System.nanoTime() - REFUSAL_LASTS_NS);
     }
 }

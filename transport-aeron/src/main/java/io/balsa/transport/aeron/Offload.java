@@ -1,7 +1,6 @@
 package io.balsa.transport.aeron;
 
 import io.balsa.spi.DatagramCounts;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -64,9 +63,27 @@ final class Offload {
             obstacle = e.toString();
         }
         if (obstacle != null) {
-            isPossible = false;
-            ErrorLog.report(
-                    Level.INFO, "balsa.transport.udp.offload has no effect, and datagrams go one by one: " + obstacle);
+            turnOff(obstacle);
+        }
+    }
+
+    /** Returns to single datagrams for good if the calls no longer work. A seccomp filter can come late, or apply to one thread. */
+    boolean turnOffIfRefused(int socket) {
+        String refusal = UdpCalls.refusal(socket);
+        if (refusal != null) {
+            turnOff(refusal);
+        }
+        return refusal != null;
+    }
+
+    private void turnOff(String obstacle) {
+        isPossible = false;
+        calls = null;
+        String line = "balsa.transport.udp.offload has no effect, and datagrams go one by one: " + obstacle;
+        if (obstacle.equals(UdpCalls.REFUSED)) {
+            log.caution(line);
+        } else {
+            log.info(line);
         }
     }
 

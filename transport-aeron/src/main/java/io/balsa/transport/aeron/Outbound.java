@@ -170,6 +170,12 @@ final class Outbound {
             life = media.life();
             forget();
         }
+        if (publication != null && media.narrowPaths.takeStuck(publication.registrationId())) {
+            // Its unsent frames would keep it open. The link's owner opens a channel with shorter datagrams.
+            publication.revokeOnClose();
+            isForOneUse = true;
+            close();
+        }
         if (publication == null && channel != null && backoff.isDue(nowNs)) {
             ask(aeron, channel, nowNs);
         }

@@ -42,7 +42,8 @@ final class OutgoingRuns {
     private byte @Nullable [] encodedDestination;
     private @Nullable DatagramChannel channel;
     private int socket;
-    private boolean wasRejected;
+    /** Of the run that the present datagram began; 0 if there was none. */
+    private int errno;
 
     OutgoingRuns(Offload offload, InetSocketAddress destination, NanoClock clock, Runnable onPortClosed) {
         this.onPortClosed = onPortClosed;
@@ -62,7 +63,7 @@ final class OutgoingRuns {
 
     /** @return the datagram's length if it was sent with those behind it, 0 if the socket is full, or {@link #NOT_SENT} */
     int send(ByteBuffer datagram, DatagramChannel from) {
-        wasRejected = false;
+        errno = 0;
         Offload.Calls calls = offload.calls();
         // Setup frames, heartbeats and probes have buffers of their own, which they fill.
         if (calls == null || datagram.capacity() < AeronConfig.LinkConfig.TERM_MIN) {
@@ -85,8 +86,8 @@ final class OutgoingRuns {
 
     /** The datagram for which {@link #send} returned {@link #NOT_SENT} has left alone. */
     void onSentAlone() {
-        if (wasRejected) {
-            path.onLost(clock.nanoTime());
+        if (errno != 0 && !offload.turnOffIfRefused(socket)) {
+            path.onError(errno, clock.nanoTime());
         }
     }
 
@@ -171,8 +172,7 @@ final class OutgoingRuns {
                 onPortClosed.run();
             }
             if (runs <= 0) {
-                path.onError(-runs, clock.nanoTime());
-                wasRejected = -runs == RunPath.EPERM;
+                errno = -runs;
                 return -runs == RunPath.EAGAIN ? 0 : NOT_SENT;
             }
             int bytes = 0;
@@ -180,6 +180,9 @@ final class OutgoingRuns {
             for (int run = 0; run < runs; run++) {
                 if (!isWatching && sender.datagrams(run) > 1) {
                     watch(offset + bytes + sender.datagramLength(run));
+                }
+                if (sender.datagrams(run) > 1) {
+                    path.onSent();
                 }
                 bytes += sender.bytes(run);
                 datagrams += sender.datagrams(run);

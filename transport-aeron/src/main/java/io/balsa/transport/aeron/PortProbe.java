@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
@@ -24,18 +25,30 @@ final class PortProbe implements AutoCloseable {
     /** The last frames of a process may be taken from their buffer a little after the refusal that followed them. */
     private static final long REORDERING_NS = 20_000_000;
 
+    /** A socket whose source address the kernel chose is replaced after this time, because the route may have changed. */
+    private static final long UNBOUND_LIFETIME_NS = 10_000_000_000L;
+
     private static final long NEVER = Long.MIN_VALUE;
 
     private final boolean isEnabled;
+    private final SourceAddresses sources;
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(DataHeaderFlyweight.HEADER_LENGTH);
     private final ByteBuffer answer = ByteBuffer.allocateDirect(1);
     private @Nullable InetSocketAddress target;
     private @Nullable DatagramChannel channel;
     private long sentAtNs = NEVER;
     private long readAtNs;
+    private long openedAtNs;
+    private boolean isBound;
     private volatile long refusedAtNs = NEVER;
 
+    /** For a client. */
     PortProbe(AeronConfig config) {
+        this(config, SourceAddresses.NONE);
+    }
+
+    PortProbe(AeronConfig config, SourceAddresses sources) {
+        this.sources = sources;
         isEnabled = config.settings().detectsClosedPorts();
         // A heartbeat of stream 0, which has no subscriber. Aeron ignores it, and does not count it as invalid.
         new DataHeaderFlyweight(datagram)
@@ -84,6 +97,12 @@ final class PortProbe implements AutoCloseable {
         refusedAtNs = nowNs;
     }
 
+    /** Whether a datagram of the link was refused after that time of {@link System#nanoTime}. */
+    boolean wasRefusedSince(long sinceNs) {
+        long refusedNs = refusedAtNs;
+        return refusedNs != NEVER && refusedNs - sinceNs >= 0;
+    }
+
     private boolean probe(InetSocketAddress peer, long nowNs, long silentNs) throws IOException {
         boolean isFirst = sentAtNs == NEVER || nowNs - sentAtNs > silentNs;
         if (isFirst || nowNs - sentAtNs >= Math.max(MIN_INTERVAL_NS, silentNs / INTERVALS_PER_SILENCE)) {
@@ -92,7 +111,10 @@ final class PortProbe implements AutoCloseable {
             if (takeRefusal() && !isFirst) {
                 return true;
             }
-            (channel == null ? open(peer) : channel).write(datagram.clear());
+            if (!isBound && nowNs - openedAtNs > UNBOUND_LIFETIME_NS) {
+                closeSocket();
+            }
+            (channel == null ? open(peer, nowNs) : channel).write(datagram.clear());
         } else if (nowNs - readAtNs < READ_INTERVAL_NS) {
             return false;
         }
@@ -111,10 +133,16 @@ final class PortProbe implements AutoCloseable {
         }
     }
 
-    private DatagramChannel open(InetSocketAddress peer) throws IOException {
+    private DatagramChannel open(InetSocketAddress peer, long nowNs) throws IOException {
         DatagramChannel opened = DatagramChannel.open();
         channel = opened;
         opened.configureBlocking(false);
+        openedAtNs = nowNs;
+        InetAddress source = sources.toward(peer);
+        isBound = source != null;
+        if (isBound) {
+            opened.bind(new InetSocketAddress(source, 0));
+        }
         opened.connect(peer);
         if (opened.socket().getLocalPort() == peer.getPort()) {
             throw new IOException("the probe got the port that a peer on this machine needs for its restart");

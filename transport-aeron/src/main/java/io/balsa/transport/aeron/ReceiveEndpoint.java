@@ -11,7 +11,9 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -25,6 +27,11 @@ import org.jspecify.annotations.Nullable;
  * A new stream must pass a node's {@link AddressValidation}, {@link SetupQueue} and {@link ClientAdmission}, and the {@link StreamGate}.
  */
 final class ReceiveEndpoint extends ReceiveChannelEndpoint {
+    /** The native calls return the same for an error as for an empty socket. After so many such results in a row, the cause is checked. */
+    private static final int EMPTY_READS_PER_CHECK = 4096;
+
+    private static final int DISCARDS_PER_READ = 256;
+
     /** On a client: the flags of the setup frames that leave from this socket; see {@link SpareSignal}. */
     volatile byte setupFlags;
 
@@ -36,6 +43,8 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
     private Sockets.@Nullable Readiness readiness;
     private int port;
     private int descriptor;
+    private int emptyReads;
+    private boolean mayHoldRuns;
     /** Set once the socket receives in runs. */
     private @Nullable DatagramDispatcher dispatcher;
 
@@ -173,6 +182,10 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
             receiveRuns(offload, calls.receiver());
             return null;
         }
+        if (mayHoldRuns && receiveDatagramChannel.isOpen()) {
+            discardRuns(buffer);
+            return null;
+        }
         InetSocketAddress sender = offload.isPossible() ? super.receive(buffer) : receiveOne(buffer);
         onRead(sender != null);
         if (sender != null) {
@@ -181,7 +194,20 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         return sender;
     }
 
+    /** Offload has ended. A run that the kernel has already joined would be taken for one datagram, so the socket is emptied first. */
+    private void discardRuns(ByteBuffer buffer) {
+        UdpCalls.rejectRuns(descriptor);
+        for (int i = 0; mayHoldRuns && i < DISCARDS_PER_READ; i++) {
+            mayHoldRuns = super.receive(buffer) != null;
+        }
+    }
+
+    private boolean isCheckDue() {
+        return emptyReads == EMPTY_READS_PER_CHECK - 1;
+    }
+
     private void onRead(boolean hadData) {
+        emptyReads = hadData ? 0 : (emptyReads + 1) % EMPTY_READS_PER_CHECK;
         if (readiness != null) {
             readiness.onRead(hadData, clock.nanoTime());
         }
@@ -195,26 +221,44 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         if (dispatcher == null) {
             dispatcher = new DatagramDispatcher(this, errorHandler);
             descriptor = Descriptors.of(receiveDatagramChannel);
-            UdpCalls.acceptRuns(descriptor);
+            mayHoldRuns = UdpCalls.acceptRuns(descriptor);
         }
         int datagrams = receiver.receive(descriptor, dispatcher);
         onRead(datagrams > 0);
         if (datagrams > 0) {
             offload.counts.onReceived(datagrams);
             offload.onReceived(dispatcher.takeBytes());
+        } else if (isCheckDue()) {
+            offload.turnOffIfRefused(descriptor);
         }
     }
 
     private @Nullable InetSocketAddress receiveOne(ByteBuffer buffer) {
         DirectReceive bound = direct.of(receiveDatagramChannel);
         if (bound != null) {
-            return bound.receive(buffer);
+            // The JDK makes the same call, and throws its error.
+            return isCheckDue() ? super.receive(buffer) : bound.receive(buffer);
         }
         InetSocketAddress sender = super.receive(buffer);
         if (sender != null) {
             direct.count();
         }
         return sender;
+    }
+
+    /** As Aeron's, whose report of an error does not say what to do. */
+    @Override
+    public int sendTo(ByteBuffer datagram, InetSocketAddress destination) {
+        try {
+            return sendDatagramChannel != null && sendDatagramChannel.isOpen()
+                    ? sendDatagramChannel.send(datagram, destination)
+                    : 0;
+        } catch (PortUnreachableException closedPort) {
+            return 0;
+        } catch (IOException e) {
+            errorHandler.onError(SendErrors.explain(e, destination));
+            return 0;
+        }
     }
 
     @Override

@@ -11,6 +11,9 @@ final class RunPath {
     /** On a path that merely loses datagrams, so many runs in a row hardly lose the same one. */
     static final int LOSSES_IN_A_ROW = 8;
 
+    /** One refusal proves nothing: a blackhole route may have gone between the run and the single datagram. */
+    static final int REFUSALS_IN_A_ROW = 2;
+
     static final long RETRY_NS = TimeUnit.MINUTES.toNanos(10);
 
     // Linux's error numbers.
@@ -26,6 +29,7 @@ final class RunPath {
     private final InetSocketAddress destination;
     private final ErrorLog log;
     private int losses;
+    private int refusals;
     private boolean isOff;
     private boolean wasLogged;
     private long offSinceNs;
@@ -40,15 +44,27 @@ final class RunPath {
         return !isOff;
     }
 
-    /** The kernel has refused a run. Other errors than these concern single datagrams too, such as a port that is closed. */
+    /** The kernel has refused a run, and then sent its first datagram alone. Other errors than these pass, such as that of a closed port. */
     void onError(int errno, long nowNs) {
         switch (errno) {
             case EINVAL, EMSGSIZE ->
-                turnOff("its path's MTU is too small for balsa.transport.udp.mtu; lower that key", nowNs);
+                onRefused("its path's MTU is too small for balsa.transport.udp.mtu; lower that key", nowNs);
             case EIO, ENOPROTOOPT, EOPNOTSUPP ->
-                turnOff("its network device or route does not support segmentation offload", nowNs);
+                onRefused("its network device or route does not support segmentation offload", nowNs);
+            case EPERM -> onLost(nowNs);
             default -> {}
         }
+    }
+
+    private void onRefused(String reason, long nowNs) {
+        if (++refusals >= REFUSALS_IN_A_ROW) {
+            turnOff(reason, nowNs);
+        }
+    }
+
+    /** The kernel has accepted a run. */
+    void onSent() {
+        refusals = 0;
     }
 
     /** A run was lost or rejected by a firewall, and its datagrams passed one by one. */
@@ -64,6 +80,7 @@ final class RunPath {
 
     private void turnOff(String reason, long nowNs) {
         isOff = true;
+        refusals = 0;
         offSinceNs = nowNs;
         losses = 0;
         if (!wasLogged) {

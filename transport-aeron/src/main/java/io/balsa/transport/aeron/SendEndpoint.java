@@ -19,6 +19,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import org.agrona.LangUtil;
+import org.agrona.collections.Hashing;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -41,7 +43,9 @@ final class SendEndpoint extends SendChannelEndpoint {
     private final ByteBuffer probeBytes = ByteBuffer.allocateDirect(RttMeasurementFlyweight.HEADER_LENGTH);
     private final RttMeasurementFlyweight probe = new RttMeasurementFlyweight(probeBytes);
     private final RoundTrips roundTrips = new RoundTrips();
+    private final Long2ObjectHashMap<RepeatedLoss> lossesByStream = new Long2ObjectHashMap<>();
     private final EndpointFactory factory;
+    private final FailedPublications failed;
     private final Linger linger;
     private final Rejections rejections;
     private final @Nullable Sockets sockets;
@@ -56,6 +60,9 @@ final class SendEndpoint extends SendChannelEndpoint {
 
     /** Of a client's own sending socket. Its datagrams leave from the listening one, where the feedback arrives too. */
     private Sockets.@Nullable Readiness unused;
+
+    /** Of the stream whose NAK is being answered, until the first datagram is sent. */
+    private @Nullable RepeatedLoss retransmitting;
 
     private long shortestNs = RoundTrips.INITIAL_NS;
     private long shortestAtNs;
@@ -77,9 +84,11 @@ final class SendEndpoint extends SendChannelEndpoint {
             AtomicCounter statusIndicator,
             MediaDriver.Context context,
             EndpointFactory factory,
+            FailedPublications failed,
             @Nullable Sockets sockets) {
         super(udpChannel, statusIndicator, context);
         this.factory = factory;
+        this.failed = failed;
         this.linger = factory.linger;
         this.rejections = factory.rejections;
         this.shared = factory.shared;
@@ -99,9 +108,19 @@ final class SendEndpoint extends SendChannelEndpoint {
                 .frameLength(RttMeasurementFlyweight.HEADER_LENGTH);
     }
 
+    /** The conductor has created a publication. */
+    @Override
+    public void incRef() {
+        super.incRef();
+        failed.onCreated();
+    }
+
     @Override
     public void registerForSend(NetworkPublication publication) {
         super.registerForSend(publication);
+        lossesByStream.put(
+                Hashing.compoundKey(publication.sessionId(), publication.streamId()),
+                new RepeatedLoss(publication.subscribableRegistrationId()));
         if (shared.sends(publication.streamId())) {
             replySocket = shared.socketToward(destination);
             feedback.add(destination, this);
@@ -117,6 +136,8 @@ final class SendEndpoint extends SendChannelEndpoint {
     @Override
     public void unregisterForSend(NetworkPublication publication) {
         super.unregisterForSend(publication);
+        lossesByStream.remove(Hashing.compoundKey(publication.sessionId(), publication.streamId()));
+        factory.narrowPaths.takeStuck(publication.subscribableRegistrationId());
         if (runs != null) {
             runs.remove(publication);
         }
@@ -127,6 +148,10 @@ final class SendEndpoint extends SendChannelEndpoint {
 
     @Override
     public int send(ByteBuffer frame) {
+        if (retransmitting != null) {
+            countRetransmission(retransmitting, frame);
+            retransmitting = null;
+        }
         ReceiveEndpoint socket = shared.isNode ? replySocket : prepareOnClient(frame);
         if (socket == null && !shared.isNode && isAbandonedSetup(frame)) {
             return frame.remaining();
@@ -134,6 +159,14 @@ final class SendEndpoint extends SendChannelEndpoint {
         DatagramChannel from = socket == null ? sendDatagramChannel : socket.receiveDatagramChannel();
         int sent = runs == null || from == null ? OutgoingRuns.NOT_SENT : runs.send(frame, from);
         return sent == OutgoingRuns.NOT_SENT ? sendAlone(frame, socket) : sent;
+    }
+
+    private void countRetransmission(RepeatedLoss loss, ByteBuffer frame) {
+        int termId = frame.order(ByteOrder.LITTLE_ENDIAN)
+                .getInt(frame.position() + DataHeaderFlyweight.TERM_ID_FIELD_OFFSET);
+        if (loss.onRetransmission(termId, frame.position(), frame.remaining(), clock.nanoTime())) {
+            factory.narrowPaths.onStuck(loss.publicationId, destination, frame.remaining());
+        }
     }
 
     private int sendAlone(ByteBuffer frame, @Nullable ReceiveEndpoint socket) {
@@ -156,7 +189,7 @@ final class SendEndpoint extends SendChannelEndpoint {
         } catch (PortUnreachableException e) {
             onPortClosed();
         } catch (IOException e) {
-            onSendError(e, connectAddress, errorHandler);
+            errorHandler.onError(SendErrors.explain(e, destination));
         }
         return 0;
     }
@@ -246,7 +279,12 @@ final class SendEndpoint extends SendChannelEndpoint {
         }
         probeTimeout.onLoss();
         linger.ns = shortestNs;
-        super.onNakMessage(nak, buffer, length, source);
+        retransmitting = lossesByStream.get(Hashing.compoundKey(nak.sessionId(), nak.streamId()));
+        try {
+            super.onNakMessage(nak, buffer, length, source);
+        } finally {
+            retransmitting = null;
+        }
     }
 
     @Override
@@ -257,6 +295,10 @@ final class SendEndpoint extends SendChannelEndpoint {
             return;
         }
         long nowNs = clock.nanoTime();
+        if (lossesByStream.get(Hashing.compoundKey(message.sessionId(), message.streamId()))
+                instanceof RepeatedLoss loss) {
+            loss.onEcho(message.echoTimestampNs());
+        }
         roundTrips.add(nowNs - message.echoTimestampNs());
         if (roundTrips.shorterNs() <= shortestNs || nowNs - shortestAtNs >= SHORTEST_LASTS_NS) {
             shortestNs = roundTrips.shorterNs();
@@ -287,6 +329,7 @@ final class SendEndpoint extends SendChannelEndpoint {
     @Override
     public void openDatagramChannel(AtomicCounter status) {
         super.openDatagramChannel(status);
+        failed.onSocketOpened(this);
         if (sockets != null) {
             Sockets.Readiness readiness = sockets.add(sendDatagramChannel);
             unused = shared.isNode || destination.getAddress().isAnyLocalAddress() ? null : readiness;

@@ -255,7 +255,13 @@ final class TlsAcceptor {
                     tls.signal(TlsSession.RENEW);
                 }
             }
-            super.maintain(nowNs);
+            MemberLink link = isBetweenMembers && !wasConnected() ? members.apply(claimedId) : null;
+            if (link == null || !link.uplink.awaitsNewSocket(nowNs)) {
+                super.maintain(nowNs);
+            } else if (outbound.hasPublication()) {
+                // The answer shares the socket that does not reach the member.
+                end(LinkEnd.CLOSED);
+            }
         }
     }
 }

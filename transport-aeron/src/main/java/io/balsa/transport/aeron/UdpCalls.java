@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * takes a new JVM some 100 ms. All sockets are non-blocking.
  */
 final class UdpCalls {
+    static final String REFUSED =
+            "the operating system refuses sendmmsg or recvmmsg; allow both in the seccomp filter of this process";
+
     static final int SOL_UDP = 17;
     static final int UDP_SEGMENT = 103;
     static final int UDP_GRO = 104;
@@ -45,6 +48,8 @@ final class UdpCalls {
     static final int CONTROL_TYPE_AT = 12;
     static final int CONTROL_DATA_AT = 16;
     static final int CONTROL_BYTES = 24;
+
+    private static final int REFUSALS_IN_A_ROW = 3;
 
     private static final long ERRNO_AT =
             Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
@@ -75,10 +80,29 @@ final class UdpCalls {
             }
             // An older kernel would ignore the control message, and send a whole run as one datagram.
             return setOption(socket, UDP_SEGMENT, 0)
-                    ? null
-                    : "the kernel has no UDP_SEGMENT, which came with Linux 4.18";
+                    ? refusal(socket)
+                    : "the kernel refuses UDP_SEGMENT, which came with Linux 4.18";
         } catch (IOException e) {
             return "no UDP socket can be opened: " + e.getMessage();
+        }
+    }
+
+    /**
+     * Tries both calls without any message, which needs no error number and so allocates nothing. Such a call fails only if it is not allowed, or
+     * once for an ICMP message that the socket holds.
+     *
+     * @return null if both work
+     */
+    static @Nullable String refusal(int socket) {
+        try {
+            for (int i = 0; i < REFUSALS_IN_A_ROW; i++) {
+                if ((int) requireNonNull(SEND).invokeExact(socket, 0L, 0, 0) == 0 && receive(socket, 0L, 0) == 0) {
+                    return null;
+                }
+            }
+            return REFUSED;
+        } catch (Throwable e) {
+            throw new IllegalStateException("sendmmsg", e);
         }
     }
 
@@ -90,6 +114,14 @@ final class UdpCalls {
     /** Lets the kernel join the datagrams of a sender. Only {@link RunReceiver} may read the socket afterwards. @return false before Linux 5.0 */
     static boolean acceptRuns(int socket) {
         return setOption(socket, UDP_GRO, 1);
+    }
+
+    /** Undoes {@link #acceptRuns} for datagrams that arrive from now on. */
+    static void rejectRuns(int socket) {
+        if (!setOption(socket, UDP_GRO, 0)) {
+            throw new IllegalStateException(
+                    "the operating system refuses setsockopt; restart with balsa.transport.udp.offload = false");
+        }
     }
 
     /** Memory for the error number of {@link #send}. */
@@ -111,10 +143,10 @@ final class UdpCalls {
         }
     }
 
-    /** @return how many messages were received. Every error, of which "nothing there" is the usual one, means that none was */
+    /** @return how many messages were received, or -1 for any error. The usual one is an empty socket, and {@link #refusal} detects a lasting one */
     static int receive(int socket, long messages, int count) {
         try {
-            return Math.max(0, (int) requireNonNull(RECEIVE).invokeExact(socket, messages, count, 0, 0L));
+            return (int) requireNonNull(RECEIVE).invokeExact(socket, messages, count, 0, 0L);
         } catch (Throwable e) {
             throw new IllegalStateException("recvmmsg", e);
         }

@@ -96,6 +96,11 @@ final class Uplink {
         openAtNs += LINGER_NS;
     }
 
+    /** Whether it waits for the driver to close the old socket, which any other stream to that address would keep open. */
+    boolean awaitsNewSocket(long nowNs) {
+        return target != null && nowNs - openAtNs < 0;
+    }
+
     void close() {
         closeDial();
         if (control != null) {

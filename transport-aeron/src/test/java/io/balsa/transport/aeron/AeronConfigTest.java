@@ -84,7 +84,11 @@ class AeronConfigTest extends ReferenceKeys {
     void loopbackCarriesLongerDatagramsThanTheNetwork() {
         AeronConfig config = config("balsa.transport.udp { mtu = 1440, loopback-mtu = 16KiB }")
                 .section(AeronConfig.class);
-        Channels channels = new Channels(config, new SocketBuffers(1 << 20, 1 << 20, 1 << 20, 16 * 1024));
+        Channels channels = new Channels(
+                config,
+                new SocketBuffers(1 << 20, 1 << 20, 1 << 20, 16 * 1024),
+                SourceAddresses.NONE,
+                new NarrowPaths(new ErrorLog("node 1"), () -> 0));
         for (String near : List.of("127.0.0.2", "::1")) {
             assertThat(channels.toPeer(new InetSocketAddress(InetAddress.ofLiteral(near), 9001)))
                     .contains("|mtu=16384|");

@@ -26,10 +26,14 @@ class RunPathTest {
 
     @ParameterizedTest
     @ValueSource(ints = {RunPath.EIO, RunPath.EINVAL, RunPath.EMSGSIZE, RunPath.ENOPROTOOPT, RunPath.EOPNOTSUPP})
-    void aRefusalTurnsRunsOffWithOneLineAndTheyAreTriedAgainLater(int errno) {
+    void refusalsInARowTurnRunsOffWithOneLineAndTheyAreTriedAgainLater(int errno) {
         for (int i = 0; i < 3; i++) {
-            assertThat(path.carriesRuns(nowNs)).isTrue();
             path.onError(errno, nowNs);
+            path.onSent();
+            for (int refusals = 0; refusals < RunPath.REFUSALS_IN_A_ROW; refusals++) {
+                assertThat(path.carriesRuns(nowNs)).isTrue();
+                path.onError(errno, nowNs);
+            }
             assertThat(path.carriesRuns(nowNs + RunPath.RETRY_NS - 1)).isFalse();
             nowNs += RunPath.RETRY_NS;
         }

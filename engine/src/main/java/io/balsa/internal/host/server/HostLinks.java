@@ -42,6 +42,9 @@ final class HostLinks implements Quiescence.Hosts {
     /** Most heartbeats to one host in a round that only name a group. */
     private static final int NOTICES_PER_ROUND = 256;
 
+    /** The longest pause between two announcements of the same group, in election timeouts. */
+    private static final int MAX_ANNOUNCE_TIMEOUTS = 16;
+
     private final Int2ObjectHashMap<Peer> byId = new Int2ObjectHashMap<>();
     private final List<Peer> peers = new ArrayList<>();
     /**
@@ -365,7 +368,7 @@ final class HostLinks implements Quiescence.Hosts {
         boolean repeats = nowNs - announcedAtNs >= announceAfterNs;
         if (repeats) {
             announcedAtNs = nowNs;
-            announceAfterNs *= 2;
+            announceAfterNs = Math.min(2 * announceAfterNs, MAX_ANNOUNCE_TIMEOUTS * config.electionTimeoutNs());
         }
         for (int i = 0; i < peers.size(); i++) {
             Peer peer = peers.get(i);

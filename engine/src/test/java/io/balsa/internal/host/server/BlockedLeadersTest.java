@@ -3,6 +3,7 @@ package io.balsa.internal.host.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.codec.HostHeartbeatDecoder;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,25 @@ class BlockedLeadersTest {
         hosts.network.heal();
 
         assertThat(msUntilReplaced()).isLessThan(FAILOVER_MS);
+    }
+
+    @Test
+    void thePauseBetweenRepetitionsStaysShort() {
+        block(2);
+        hosts.pass(35_000);
+        List<Long> sentAtMs = new ArrayList<>();
+        hosts.network.link(1, 2).dropWhere(frame -> {
+            if (GroupTransport.templateOf(frame, 0) == HostHeartbeatDecoder.TEMPLATE_ID) {
+                sentAtMs.add(hosts.nowMs());
+            }
+            return false;
+        });
+
+        hosts.pass(10_000);
+
+        assertThat(sentAtMs.stream().distinct().count())
+                .as("both notices leave at the same time")
+                .isLessThan(sentAtMs.size());
     }
 
     private void block(int leaders) {

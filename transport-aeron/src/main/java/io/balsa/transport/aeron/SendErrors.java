@@ -1,0 +1,24 @@
+package io.balsa.transport.aeron;
+
+import io.aeron.exceptions.AeronEvent;
+import io.aeron.exceptions.AeronException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+
+/** Explains why the kernel did not send a datagram. */
+final class SendErrors {
+    private SendErrors() {}
+
+    static AeronEvent explain(IOException error, InetSocketAddress destination) {
+        String host = destination.getAddress().getHostAddress();
+        // The JDK reports only the text of the error number.
+        String text = error.getMessage() == null ? error.toString() : error.getMessage();
+        String cause = switch (text) {
+            case "Invalid argument" -> ", which is how Linux reports a blackhole route. Check: ip route get " + host;
+            case "Operation not permitted" -> ". Check the firewall of this machine";
+            case "Message too long" -> ". Lower balsa.transport.udp.mtu";
+            default -> ". Check the interfaces and routes of this machine: ip route get " + host;
+        };
+        return new AeronEvent("cannot send datagrams to " + host + ": " + text + cause, AeronException.Category.WARN);
+    }
+}
