@@ -55,7 +55,8 @@ final class HostHealth implements Health {
             return "the other hosts reject this one; see its log for the cause";
         }
         if (status.awaited() != null) {
-            return "the host is starting: " + status.awaited();
+            return "the host is starting: " + status.awaited()
+                    + (status.obstacle() == null ? "" : "; " + status.obstacle());
         }
         if (status.obstacle() != null) {
             return status.obstacle();

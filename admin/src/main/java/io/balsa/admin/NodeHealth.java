@@ -63,6 +63,10 @@ final class NodeHealth implements Health {
             case DISK_HUNG -> "a sync of the node's disk hangs";
             case NO_VOTE -> "the node may not vote until the other members have accepted it";
             case UNHEARD -> "the leader does not hear this node; check the network from this node to the leader";
+            case ENTRY_TOO_LONG -> "the node cannot store the next entry; its log names the limits to raise";
+            case STREAM_STUCK ->
+                "the node gets the leader's heartbeats, but not the next entry; check the logs of both, and the"
+                        + " network";
             case CUT_OFF ->
                 "the node does not hear a voter that the leader hears; check the network between the followers";
             case LAGGING ->

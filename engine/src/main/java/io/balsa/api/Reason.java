@@ -4,7 +4,7 @@ package io.balsa.api;
 public enum Reason {
     /** Back-pressure: a bounded queue is full. Slow down, then submit again. */
     BUSY(1),
-    /** Longer than {@code balsa.limits.max-command-length}. */
+    /** Longer than {@code balsa.limits.max-command-length} of any member. */
     TOO_LARGE(2),
     /** No leader is known at present. Submit again after a while. */
     NO_LEADER(3),

@@ -12,6 +12,7 @@ import io.balsa.spi.EntryFrame;
  */
 final class Follower extends Role {
     final Reachability reachability;
+    final AppendStream stream;
     private final AppendReplies replies;
     private long verifiedIndex;
     private long leaderCommit;
@@ -21,6 +22,7 @@ final class Follower extends Role {
         super(state, roles);
         replies = new AppendReplies(state);
         reachability = new Reachability(state);
+        stream = new AppendStream(state.log, state.outbox, state.observer, state.config);
     }
 
     /**
@@ -44,6 +46,7 @@ final class Follower extends Role {
         verifiedIndex = 0;
         maxBatchLength = 0;
         replies.reset();
+        stream.reset();
         state.leaderId(leader);
         if (roles.present() == RoleName.LEADER) {
             roles.leader.leave();
@@ -105,6 +108,7 @@ final class Follower extends Role {
     private void loseLeader() {
         state.leaderId(0);
         replies.forget();
+        stream.reset();
     }
 
     @Override
@@ -129,6 +133,7 @@ final class Follower extends Role {
         } else {
             replies.onRefused(append);
         }
+        stream.onAppend(prevIndex, verifiedIndex, state.nowNs());
         return this;
     }
 
@@ -219,7 +224,7 @@ final class Follower extends Role {
     /**
      * Steps 3 and 4 of AppendEntries in Figure 2: an entry that is here already changes nothing.
      *
-     * @return false when the journal is so far behind that there is no room for it: the leader sends it again
+     * @return false when it is too long, or the journal is so far behind that there is no room for it: then the leader sends it again
      */
     boolean take(EntryFrame entry) {
         RaftLog log = state.log;
@@ -231,7 +236,7 @@ final class Follower extends Role {
             }
             truncateFrom(index);
         }
-        if (!log.takes(entry.frameLength())) {
+        if (!stream.admits(entry) || !log.takes(entry.frameLength())) {
             return false;
         }
         log.appendFrame(entry);

@@ -30,8 +30,6 @@ public final class Members implements RaftView.Configuration {
     /** The note that keeps a promise not to vote across restarts (Rule 14). */
     public static final String PLEDGE_NOTE = Pledge.NOTE;
 
-    private final ReadmissionDecoder readmission = new ReadmissionDecoder();
-    private final ReadmissionReplyDecoder reply = new ReadmissionReplyDecoder();
     private final NewLife newLife;
     private final RaftState state;
     private final Roles roles;
@@ -105,7 +103,8 @@ public final class Members implements RaftView.Configuration {
     public void onReadmission(ReceivedFrame received, DirectBuffer frame) {
         int from = received.sender();
         if (received.template() == ReadmissionDecoder.TEMPLATE_ID) {
-            readmission.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+            ReadmissionDecoder readmission = new ReadmissionDecoder()
+                    .wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
             if (MessageCheck.isSound(readmission, state.term())) {
                 newLife.onReadmission(readmission, from);
             } else {
@@ -113,7 +112,8 @@ public final class Members implements RaftView.Configuration {
             }
             return;
         }
-        reply.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        ReadmissionReplyDecoder reply = new ReadmissionReplyDecoder()
+                .wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
         Readmission asking = roles.leader.reconfiguration().readmission();
         long life = received.senderIncarnation();
         if (life >= 1 && Plausible.isCount(life) && asking.isAnswer(from, reply.term(), reply.attempt())) {

@@ -14,6 +14,10 @@ public enum Obstacle {
     DISK_HUNG,
     /** It has not stored and acknowledged entries that the others committed long ago. */
     LAGGING,
+    /** The next entry is longer than its journal or its tail can hold. */
+    ENTRY_TOO_LONG,
+    /** It gets the leader's heartbeats, but not the next entry. */
+    STREAM_STUCK,
     /** It is a voter that the others have not accepted. */
     NO_VOTE,
     /** The leader does not get its replies. */

@@ -108,6 +108,9 @@ public final class Participation {
         if (space.isFull() && (isLagging || space.advisedBatchLength() > 0)) {
             return Obstacle.DISK_FULL;
         }
+        if (roles.follower.stream.isEntryTooLong()) {
+            return Obstacle.ENTRY_TOO_LONG;
+        }
         if (isLagging) {
             return Obstacle.LAGGING;
         }
@@ -119,6 +122,9 @@ public final class Participation {
         }
         if (roles.follower.reachability.isUnheard()) {
             return Obstacle.UNHEARD;
+        }
+        if (roles.follower.stream.isStuck()) {
+            return Obstacle.STREAM_STUCK;
         }
         // The replicas of a host do not probe each other while they sleep, or while the host is busy.
         if (roles.leader.ranks.hosts == null && roles.follower.reachability.isCutOffFromVoter()) {

@@ -4,6 +4,7 @@ import io.balsa.api.PeerState;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.ApplyState;
 import io.balsa.config.RaftConfig;
+import io.balsa.internal.wire.ReportedLimits;
 import io.balsa.spi.Journal;
 
 /**
@@ -37,6 +38,12 @@ final class Progress {
 
     /** Whether the heartbeats of this busy host stand in for most of those to the member (Rule 64). */
     boolean isCoveredByHost;
+
+    /** As {@link ReportedLimits#maxEntryLength}, by its last reply in this leadership. */
+    int maxEntryLength = ReportedLimits.NONE;
+
+    /** The last {@code nextIndex} whose entry was too long for the member or for the transport; 0 once another has left. */
+    long tooLongIndex;
 
     /** In this leadership. */
     boolean hasReplied;
@@ -114,6 +121,8 @@ final class Progress {
         betterSinceNs = nowNs;
         spareBytes = Journal.UNLIMITED;
         isPaused = false;
+        maxEntryLength = ReportedLimits.NONE;
+        tooLongIndex = 0;
         matchIndex = 0;
         sentCommit = 0;
         sentRound = 0;

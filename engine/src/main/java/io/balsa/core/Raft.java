@@ -20,6 +20,7 @@ import io.balsa.internal.wire.MessageCheck;
 import io.balsa.internal.wire.Outbox;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReceivedFrame.Speaker;
+import io.balsa.internal.wire.ReportedLimits;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Plausible;
 import io.balsa.spi.SnapshotHead;
@@ -62,7 +63,6 @@ public final class Raft implements RaftView {
     private final VoteReplyDecoder voteReply = new VoteReplyDecoder();
     private final AppendEntriesDecoder append = new AppendEntriesDecoder();
     private final AppendReplyDecoder appendReply = new AppendReplyDecoder();
-    private final CampaignNowDecoder campaignNow = new CampaignNowDecoder();
     private final IntroductionDecoder introduction = new IntroductionDecoder();
     private Role role;
     private boolean started;
@@ -179,10 +179,12 @@ public final class Raft implements RaftView {
                 append.wrap(frame, body, block, version);
                 yield onAppend(limit, from);
             }
-            case AppendReplyDecoder.TEMPLATE_ID -> onAppendReply(appendReply.wrap(frame, body, block, version), from);
+            case AppendReplyDecoder.TEMPLATE_ID ->
+                onAppendReply(appendReply.wrap(frame, body, block, version), limit, from);
             case VoteRequestDecoder.TEMPLATE_ID -> onVoteRequest(voteRequest.wrap(frame, body, block, version), from);
-            case VoteReplyDecoder.TEMPLATE_ID -> onVoteReply(voteReply.wrap(frame, body, block, version), from);
-            case CampaignNowDecoder.TEMPLATE_ID -> onCampaignNow(campaignNow.wrap(frame, body, block, version), from);
+            case VoteReplyDecoder.TEMPLATE_ID -> onVoteReply(voteReply.wrap(frame, body, block, version), limit, from);
+            case CampaignNowDecoder.TEMPLATE_ID ->
+                onCampaignNow(new CampaignNowDecoder().wrap(frame, body, block, version), from);
             case IntroductionDecoder.TEMPLATE_ID ->
                 state.contacts.onIntroduction(introduction.wrap(frame, body, block, version), limit, from);
             default -> false;
@@ -195,8 +197,13 @@ public final class Raft implements RaftView {
         return sound;
     }
 
-    private boolean onAppendReply(AppendReplyDecoder reply, int from) {
+    private boolean onAppendReply(AppendReplyDecoder reply, int limit, int from) {
         boolean sound = MessageCheck.isSound(reply, state.term());
+        Progress peer = role == roles.leader ? roles.leader.progress().find(from) : null;
+        if (sound && peer != null && reply.term() == state.term()) {
+            peer.maxEntryLength = ReportedLimits.maxEntryLength(reply.buffer(), reply.limit(), limit);
+            onCommandLimit(from, reply.buffer(), reply.limit(), limit);
+        }
         role = sound ? role.onAppendReply(reply, from) : role;
         return sound;
     }
@@ -207,13 +214,20 @@ public final class Raft implements RaftView {
         return sound;
     }
 
-    private boolean onVoteReply(VoteReplyDecoder reply, int from) {
+    private boolean onVoteReply(VoteReplyDecoder reply, int limit, int from) {
         boolean sound = MessageCheck.isSound(reply, state.term());
         if (sound && state.log.lastIndex() == 0) {
             state.foundingBatches.onVoteReply(from, reply.storesBatchesRaw() == BooleanType.TRUE.value());
         }
+        if (sound && reply.term() == state.term()) {
+            onCommandLimit(from, reply.buffer(), reply.limit(), limit);
+        }
         role = sound ? role.onVoteReply(reply, from) : role;
         return sound;
+    }
+
+    private void onCommandLimit(int from, DirectBuffer frame, int blockEnd, int frameEnd) {
+        state.limits.onReported(from, state.term(), ReportedLimits.maxCommandLength(frame, blockEnd, frameEnd));
     }
 
     private boolean onCampaignNow(CampaignNowDecoder message, int from) {
@@ -289,6 +303,22 @@ public final class Raft implements RaftView {
         // A batch fits a usual append, and leaves room for others among what may be uncommitted.
         long frameLength = Math.min(config.maxAppendBytes(), config.maxUncommittedBytes() / 4);
         state.batchLimit = Math.clamp(frameLength - EntryFrame.HEADER_LENGTH - EntryFrame.ALIGNMENT, 0, maxLength);
+    }
+
+    /** Sets this node's longest command, which it reports to candidates and leaders (Rule 88). */
+    public void limitCommands(int maxLength) {
+        state.limits.own(maxLength);
+        state.outbox.reportCommandLimit(maxLength);
+    }
+
+    /** Leader: the longest command that all members take, as far as they have reported. */
+    public int maxCommandLength() {
+        return state.limits.lowest(roles.leader.progress().all(), state.term());
+    }
+
+    /** Leader: whether a command is within {@link #maxCommandLength}. A refusal is logged with the member that causes it. */
+    public boolean admitsCommand(int length) {
+        return state.limits.admits(length, roles.leader.progress().all(), state.term(), state.observer);
     }
 
     /** The state machine, or its snapshot, has had a batch entry: every member takes them (Rule 37). */

@@ -35,6 +35,7 @@ final class RaftLog {
     private final DurableMarks marks;
     private final EntryFrame.Writer writer = new EntryFrame.Writer();
     private final int maxExcerptBytes;
+    private final int maxEntryLength;
     private long firstIndex;
     private long lastIndex;
     private long writtenIndex;
@@ -74,6 +75,7 @@ final class RaftLog {
         // One mark stands for one entry at least, so more would be for entries that are in memory no more.
         this.marks = new DurableMarks(config.tailEntries());
         this.maxExcerptBytes = Math.min(config.tailBytes() / 4, journal.maxReadyLength());
+        this.maxEntryLength = Math.min(config.tailBytes(), journal.maxEntryLength());
         recovered.runs().forEach(run -> terms.append(run.firstIndex(), run.term()));
     }
 
@@ -160,6 +162,11 @@ final class RaftLog {
         long keepFrom = Math.max(keepAfter + 1, tail.firstIndex());
         long stays = tail.firstIndexAfter(EntryFrame.frameLength(payloadLength));
         return stays <= keepFrom && isWrittenBefore(stays);
+    }
+
+    /** The longest frame that both the tail and the journal hold. */
+    int maxEntryLength() {
+        return maxEntryLength;
     }
 
     /** Whether a frame of this length fits without pushing out what the journal has not taken yet (Rule 25). */
@@ -262,7 +269,7 @@ final class RaftLog {
      * @return false when that is not possible: nothing was taken, and the entries are to be taken one by one
      */
     boolean appendAll(AppendBatch batch) {
-        if (!batch.isUniform() || !tail.putAll(batch, writtenIndex + 1)) {
+        if (!batch.isUniform() || batch.length() > maxEntryLength || !tail.putAll(batch, writtenIndex + 1)) {
             return false;
         }
         terms.append(lastIndex + 1, batch.lastTerm());

@@ -36,4 +36,7 @@ public interface RaftObserver {
 
     /** A frame was dropped because what it says cannot be: {@code why} is a constant. */
     void onDropped(String why);
+
+    /** An operator has to change a setting. {@code what} continues a sentence that begins with this node's name. */
+    default void onWarning(String what) {}
 }

@@ -51,6 +51,7 @@ final class RaftState {
     final RaftObserver observer;
     final Contacts contacts;
     final Readiness readiness = new Readiness(this);
+    final MemberLimits limits = new MemberLimits();
     final SyncTime syncs;
     /** For the leaderships that this node has lost by its condition. It reports that to every later leader. */
     final Penalty penalty;

@@ -81,6 +81,7 @@ public final class Replication {
         return peer.nextIndex() <= state.commitIndex()
                 && peer.state() == PeerState.REPLICATE
                 && !peer.isPaused
+                && peer.tooLongIndex != peer.nextIndex()
                 && state.nowNs() - peer.answeredAtNs() < 2 * state.config.electionTimeoutNs();
     }
 

@@ -57,7 +57,11 @@ final class Replicator {
 
     /** Longest batch that this leader takes; 0 for none. */
     int maxBatchLength() {
-        return haveAllAgreedToBatches || state.log.hasBatches() ? state.batchLimit : 0;
+        return haveAllAgreedToBatches || state.log.hasBatches() ? batchLimit() : 0;
+    }
+
+    private int batchLimit() {
+        return Math.min(state.batchLimit, state.limits.lowest(progress.all(), state.term()));
     }
 
     /** As {@link DiskSpace#advisedBatchLength}. */
@@ -144,6 +148,9 @@ final class Replicator {
         if (length > 0 && !peer.takes(length)) {
             return false;
         }
+        if (length > 0 && isTooLong(peer, view.wrap(frames, offset).frameLength())) {
+            return false;
+        }
         // A conflict may name an edge of the member's log that lies inside a batch of this one. The whole batch is sent
         // then.
         long prev = length == 0 ? peer.prevIndex() : view.wrap(frames, offset).index() - 1;
@@ -164,6 +171,20 @@ final class Replicator {
             peer.onSentNews(state.commitIndex(), round);
         }
         return sent;
+    }
+
+    /** Rule 88: the member then gets only heartbeats, until a limit is raised or a snapshot replaces the entry. */
+    private boolean isTooLong(Progress peer, int entryLength) {
+        boolean isTooLong = entryLength > Math.min(peer.maxEntryLength, state.outbox.maxFramesLength());
+        if (isTooLong && peer.tooLongIndex != peer.nextIndex()) {
+            state.observer.onWarning(
+                    "cannot send entry " + peer.nextIndex() + " of " + entryLength + " bytes to node " + peer.id
+                            + (entryLength > peer.maxEntryLength
+                                    ? "; the log of that node names the limits to raise"
+                                    : "; raise the frame limit of the transport"));
+        }
+        peer.tooLongIndex = isTooLong ? peer.nextIndex() : 0;
+        return isTooLong;
     }
 
     /** For the readiness of the receiver: see {@link Reachability}. */

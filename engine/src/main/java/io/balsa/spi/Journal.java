@@ -84,6 +84,15 @@ public interface Journal extends AutoCloseable {
     }
 
     /**
+     * The longest entry that {@link #append} takes, in bytes with its header. Constant.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default int maxEntryLength() {
+        return Integer.MAX_VALUE;
+    }
+
+    /**
      * {@link #UNLIMITED} while the disk has room. While it is full, the bytes of commands that the journal can still store in space that it
      * has set aside. Even at 0 it should take votes, truncations and the few entries that elections need. Called often, so it must be cheap.
      */

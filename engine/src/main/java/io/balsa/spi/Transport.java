@@ -184,6 +184,15 @@ public interface Transport extends Arrivals, AutoCloseable {
     /** Longest frame that {@code send} and {@code reply} take, in bytes. */
     int maxFrameLength();
 
+    /**
+     * Longest frame with entries of the log that {@code send} takes, in bytes. The log can hold entries from before a limit was lowered.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default int maxReplicationFrameLength() {
+        return maxFrameLength();
+    }
+
     /** Closes every link within a bounded time. Idempotent. */
     @Override
     void close();

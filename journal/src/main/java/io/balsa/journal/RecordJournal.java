@@ -229,6 +229,12 @@ public final class RecordJournal implements Journal {
         return Math.min(maxFramesLength, USUAL_FRAMES_LENGTH);
     }
 
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public int maxEntryLength() {
+        return maxFramesLength;
+    }
+
     private long appendRecord(DirectBuffer frames, int offset, int length, long firstIndex, long lastIndex) {
         makeRoom(EntriesRecordEncoder.BLOCK_LENGTH + length);
         long termBefore = state.lastTerm();

@@ -58,6 +58,7 @@ public final class Sender {
     private int takenKinds = -1;
 
     private int freshKinds;
+    private int callLimit = Integer.MAX_VALUE;
     private int batchLimit;
     private long sequence;
     private long ignoredReplies;
@@ -137,6 +138,11 @@ public final class Sender {
             batchLimit = limit;
             calls.limitBatches(limit);
         }
+    }
+
+    /** The node takes commands and queries of this length; 0 if unknown. A longer one may exceed its frames, and would get no answer. */
+    public void limitCalls(int nodesLimit) {
+        callLimit = nodesLimit > 0 ? nodesLimit : Integer.MAX_VALUE;
     }
 
     /** The node takes only these kinds of calls, and the reads among {@code freshKinds} with their freshness. */
@@ -242,6 +248,8 @@ public final class Sender {
                 // Head stays: what lies before it counts as sent.
                 isStale = true;
                 return null;
+            } else if (isTooLong(request)) {
+                calls.notAppended(request, Reason.TOO_LARGE);
             } else if (mayLeave(request)) {
                 sequencer.onSending(request);
                 return request;
@@ -279,6 +287,13 @@ public final class Sender {
                 unsent.addLong(request.token());
             }
         }
+    }
+
+    private boolean isTooLong(Request request) {
+        return request.length() > callLimit
+                && request.count() == 1
+                && request.state() == State.UNSENT
+                && (request.kind() == CallKinds.SUBMIT || request.isRead());
     }
 
     /** Of a batch that is answered in part only the rest is asked for: all results together may be more than the leader can send. */

@@ -50,5 +50,9 @@ public final class Links {
         public int maxFrameLength() {
             return transport.maxFrameLength();
         }
+
+        public int maxReplicationFrameLength() {
+            return transport.maxReplicationFrameLength();
+        }
     }
 }

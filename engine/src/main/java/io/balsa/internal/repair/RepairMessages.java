@@ -199,7 +199,7 @@ final class RepairMessages {
                 .lastIndex(raft.lastIndex())
                 .putHeld(held, 0, held.length)
                 .putFrames(frames, 0, frames.capacity());
-        return reply.limit() <= link.maxFrameLength() && link.send(frame, 0, reply.limit());
+        return reply.limit() <= link.maxReplicationFrameLength() && link.send(frame, 0, reply.limit());
     }
 
     private static byte[] encode(List<Range> ranges, int most) {

@@ -214,8 +214,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             answers.outOfOrder(from, seen.expectedNumber(raft.term()));
         } else if (isOverloaded.getAsBoolean() || (isOnce(kind) && !hasRoomForResults(session, sequence, count))) {
             answers.notAppended(from, Reason.BUSY);
-        } else if (isBatch(kind) && length > raft.maxBatchLength()) {
-            // The sender splits it.
+        } else if (isBatch(kind) ? length > raft.maxBatchLength() : !raft.admitsCommand(length)) {
+            // The sender splits a batch.
             answers.notAppended(from, Reason.TOO_LARGE);
         } else {
             if (stages.isDue()) {
@@ -268,6 +268,15 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
                     request.buffer(),
                     request.offset(),
                     request.length());
+        }
+        return submitLocal(request, session, sequence);
+    }
+
+    private boolean submitLocal(Request request, long session, long sequence) {
+        if (!raft.admitsCommand(request.length())) {
+            answers.notAppended(from, Reason.TOO_LARGE);
+            onRefused(session);
+            return true;
         }
         if (space.refuses(request.count() > 1, request.buffer(), request.offset(), request.length())) {
             answers.notAppended(from, Reason.DISK_FULL);

@@ -224,7 +224,7 @@ final class SchemaEntries {
     private long appendRest(String text) {
         while (remaining > 0) {
             int appended = text.length() - remaining;
-            int length = Math.min(remaining, Math.max(context.limits().maxCommandLength() - 1, MIN_PART_LENGTH));
+            int length = Math.min(remaining, Math.max(raft.maxCommandLength() - 1, MIN_PART_LENGTH));
             boolean isLast = length == remaining;
             UnsafeBuffer payload = new UnsafeBuffer(new byte[1 + length]);
             payload.putByte(0, (byte)

@@ -61,7 +61,7 @@ public final class SessionExpiry {
         if (deadlines == null || !raft.takesCommands() || isWaiting() || deadlines.untilDueNs() > 0) {
             return;
         }
-        DirectBuffer payload = deadlines.due(context.limits().maxCommandLength());
+        DirectBuffer payload = deadlines.due(context.raft().maxCommandLength());
         raft.origin(0, 0, context.clock().nowMs());
         appendedIndex = raft.append(EntryType.EXPIRY, payload, 0, payload.capacity());
         retryAtNs = steadyNs + (appendedIndex < 0 ? context.raftConfig().heartbeatIntervalNs() : 0);

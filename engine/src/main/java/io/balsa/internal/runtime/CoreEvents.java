@@ -12,14 +12,18 @@ import io.balsa.internal.peer.Refusals;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.ReadGrants;
 import io.balsa.internal.request.Requester;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.node.LoopCounters;
+import io.balsa.spi.CarrierSafeLogger;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** What the core reports, counted and passed on. Loop thread. */
 final class CoreEvents implements RaftObserver, Admission.Events {
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
+
     private final LoopCounters counters;
     private final RaftListener listener;
     private final Introductions introductions;
@@ -105,6 +109,17 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     @Override
     public void onReadmitted() {
         refusals.onReadmitted();
+    }
+
+    @Override
+    public void onWarning(String what) {
+        if (raft != null) {
+            Envelope own = raft.envelope();
+            String group = own.groupId() == 0 ? "" : " of group " + own.groupId();
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "node " + own.nodeId() + group + " " + what + " (see docs/changing-settings.md)");
+        }
     }
 
     /** Index of the configuration that removed this node; 0 while it is a member. */

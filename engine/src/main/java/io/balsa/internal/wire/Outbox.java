@@ -29,14 +29,11 @@ public final class Outbox {
     private final Transport transport;
     private final Envelope envelope;
     private final ExpandableArrayBuffer frame =
-            new ExpandableArrayBuffer(Envelope.LENGTH + AppendReplyEncoder.BLOCK_LENGTH);
+            new ExpandableArrayBuffer(Envelope.LENGTH + AppendReplyEncoder.BLOCK_LENGTH + ReportedLimits.LENGTH);
     private final VoteRequestEncoder voteRequest = new VoteRequestEncoder();
     private final VoteReplyEncoder voteReply = new VoteReplyEncoder();
     private final AppendEntriesEncoder append = new AppendEntriesEncoder();
     private final AppendReplyEncoder appendReply = new AppendReplyEncoder();
-    private final CampaignNowEncoder campaignNow = new CampaignNowEncoder();
-    private final ReadmissionEncoder readmission = new ReadmissionEncoder();
-    private final ReadmissionReplyEncoder readmissionReply = new ReadmissionReplyEncoder();
     private LongSupplier clockMs = () -> 0;
     private BooleanType storesBatches = BooleanType.FALSE;
     private LongSupplier spareBytes = () -> Journal.UNLIMITED;
@@ -44,6 +41,8 @@ public final class Outbox {
     private LongSupplier syncNs = () -> 0;
     private LongSupplier penaltyNs = () -> 0;
     private long heardMembers;
+    private int maxCommandLength = ReportedLimits.NONE;
+    private int maxEntryLength = ReportedLimits.NONE;
 
     public Outbox(Transport transport, Envelope envelope) {
         this.transport = transport;
@@ -81,9 +80,19 @@ public final class Outbox {
         heardMembers = members;
     }
 
+    /** What replies say from now on; see {@link ReportedLimits#maxCommandLength}. */
+    public void reportCommandLimit(int length) {
+        maxCommandLength = length;
+    }
+
+    /** What replies say from now on; see {@link ReportedLimits#maxEntryLength}. */
+    public void reportEntryLimit(int length) {
+        maxEntryLength = length;
+    }
+
     /** Most bytes of entries that fit one append. */
     public int maxFramesLength() {
-        return transport.maxFrameLength() - HEAD_LENGTH;
+        return transport.maxReplicationFrameLength() - HEAD_LENGTH;
     }
 
     public VoteRequestEncoder voteRequest() {
@@ -104,11 +113,11 @@ public final class Outbox {
                 .storesBatches(storesBatches)
                 .syncNs(syncNs.getAsLong())
                 .clockMs(clockMs.getAsLong());
-        return send(peer, VoteReplyEncoder.TEMPLATE_ID, VoteReplyEncoder.BLOCK_LENGTH);
+        return sendWithLimits(peer, VoteReplyEncoder.TEMPLATE_ID, VoteReplyEncoder.BLOCK_LENGTH);
     }
 
     public boolean sendCampaignNow(int peer, long term, long lastLogIndex, long majoritySyncNs) {
-        campaignNow
+        new CampaignNowEncoder()
                 .wrap(frame, Envelope.LENGTH)
                 .term(term)
                 .lastLogIndex(lastLogIndex)
@@ -118,7 +127,7 @@ public final class Outbox {
 
     /** The caller fills every field, then calls {@link #sendReadmission}. */
     public ReadmissionEncoder readmission() {
-        return readmission.wrap(frame, Envelope.LENGTH);
+        return new ReadmissionEncoder().wrap(frame, Envelope.LENGTH);
     }
 
     public boolean sendReadmission(int peer) {
@@ -126,7 +135,7 @@ public final class Outbox {
     }
 
     public boolean sendReadmissionReply(int peer, long term, long attempt, boolean mayVote) {
-        readmissionReply
+        new ReadmissionReplyEncoder()
                 .wrap(frame, Envelope.LENGTH)
                 .term(term)
                 .attempt(attempt)
@@ -184,7 +193,13 @@ public final class Outbox {
     }
 
     public boolean sendAppendReply(int peer) {
-        return send(peer, AppendReplyEncoder.TEMPLATE_ID, AppendReplyEncoder.BLOCK_LENGTH);
+        return sendWithLimits(peer, AppendReplyEncoder.TEMPLATE_ID, AppendReplyEncoder.BLOCK_LENGTH);
+    }
+
+    private boolean sendWithLimits(int peer, int templateId, int blockLength) {
+        envelope.write(frame, peer, templateId, blockLength);
+        ReportedLimits.put(frame, Envelope.LENGTH + blockLength, maxCommandLength, maxEntryLength);
+        return transport.send(peer, frame, 0, Envelope.LENGTH + blockLength + ReportedLimits.LENGTH);
     }
 
     private boolean send(int peer, int templateId, int blockLength) {

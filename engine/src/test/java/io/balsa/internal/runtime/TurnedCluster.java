@@ -79,6 +79,9 @@ final class TurnedCluster {
     /** Of the nodes that start from now on. */
     SessionConfig sessionConfig = SessionConfig.DEFAULT;
 
+    RaftConfig raft;
+    LimitsConfig limits;
+
     /** Of the journals that open from now on. */
     long maxSyncDelayNs;
 
@@ -90,8 +93,6 @@ final class TurnedCluster {
 
     private final Map<Integer, MemoryDisk> disks = new TreeMap<>();
     private final Map<Integer, List<ClockEvent>> clockEvents = new TreeMap<>();
-    private final RaftConfig raft;
-    private final LimitsConfig limits;
     private final BufferPool pool;
     private final Latencies latencies = new Latencies();
     private final TransferWindows windows = new TransferWindows(SnapshotConfig.DEFAULT_TRANSFER_WINDOW_BYTES);

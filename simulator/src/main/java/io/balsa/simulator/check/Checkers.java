@@ -56,6 +56,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             StreamPrefix::new,
             MessagesInOrder::new,
             ResultsInLimit::new,
+            CommandsInLimit::new,
             FreshReads::new,
             SnapshotTruth::new,
             SnapshotsEnd::new,

@@ -65,7 +65,8 @@ public final class Generators {
             exclusive("slow-disks", 0.03, Conditions::slowDisks),
             exclusive("conditions", 0.07, Conditions::constant),
             of("port-hints", 0.3, PortHints::draw),
-            of("spare-links", 0.6, FeatureChoice::withSpareLinks));
+            of("spare-links", 0.6, FeatureChoice::withSpareLinks),
+            of("mixed-limits", 0.1, LimitTrouble::draw));
 
     private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
 

@@ -26,7 +26,7 @@ final class PortHints {
         return added.addTo(plan);
     }
 
-    private static boolean needsMembersToItself(Action action) {
+    static boolean needsMembersToItself(Action action) {
         return action instanceof SiteAction
                 || (action instanceof DemandAction && !(action instanceof DemandAction.Stand));
     }

@@ -108,6 +108,11 @@ public final class ObservedJournal implements Journal {
     }
 
     @Override
+    public int maxEntryLength() {
+        return journal.maxEntryLength();
+    }
+
+    @Override
     public long truncateFrom(long fromIndex) {
         long position = NEVER;
         try {

@@ -142,7 +142,9 @@ public enum Parameter {
     /** The wire version of the release with which the first nodes begin, until they are upgraded; 0: the present one. */
     FIRST_VERSION(0, 0, WireVersions.CURRENT - 1),
     /** 1: remote clients keep a link to each voter, unless the plan has {@link #IDENTITIES}. 0: they have one link at a time. */
-    SPARE_LINKS(0, 0, 1);
+    SPARE_LINKS(0, 0, 1),
+    /** At each start, a node halves {@link #COMMAND_BYTES} up to so many times. */
+    MIXED_LIMITS(0, 0, 4);
 
     /** Drawn apart from all others: what else a seed gives does not depend on them. */
     public static final List<Parameter> OF_SNAPSHOTS =
@@ -154,6 +156,7 @@ public enum Parameter {
     static {
         APART.add(SESSIONS);
         APART.add(SPARE_LINKS);
+        APART.add(MIXED_LIMITS);
         APART.add(LEASE_DRIFT_PPM);
         APART.add(MESSAGES);
         APART.add(SESSION_MS);

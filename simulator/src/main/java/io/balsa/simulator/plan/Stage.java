@@ -177,7 +177,7 @@ public final class Stage implements Machines {
         Parameters parameters = sites.settings.getOrDefault(id, plan);
         node.storage().segmentBytes(parameters.segmentBytes());
         node.tick(Duration.ofNanos(parameters.us(Parameter.TICK_US)));
-        NodeOptions options = releases.optionsOf(id, plan.nodeOptions(parameters));
+        NodeOptions options = MixedLimits.atStartOf(node, plan, releases.optionsOf(id, plan.nodeOptions(parameters)));
         return node.start(plan.get(Parameter.LONG_OUTPUT) == 0 ? options : LongOutput.withLimitsOf(id, options));
     }
 
@@ -191,6 +191,7 @@ public final class Stage implements Machines {
         for (Node node : simulation.nodes()) {
             boolean isOld = node.id() <= plan.get(Parameter.OLD_NODES);
             boolean differs = plan.get(Parameter.RELEASE_PERCENT) != 0 || plan.get(Parameter.LONG_OUTPUT) != 0;
+            differs |= plan.get(Parameter.MIXED_LIMITS) != 0;
             if (isOld || differs || plan.get(Parameter.FIRST_VERSION) != 0 || plan.get(Parameter.SYNC_DELAY_US) != 0) {
                 node.crash();
                 node.storage().storesBatches(!isOld);

@@ -45,6 +45,9 @@ final class Judge implements StepObserver, NodeObserver {
     /** The attempts that have an answer in the history. */
     private final List<Answered> answered = new ArrayList<>();
 
+    /** The lowest limit of commands that a member may have. */
+    int leastMaxLength;
+
     private long lastSerial;
     /** Up to here some node applied every command. */
     private long applied;
@@ -57,6 +60,7 @@ final class Judge implements StepObserver, NodeObserver {
         this.jury = jury;
         this.answers = simulation.judgements.of(Jury.ORACLE);
         this.maxLength = simulation.options().node().limits().maxCommandLength();
+        this.leastMaxLength = maxLength;
         this.oracle = new Oracle(anomaly -> {
             if (jury.includes(Jury.ORACLE)) {
                 throw impossible(anomaly.kind().name(), anomaly.toString());
@@ -215,7 +219,7 @@ final class Judge implements StepObserver, NodeObserver {
                 operation.outcome() instanceof Outcome.NotAppended refused && refused.reason() == Reason.TOO_LARGE;
         boolean isOfNoNode =
                 operation.outcome() instanceof Outcome.NotAppended refused && refused.reason() == Reason.CLOSED;
-        if (isTooLong ? !isRefusedAsSuch && !isOfNoNode : isRefusedAsSuch) {
+        if (isTooLong ? !isRefusedAsSuch && !isOfNoNode : isRefusedAsSuch && call.length() <= leastMaxLength) {
             throw impossible(
                     "length misjudged",
                     operation + " of " + call.length() + " bytes, limit " + maxLength + ": " + operation.outcome());

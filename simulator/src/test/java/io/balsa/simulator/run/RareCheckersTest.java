@@ -25,6 +25,11 @@ class RareCheckersTest {
     }
 
     @Test
+    void mixedLimits() {
+        assertJudged(QUIET + " mixed-limits=4 lengths-percent=50; 1s crash-leader ms=200", "CommandsInLimit");
+    }
+
+    @Test
     void damagedSnapshots() {
         assertJudged(
                 QUIET + " snapshot-log-bytes=10000000; 2s take-snapshot node=3; 2.9s lose-snapshots node=3 how=damaged",

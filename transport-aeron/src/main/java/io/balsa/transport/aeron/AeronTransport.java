@@ -407,6 +407,12 @@ public final class AeronTransport implements Transport {
         return config.links().maxFrameLength();
     }
 
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public int maxReplicationFrameLength() {
+        return FrameLimit.ofReplication(maxFrameLength());
+    }
+
     @Override
     public void close() {
         if (!closed) {

@@ -26,7 +26,7 @@ abstract class FrameAssembler implements FragmentHandler {
     final Image image;
 
     private final LinkSecurity security;
-    private final int maxFrameLength;
+    private final FrameLimit frameLimit;
     private final int fragmentsPerPoll;
     private final UnsafeBuffer collected = new UnsafeBuffer(0, 0);
     private final long sinceNs;
@@ -43,9 +43,13 @@ abstract class FrameAssembler implements FragmentHandler {
     private int silentChecks;
 
     FrameAssembler(Image image, LinkSecurity security) {
+        this(image, security, false);
+    }
+
+    FrameAssembler(Image image, LinkSecurity security, boolean isFromMember) {
         this.image = image;
         this.security = security;
-        maxFrameLength = security.config.links().maxFrameLength();
+        frameLimit = new FrameLimit(security.config.links().maxFrameLength(), isFromMember);
         fragmentsPerPoll = security.config.links().fragmentsPerPoll();
         sinceNs = security.media.nowNs();
         checkedAtNs = sinceNs;
@@ -146,7 +150,7 @@ abstract class FrameAssembler implements FragmentHandler {
     private void deliver(TlsSession from, int limit) {
         long recordsBefore = from.recordsRead();
         while (delivered < limit && end == null) {
-            int next = from.next(maxFrameLength);
+            int next = from.next(frameLimit);
             if (next >= 0) {
                 delivered++;
                 onFrame(from.frames(), from.frameOffset(), next);
@@ -276,7 +280,7 @@ abstract class FrameAssembler implements FragmentHandler {
 
     private void onPlainText(DirectBuffer buffer, int offset, int fragmentLength, byte flags) {
         if ((flags & FrameDescriptor.UNFRAGMENTED) == FrameDescriptor.UNFRAGMENTED) {
-            if (fragmentLength <= maxFrameLength) {
+            if (fragmentLength <= frameLimit.configured()) {
                 delivered++;
                 onFrame(buffer, offset, fragmentLength);
             } else {
@@ -296,12 +300,13 @@ abstract class FrameAssembler implements FragmentHandler {
     }
 
     private void collect(DirectBuffer buffer, int offset, int fragmentLength, boolean isLast) {
+        int maxFrameLength = frameLimit.of(collected, 0, length);
         if (fragmentLength > maxFrameLength - length) {
             collecting = false;
             reportTooLong();
             return;
         }
-        ensureCapacity(length + fragmentLength);
+        ensureCapacity(length + fragmentLength, maxFrameLength);
         collected.putBytes(length, buffer, offset, fragmentLength);
         length += fragmentLength;
         hasGrown = true;
@@ -314,11 +319,11 @@ abstract class FrameAssembler implements FragmentHandler {
 
     private void reportTooLong() {
         security.log.warn("a frame from " + image.sourceIdentity() + " is dropped, because it is longer than "
-                + maxFrameLength
+                + frameLimit.configured()
                 + " bytes: give balsa.transport.links.max-frame-length the same value on every node and client");
     }
 
-    private void ensureCapacity(int needed) {
+    private void ensureCapacity(int needed, int maxFrameLength) {
         if (needed > collected.capacity()) {
             long doubled = Math.max(INITIAL_CAPACITY, 2L * collected.capacity());
             byte[] grown = new byte[(int) Math.max(needed, Math.min(doubled, maxFrameLength))];

@@ -161,7 +161,7 @@ abstract class Handshake implements FragmentHandler {
             tls.wrap();
             outbound.publish(tls.recordsOut, RECORDS);
         }
-        while (carriesRecords(true) && tls.next(0) != TlsSession.NONE) {
+        while (carriesRecords(true) && tls.next(FrameLimit.NO_FRAMES) != TlsSession.NONE) {
             // Only signals and key updates travel in this direction.
         }
     }

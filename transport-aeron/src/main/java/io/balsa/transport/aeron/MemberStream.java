@@ -26,7 +26,7 @@ final class MemberStream extends FrameAssembler {
             TlsAcceptor acceptor,
             long clusterId,
             Supplier<TransportHandler> handler) {
-        super(image, security);
+        super(image, security, true);
         this.security = security;
         this.acceptor = acceptor;
         this.clusterId = clusterId;

@@ -35,7 +35,7 @@ final class Outbound {
     private final int streamId;
     private final Backoff backoff;
     private final ErrorLog log;
-    private final int maxFrameLength;
+    private final FrameLimit frameLimit;
     private final BufferClaim claim = new BufferClaim();
     private final AwaitedFrames awaitedFrames = new AwaitedFrames();
     private @Nullable String channel;
@@ -70,7 +70,7 @@ final class Outbound {
         this.streamId = streamId;
         this.backoff = new Backoff(links);
         this.log = log;
-        this.maxFrameLength = links.maxFrameLength();
+        this.frameLimit = new FrameLimit(links.maxFrameLength(), streamId == Channels.PEER_STREAM);
     }
 
     /** Where to send from now on. Drops the present publication when that is elsewhere. */
@@ -317,7 +317,7 @@ final class Outbound {
 
     /** @return false when there is no room or no connection; nothing was sent */
     boolean send(DirectBuffer frame, int offset, int length) {
-        checkLength(length);
+        checkLength(length, frameLimit.of(frame, offset, length));
         isAwaited |= awaitedFrames.isAwaited(frame, offset, length);
         if (!sendsPlainText) {
             return add(frame, offset, length, frame, offset, 0);
@@ -340,7 +340,7 @@ final class Outbound {
 
     /** As {@link #send(DirectBuffer, int, int)}, for a frame in two parts. */
     boolean send(DirectBuffer head, int headOffset, int headLength, DirectBuffer body, int bodyOffset, int bodyLength) {
-        checkLength(headLength + bodyLength);
+        checkLength(headLength + bodyLength, frameLimit.of(head, headOffset, headLength));
         isAwaited |= awaitedFrames.isAwaited(head, headOffset, headLength);
         if (!sendsPlainText) {
             return add(head, headOffset, headLength, body, bodyOffset, bodyLength);
@@ -422,7 +422,7 @@ final class Outbound {
         return to != null;
     }
 
-    private void checkLength(int length) {
+    private static void checkLength(int length, int maxFrameLength) {
         if (length > maxFrameLength) {
             throw new IllegalArgumentException("a frame of " + length + " bytes is longer than the limit of "
                     + maxFrameLength + ", balsa.transport.links.max-frame-length");
@@ -454,7 +454,7 @@ final class Outbound {
         UnsafeBuffer copy = longFrame;
         if (copy == null || copy.capacity() < length) {
             // Grows on demand: a node may have a thousand clients, each with its own copy.
-            copy = new UnsafeBuffer(new byte[(int) Math.min(maxFrameLength, 2L * length)]);
+            copy = new UnsafeBuffer(new byte[(int) Math.min(frameLimit.of(head, headOffset, headLength), 2L * length)]);
             longFrame = copy;
         }
         copy.putBytes(0, head, headOffset, headLength);

@@ -317,10 +317,10 @@ final class TlsSession {
      *
      * @return its length, {@link #NONE}, {@link #TOO_LONG}, {@link #START} or {@link #SPARE}
      */
-    int next(int maxFrameLength) {
+    int next(FrameLimit limit) {
         try {
             while (end == null) {
-                int next = nextUnwrapped(maxFrameLength);
+                int next = nextUnwrapped(limit);
                 if (next != NONE || !unwrapRecord()) {
                     return next;
                 }
@@ -331,7 +331,7 @@ final class TlsSession {
         return NONE;
     }
 
-    private int nextUnwrapped(int maxFrameLength) {
+    private int nextUnwrapped(FrameLimit limit) {
         if (bytesToSkip > 0) {
             int skipped = Math.min(bytesToSkip, plainIn.size());
             plainIn.remove(skipped);
@@ -339,7 +339,10 @@ final class TlsSession {
         }
         while (plainIn.size() >= Integer.BYTES) {
             int length = plainIn.peekInt();
-            if (length > maxFrameLength) {
+            if (length > limit.configured() && limit.isBetweenMembers() && partLength() < FrameLimit.PREFIX_LENGTH) {
+                return NONE;
+            }
+            if (length > limit.of(frames(), partOffset(), partLength())) {
                 bytesToSkip = plainIn.removeInt();
                 return TOO_LONG;
             }

@@ -59,7 +59,9 @@ class TlsSessionTest {
         while (from.hasOutput()) {
             from.wrap();
             move(from, to, 997);
-            for (int next = to.next(MAX_FRAME_LENGTH); next != TlsSession.NONE; next = to.next(MAX_FRAME_LENGTH)) {
+            for (int next = to.next(new FrameLimit(MAX_FRAME_LENGTH, false));
+                    next != TlsSession.NONE;
+                    next = to.next(new FrameLimit(MAX_FRAME_LENGTH, false))) {
                 lengths.add(next);
             }
         }
@@ -137,8 +139,8 @@ class TlsSessionTest {
                 move(dialer, acceptor, Integer.MAX_VALUE);
             }
 
-            assertThat(acceptor.next(capacity)).isEqualTo(round);
-            byte[] received = new byte[acceptor.next(capacity)];
+            assertThat(acceptor.next(new FrameLimit(capacity, false))).isEqualTo(round);
+            byte[] received = new byte[acceptor.next(new FrameLimit(capacity, false))];
             acceptor.frames().getBytes(acceptor.frameOffset(), received);
             assertThat(received).isEqualTo(frame);
         }

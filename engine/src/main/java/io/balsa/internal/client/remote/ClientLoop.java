@@ -290,6 +290,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
     }
 
     private int send(long nowNs) {
+        sender.limitCalls(connection.maxCommandLength());
         if (connection.takesRequests()) {
             sender.limitKinds(-1, connection.takesReads() ? CallForms.READ : 0);
             sender.limitBatches(connection.maxBatchLength());

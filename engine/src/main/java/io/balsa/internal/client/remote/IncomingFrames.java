@@ -197,6 +197,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         long term = welcome.term();
         long electionNs = welcome.electionTimeoutNs();
         int maxBatchLength = welcome.maxBatchLength();
+        connection.maxCommandLength(welcome.maxCommandLength());
         addresses.learn(welcome, frame, members, membersLength);
         connection.version(received.version(), maxBatchLength);
         connection.onIncarnation(received.senderIncarnation());

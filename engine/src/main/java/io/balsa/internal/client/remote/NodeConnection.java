@@ -72,6 +72,7 @@ final class NodeConnection implements Sender.Listener {
     private long incarnation;
     private int version;
     private int maxBatchLength;
+    private int maxCommandLength;
     private int failures;
     private int uselessTries;
     private int detours;
@@ -265,6 +266,15 @@ final class NodeConnection implements Sender.Listener {
     void version(int spoken, int batchLength) {
         maxBatchLength = batchLength;
         version = spoken;
+    }
+
+    void maxCommandLength(int length) {
+        maxCommandLength = length;
+    }
+
+    /** Longest command or query that the node takes, by its welcome. */
+    int maxCommandLength() {
+        return maxCommandLength;
     }
 
     /** Longest batch that the node takes; 0 or less for none. */

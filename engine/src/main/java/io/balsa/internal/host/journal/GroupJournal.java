@@ -164,6 +164,11 @@ final class GroupJournal implements Journal {
     }
 
     @Override
+    public int maxEntryLength() {
+        return LongEntries.limitOf(shared.underlying());
+    }
+
+    @Override
     public long truncateFrom(long fromIndex) {
         requireUsable();
         if (fromIndex < firstIndex()) {

@@ -20,7 +20,8 @@ final class GroupRecovery {
         long lastBlock = underlying.recovered().lastIndex();
         VoteFiles copy = VoteFiles.load(underlying);
         Replay replay = new Replay(tombstones, size);
-        pass.run(replay);
+        LongEntries longEntries = new LongEntries(underlying, replay);
+        pass.run(longEntries);
         isDamaged = damage != null && damage.found() > 0;
         isCopyAhead = copy != null && (copy.header().isAhead() || copy.header().block() > lastBlock);
         if (copy == null) {
@@ -33,6 +34,7 @@ final class GroupRecovery {
             isDamaged |= !replay.incompleteGroups(firstBlock).isEmpty();
             compareWith(copy);
         }
+        longEntries.requireNoneIn(states);
         if (isDamaged || states.values().stream().anyMatch(state -> state.floor() != null)) {
             survey = new Survey(isDamaged && copy != null ? copy : VoteFiles.of(states, lastBlock), states, firstBlock);
             pass.run(survey);

@@ -245,6 +245,11 @@ final class GroupTransport implements Transport {
     }
 
     @Override
+    public int maxReplicationFrameLength() {
+        return shared.maxReplicationFrameLength();
+    }
+
+    @Override
     public void close() {
         isClosed = true;
         inbox.discard();

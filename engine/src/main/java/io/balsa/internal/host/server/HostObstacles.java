@@ -39,6 +39,12 @@ final class HostObstacles {
                         + " is slow";
             case UNHEARD ->
                 "the leader of " + group + " does not hear this host; check the network to the leader's host";
+            case ENTRY_TOO_LONG ->
+                "the replica of " + group + " cannot store the next entry; the log names the limits to raise";
+            case STREAM_STUCK ->
+                "the replica of " + group
+                        + " gets its leader's heartbeats, but not the next entry; check the logs of both hosts, and"
+                        + " the network";
             case NONE, STOPPING, DISK_HUNG, NO_VOTE, CUT_OFF, NOT_CAUGHT_UP -> null;
         };
     }
