@@ -193,7 +193,7 @@ final class FilePool {
 
     private boolean mayKeep(Path file) throws IOException {
         Path known = life;
-        if (most == 0 || known != null && !file.startsWith(known) || !Files.isRegularFile(file)) {
+        if (most == 0 || known != null && !file.startsWith(known) || !Files.isRegularFile(file) || isLinked(file)) {
             return false;
         }
         trim();
@@ -212,6 +212,22 @@ final class FilePool {
     /** The file that came last, whose pages are most likely still in memory; the caller's from now on. Null when there is none. */
     @Nullable
     Path take() {
-        return files.pollLast();
+        Path file = files.pollLast();
+        while (file != null && isLinked(file)) {
+            delete(file);
+            file = files.pollLast();
+        }
+        return file;
+    }
+
+    /** Whether it may have another hard link, whose content a reuse would overwrite. */
+    private static boolean isLinked(Path file) {
+        try {
+            return (int) Files.getAttribute(file, "unix:nlink") > 1;
+        } catch (UnsupportedOperationException notUnix) {
+            return false;
+        } catch (IOException unknown) {
+            return true;
+        }
     }
 }

@@ -82,4 +82,23 @@ class FilePoolTest {
         assertThat(second).isNotEqualTo(first);
         assertThat(pooled()).isEqualTo(2);
     }
+
+    @Test
+    void aFileWithAnotherLinkIsNotReused() throws IOException {
+        FilePool pool =
+                new FilePool(Files.createDirectory(directory.resolve("disk")), 4 * FILE, FILE, GradualDeleter.NONE);
+        Path segment = purged(1);
+        Path early = Files.createLink(directory.resolve("early"), segment);
+        assertThat(pool.move(segment)).isNull();
+
+        Path unlinked = Objects.requireNonNull(pool.move(purged(2)));
+        Path linkedInPool = Objects.requireNonNull(pool.move(purged(3)));
+        pool.add(unlinked);
+        pool.add(linkedInPool);
+        Path late = Files.createLink(directory.resolve("late"), linkedInPool);
+        assertThat(pool.take()).isEqualTo(unlinked);
+        assertThat(pooled()).isOne();
+        assertThat(early).hasSize(FILE);
+        assertThat(late).hasSize(FILE);
+    }
 }
