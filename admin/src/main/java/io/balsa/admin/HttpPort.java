@@ -8,6 +8,7 @@ import io.balsa.admin.AdminAccess.Caller;
 import io.balsa.config.AdminConfig;
 import io.balsa.internal.platform.WaitingThreads;
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.ReplicationThreads;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -55,7 +56,8 @@ final class HttpPort implements AutoCloseable {
     private final AdminConfig config;
     private final AdminAccess access;
     private final Function<Request, Answer> handler;
-    private final Thread acceptor = ReplicationThreads.named("admin-accept").newThread(this::accept);
+    private final Thread acceptor =
+            ReplicationThreads.named("admin-accept").newThread(HelperThreads.restarting(this::accept));
     /** One thread for each open connection. */
     private final Executor requests = WaitingThreads.named("admin-request");
     /** Oldest first. Guarded by this. */

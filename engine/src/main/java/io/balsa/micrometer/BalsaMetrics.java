@@ -5,6 +5,7 @@ import io.balsa.RaftNode;
 import io.balsa.metrics.Durations;
 import io.balsa.metrics.Metric;
 import io.balsa.metrics.NodeMetrics;
+import io.balsa.spi.HelperThreads;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -82,14 +83,17 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
     @Override
     public void bindTo(MeterRegistry registry) {
         Bound bound = bind(registry);
-        Thread.Builder poller =
-                isGroup ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
-        poller.name("balsa-metrics").start(() -> {
+        Runnable poller = HelperThreads.restarting(() -> {
             while (!isClosed && !isStopped.getAsBoolean()) {
                 LockSupport.parkNanos(PAUSE_NS);
                 bound.update();
             }
         });
+        if (isGroup) {
+            Thread.ofVirtual().name("balsa-metrics").start(poller);
+        } else {
+            HelperThreads.create("balsa-metrics", poller).start();
+        }
     }
 
     /** As {@link #bindTo}, but without polling: the caller refreshes the meters with {@link Bound#update}. */

@@ -9,7 +9,8 @@ import java.util.concurrent.ThreadFactory;
  * @hidden Internal, not part of the API.
  */
 public final class ReplicationThreads {
-    private static final ThreadLocal<Boolean> IS_MARKED = ThreadLocal.withInitial(() -> false);
+    private static final ThreadLocal<Boolean> IS_MARKED = ThreadLocal.withInitial(
+            () -> Thread.currentThread() instanceof UninterruptibleThread own && own.isForReplication);
 
     private ReplicationThreads() {}
 
@@ -21,11 +22,8 @@ public final class ReplicationThreads {
         IS_MARKED.set(isMarked);
     }
 
-    /** Creates marked daemon platform threads. */
+    /** Creates marked threads, which are otherwise as those of {@link HelperThreads#create}. */
     public static ThreadFactory named(String name) {
-        return body -> Thread.ofPlatform().daemon().name(name).unstarted(() -> {
-            markCurrent(true);
-            body.run();
-        });
+        return body -> new UninterruptibleThread(name, body, true);
     }
 }

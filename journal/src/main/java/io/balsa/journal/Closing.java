@@ -2,6 +2,7 @@ package io.balsa.journal;
 
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +21,8 @@ record Closing(
         long deadline = System.nanoTime() + timeoutNs;
         store.scheduler().stop();
         // Closing a file blocks while another thread syncs it.
-        Thread ending = Thread.ofPlatform()
-                .daemon()
-                .name("balsa-journal-close-snapshots")
-                .start(this::closeSnapshots);
+        Thread ending = HelperThreads.create("balsa-journal-close-snapshots", this::closeSnapshots);
+        ending.start();
         boolean haveThreadsEnded = threads.stop(timeoutNs);
         if (Joining.within(ending, deadline - System.nanoTime()) && haveThreadsEnded) {
             try (store) {
@@ -35,11 +34,12 @@ record Closing(
                 System.Logger.Level.ERROR,
                 "the journal still syncs, reads or deletes, or a snapshot is still synced; their directory stays locked"
                         + " until that ends");
-        Thread.ofPlatform().daemon().name("balsa-journal-close").start(() -> {
-            threads.stop(Long.MAX_VALUE);
-            Joining.within(ending, Long.MAX_VALUE);
-            store.close();
-        });
+        HelperThreads.create("balsa-journal-close", () -> {
+                    threads.stop(Long.MAX_VALUE);
+                    Joining.within(ending, Long.MAX_VALUE);
+                    store.close();
+                })
+                .start();
     }
 
     private void closeSnapshots() {

@@ -118,6 +118,14 @@ final class GroupCommit implements JournalThreads.Sync, RecordStore.Listener {
     }
 
     @Override
+    public void onThreadFailure(Throwable cause) {
+        fail(new JournalException(
+                "the thread " + Thread.currentThread().getName() + " has failed (" + cause + "); the node must stop",
+                cause));
+        listener.run();
+    }
+
+    @Override
     public void onReady() {
         listener.run();
     }

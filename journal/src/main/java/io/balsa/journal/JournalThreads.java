@@ -37,6 +37,9 @@ public interface JournalThreads {
         /** Syncs what {@link #begin} noted. One thread at a time. */
         void complete();
 
+        /** A step or a task has thrown, and the loop might wait for it forever. On the thread that ran it. */
+        default void onThreadFailure(Throwable cause) {}
+
         /** Both in one. */
         default void syncOnce() {
             begin();

@@ -1,5 +1,6 @@
 package io.balsa.journal;
 
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.ReplicationThreads;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +30,7 @@ final class OwnThreads implements JournalThreads {
     private volatile boolean stopping;
 
     OwnThreads(int nodeId) {
-        this.thread = ReplicationThreads.named("balsa-journal-sync-" + nodeId).newThread(this::run);
+        this.thread = ReplicationThreads.named("balsa-journal-sync-" + nodeId).newThread(supervised(this::run));
     }
 
     @Override
@@ -46,7 +47,8 @@ final class OwnThreads implements JournalThreads {
     }
 
     @Override
-    public void execute(Runnable task) {
+    public void execute(Runnable work) {
+        Runnable task = supervised(work);
         try {
             pool.execute(task);
         } catch (OutOfMemoryError | RejectedExecutionException noThread) {
@@ -54,6 +56,10 @@ final class OwnThreads implements JournalThreads {
             tasks.removeIf(failed -> failed.getState() == Thread.State.NEW);
             newThread(Thread.ofVirtual().name(TASK_THREAD).factory(), task).start();
         }
+    }
+
+    private Runnable supervised(Runnable work) {
+        return HelperThreads.reportingTo(failure -> sync.onThreadFailure(failure), work);
     }
 
     private Thread newThread(ThreadFactory factory, Runnable task) {
@@ -92,7 +98,7 @@ final class OwnThreads implements JournalThreads {
         LockSupport.unpark(thread);
         long deadline = System.nanoTime() + timeoutNs;
         boolean ended = Joining.within(thread, timeoutNs);
-        pool.shutdown();
+        HelperThreads.shutDown(pool);
         // Whoever opens the directory next must not find files that are still deleted.
         for (Thread task : tasks) {
             ended &= Joining.within(task, deadline - System.nanoTime());

@@ -131,4 +131,23 @@ class SyncFailureTest {
             return events.durable >= position;
         });
     }
+
+    @Test
+    void theDeathOfTheSyncThreadFailsTheJournal() {
+        try (Journal journal = open()) {
+            journal.onProgress(() -> {
+                if (Thread.currentThread().getName().contains("-sync-")) {
+                    journal.onProgress(() -> {});
+                    throw new OutOfMemoryError("of the test");
+                }
+            });
+            EntryBatch.from(1).commands(1, "a").appendTo(journal);
+            journal.flush();
+            Awaitility.await()
+                    .dontCatchUncaughtExceptions()
+                    .untilAsserted(() -> assertThatThrownBy(() -> journal.poll(events))
+                            .hasMessageContaining("balsa-journal-sync-1")
+                            .hasRootCauseMessage("of the test"));
+        }
+    }
 }

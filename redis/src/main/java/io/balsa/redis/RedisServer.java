@@ -6,10 +6,12 @@ import io.balsa.internal.platform.Interrupts;
 import io.balsa.redis.store.Keyspace;
 import io.balsa.redis.store.Occupancy;
 import io.balsa.redis.store.Roster;
+import io.balsa.spi.HelperThreads;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
@@ -38,6 +40,7 @@ public final class RedisServer implements AutoCloseable {
     private final Introduction introduction;
     private final CountDownLatch acceptsNoMore = new CountDownLatch(1);
     private volatile boolean closing;
+    private long lastClientId;
     private long reportedFullAtNs = System.nanoTime() - MINUTE_NS;
 
     private RedisServer(ServerSocketChannel listener, Node node) {
@@ -77,7 +80,7 @@ public final class RedisServer implements AutoCloseable {
             Occupancy store)
             throws IOException {
         RedisServer server = start(config, replicated, keyspace, roster, store);
-        Thread.ofVirtual().name("redis-introduction").start(server.introduction);
+        Thread.ofVirtual().name("redis-introduction").start(HelperThreads.restarting(server.introduction));
         return server;
     }
 
@@ -113,9 +116,9 @@ public final class RedisServer implements AutoCloseable {
             closeQuietly(listener);
             throw e;
         }
-        Thread.ofVirtual().name("redis-accept").start(server::accept);
-        Thread.ofVirtual().name("redis-sweep").start(server::sweep);
-        Thread.ofVirtual().name("redis-users-lease").start(server::renewLease);
+        Thread.ofVirtual().name("redis-accept").start(HelperThreads.restarting(server::accept));
+        Thread.ofVirtual().name("redis-sweep").start(HelperThreads.restarting(server::sweep));
+        Thread.ofVirtual().name("redis-users-lease").start(HelperThreads.restarting(server::renewLease));
         return server;
     }
 
@@ -191,7 +194,7 @@ public final class RedisServer implements AutoCloseable {
     private static ServerSocketChannel listen(ServerConfig config) throws IOException {
         InetSocketAddress address = new InetSocketAddress(config.address(), config.port());
         if (address.isUnresolved()) {
-            throw new IOException(
+            throw new UnknownHostException(
                     "the address " + address.getHostString() + " cannot be resolved; change balsa.server.address");
         }
         ServerSocketChannel listener = ServerSocketChannel.open();
@@ -209,18 +212,15 @@ public final class RedisServer implements AutoCloseable {
     }
 
     private void accept() {
-        try {
-            acceptUntilClosed();
-        } finally {
-            acceptsNoMore.countDown();
-        }
+        acceptUntilClosed();
+        acceptsNoMore.countDown();
     }
 
     private void acceptUntilClosed() {
         long failures = 0;
-        for (long id = 1; !closing; id++) {
+        while (!closing) {
             try {
-                serve(listener.accept(), id);
+                serve(listener.accept(), ++lastClientId);
                 failures = 0;
             } catch (ClosedChannelException | InterruptedException e) {
                 return;

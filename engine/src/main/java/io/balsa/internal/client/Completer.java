@@ -1,6 +1,7 @@
 package io.balsa.internal.client;
 
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.spi.HelperThreads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,7 +55,8 @@ public final class Completer implements Completions.Consumer {
     }
 
     private Runnable marked(Runnable task) {
-        return () -> ScopedValue.where(CURRENT, this).run(task);
+        Runnable marked = () -> ScopedValue.where(CURRENT, this).run(task);
+        return mayWait ? HelperThreads.restarting(marked) : marked;
     }
 
     @Override
@@ -99,11 +101,8 @@ public final class Completer implements Completions.Consumer {
     }
 
     private void help() {
-        try {
-            completions.drain();
-        } finally {
-            spares.decrementAndGet();
-        }
+        completions.drain();
+        spares.decrementAndGet();
     }
 
     @Override

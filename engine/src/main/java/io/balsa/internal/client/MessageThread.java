@@ -2,6 +2,7 @@ package io.balsa.internal.client;
 
 import io.balsa.api.MessageListener;
 import io.balsa.internal.platform.BoundedBuffer;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.WarmUpAwareLogger;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.locks.LockSupport;
@@ -77,7 +78,7 @@ public final class MessageThread implements MessageTaker {
 
     /** Begins to tell. */
     public void start(String name) {
-        Thread.ofVirtual().name(name).start(this::run);
+        Thread.ofVirtual().name(name).start(HelperThreads.restarting(this::run));
     }
 
     /** Takes no more messages, and lets those that wait be heard. Any thread. */

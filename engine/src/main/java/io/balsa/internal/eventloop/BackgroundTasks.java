@@ -1,10 +1,12 @@
 package io.balsa.internal.eventloop;
 
 import io.balsa.internal.platform.WaitingThreads;
+import io.balsa.spi.HelperThreads;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.agrona.LangUtil;
 
 /** Runs blocking work off the loop, and hands each result back to the loop. Loop thread. */
 public final class BackgroundTasks {
@@ -29,7 +31,12 @@ public final class BackgroundTasks {
      * @param failed takes what the work threw instead
      */
     public <T> void submit(Callable<T> work, Consumer<T> then, Consumer<Throwable> failed) {
-        executor.execute(() -> post(outcome(work, then, failed)));
+        executor.execute(HelperThreads.reportingTo(this::failLoop, () -> post(outcome(work, then, failed))));
+    }
+
+    /** A result was lost, and the loop would wait for it forever. */
+    private void failLoop(Throwable cause) {
+        post(() -> LangUtil.rethrowUnchecked(cause));
     }
 
     /** Runs an action in a later turn. Any thread. */

@@ -2,6 +2,7 @@ package io.balsa.internal.eventloop;
 
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.platform.CpuPin;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.ReplicationThreads;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -48,7 +49,7 @@ public final class LoopRunner implements LoopControl {
         this.rest = new IdleSleep(config);
         this.clock = clock;
         this.closeTimeoutNs = closeTimeoutNs;
-        this.thread = Thread.ofPlatform().daemon().name(name).unstarted(() -> run(afterLoop));
+        this.thread = HelperThreads.create(name, () -> run(afterLoop));
     }
 
     /** For one loop, which gets a virtual thread of the same name. @param warnAfterNs a loop that is blocked for so long is logged */

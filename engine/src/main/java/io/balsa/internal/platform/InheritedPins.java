@@ -1,5 +1,6 @@
 package io.balsa.internal.platform;
 
+import io.balsa.spi.HelperThreads;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -35,7 +36,8 @@ final class InheritedPins implements Runnable {
         try {
             String self =
                     Path.of("/proc/thread-self").toRealPath().getFileName().toString();
-            Thread.ofPlatform().daemon().name("balsa-unpin-" + cpu).start(new InheritedPins(self, cpu));
+            HelperThreads.create("balsa-unpin-" + cpu, HelperThreads.restarting(new InheritedPins(self, cpu)))
+                    .start();
         } catch (IOException e) {
             // Without /proc the threads stay where they begin, which costs speed and nothing else.
         }

@@ -10,6 +10,7 @@ import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.security.TlsFailures.Cause;
 import io.balsa.internal.security.TlsFailures.Failure;
 import io.balsa.internal.security.TlsFailures.Refusal;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.WarmUpAwareLogger;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -309,7 +310,8 @@ public final class Credentials implements AutoCloseable {
         void start() {
             if (view.mode() != Mode.OFF || config.origin() != null) {
                 // A platform thread: a virtual one would inherit the scheduler of an event loop that opens a link.
-                Thread.ofPlatform().daemon().name("balsa-credentials").start(this::run);
+                HelperThreads.create("balsa-credentials", HelperThreads.restarting(this::run))
+                        .start();
             }
         }
 
@@ -325,7 +327,7 @@ public final class Credentials implements AutoCloseable {
                     }
                 }
             } catch (InterruptedException e) {
-                LOG.log(WARNING, "interrupted; certificates are no longer reloaded");
+                throw new IllegalStateException("a log appender or a key provider has interrupted this thread", e);
             }
         }
 

@@ -4,6 +4,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.SecurityConfig;
 import io.balsa.config.WarmUpConfig;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.TransportException;
 import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
@@ -115,7 +116,8 @@ public final class WarmUpRun {
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             // On its own thread, because an interrupt would close file channels.
-            Thread.ofPlatform().daemon().name("balsa-warm-up").start(() -> WarmUpAwareLogger.quietly(this::work));
+            HelperThreads.create("balsa-warm-up", () -> WarmUpAwareLogger.quietly(this::work))
+                    .start();
             ended.await(deadline.remainingNs(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

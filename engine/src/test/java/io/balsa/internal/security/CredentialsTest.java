@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.CapturedLog;
 import io.balsa.api.Identity;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ConfigException;
@@ -19,6 +20,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.logging.Logger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -243,5 +246,25 @@ class CredentialsTest {
         assertThatThrownBy(() -> BalsaConfig.parse(NODE + "balsa.security.mode = require", "n.conf"))
                 .hasMessageContaining("n.conf:2: balsa.security.mode: require needs a certificate")
                 .hasMessageContaining("require needs authorities");
+    }
+
+    @Test
+    void reloadingGoesOnAfterItsThreadRanOutOfMemory() {
+        Logger logger = Logger.getLogger("io.balsa.security");
+        logger.setFilter(_ -> {
+            logger.setFilter(null);
+            throw new OutOfMemoryError("of the test");
+        });
+        String often = "balsa.security.reload-every = 10ms\n";
+        try (CapturedLog log = new CapturedLog("io.balsa.threads");
+                Credentials credentials = open(often + own.hocon("require"))) {
+            write(file, NODE + often + authority.member(1).hocon("require"));
+            Awaitility.await()
+                    .dontCatchUncaughtExceptions()
+                    .until(() -> credentials.current().generation() > 1);
+            assertThat(log.containing("balsa-credentials")).hasSize(1);
+        } finally {
+            logger.setFilter(null);
+        }
     }
 }

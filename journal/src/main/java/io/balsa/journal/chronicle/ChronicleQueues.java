@@ -1,11 +1,14 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.spi.HelperThreads;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import net.openhft.chronicle.bytes.SyncMode;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import net.openhft.chronicle.core.time.TimeProvider;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import org.jspecify.annotations.Nullable;
 
 /** Loads Chronicle Queue and opens queues with the journal's settings. Any thread. */
 final class ChronicleQueues {
@@ -31,7 +34,8 @@ final class ChronicleQueues {
     /** Starts to load Chronicle Queue on another thread, unless it is loaded. */
     static void loadInBackground() {
         if (!isLoaded) {
-            Thread.ofPlatform().daemon().name("balsa-journal-preload").start(ChronicleQueues::tryToLoad);
+            HelperThreads.create("balsa-journal-preload", ChronicleQueues::tryToLoad)
+                    .start();
         }
     }
 
@@ -82,6 +86,27 @@ final class ChronicleQueues {
     static void awaitReleases() {
         if (isLoaded) {
             BackgroundResourceReleaser.releasePendingResources();
+        }
+    }
+
+    /** An interrupt ends Chronicle's thread for good. Up to 128 files would then stay mapped, and keep their disk space. Not on the loop. */
+    static void releaseIfThreadDied() {
+        if (isLoaded && Releaser.THREAD != null && !Releaser.THREAD.isAlive()) {
+            awaitReleases();
+        }
+    }
+
+    private static final class Releaser {
+        static final @Nullable Thread THREAD = find();
+
+        private static @Nullable Thread find() {
+            try {
+                Field field = BackgroundResourceReleaser.class.getDeclaredField("RELEASER");
+                field.setAccessible(true);
+                return (Thread) field.get(null);
+            } catch (ReflectiveOperationException otherVersion) {
+                return null;
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.snapshot.SpareRoom;
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -478,10 +479,8 @@ public final class ChronicleRecordStore implements RecordStore {
         }
         closed = true;
         scheduler.stop();
-        Thread closing = Thread.ofPlatform()
-                .daemon()
-                .name("balsa-journal-close-" + files.directoryName())
-                .start(this::closeAll);
+        Thread closing = HelperThreads.create("balsa-journal-close-" + files.directoryName(), this::closeAll);
+        closing.start();
         if (!Joining.within(closing, config.closeNs())) {
             LOG.log(System.Logger.Level.ERROR, "{0} stays locked until its disk responds", config.directory());
         }

@@ -6,6 +6,7 @@ import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.RepeatedWarning;
 import io.balsa.journal.snapshot.SpareRoom;
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.Journal;
 import io.balsa.spi.ReplicationThreads;
 import java.io.IOException;
@@ -97,7 +98,7 @@ final class DiskReserve {
         this.margin = Math.min(Math.max(2 * floor, config.maxRecordLength()), capacity / 16);
         this.slack = Math.min(margin / 4, MAX_SLACK);
         this.thread = ReplicationThreads.named("balsa-journal-reserve-" + directory.getFileName())
-                .newThread(this::run);
+                .newThread(HelperThreads.restarting(this::run));
     }
 
     /** @param listener runs on the helper when the disk has become full, or has room again */

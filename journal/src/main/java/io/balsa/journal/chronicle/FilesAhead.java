@@ -6,6 +6,7 @@ import io.balsa.journal.JournalConfig;
 import io.balsa.journal.WriteMode;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.errors.RepeatedWarning;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.ReplicationThreads;
 import java.io.IOException;
@@ -86,7 +87,7 @@ final class FilesAhead {
             pool.keepOnly(life);
         }
         this.thread = ReplicationThreads.named("balsa-journal-files-" + files.directoryName())
-                .newThread(this::run);
+                .newThread(HelperThreads.reportingTo(this::onFailure, this::prepare));
     }
 
     /** Decides the folios of these files. */
@@ -209,15 +210,11 @@ final class FilesAhead {
         }
     }
 
-    private void run() {
-        try {
-            prepare();
-        } catch (RuntimeException | Error e) {
-            // The journal is told and ends: nothing is made any more.
-            stopping = true;
-            refusal = new IOException(e);
-            onReady.run();
-        }
+    /** No more files are made, so the journal fails when it needs the next one. */
+    private void onFailure(Throwable cause) {
+        stopping = true;
+        refusal = new IOException(cause);
+        onReady.run();
     }
 
     private void prepare() {
@@ -225,6 +222,7 @@ final class FilesAhead {
         while (!stopping) {
             closeLeft();
             trimPool();
+            ChronicleQueues.releaseIfThreadDied();
             if (exchangeNew()) {
                 continue;
             }

@@ -5,7 +5,7 @@ import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.WriteMode;
 import io.balsa.journal.errors.RepeatedWarning;
-import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.ReplicationThreads;
 import java.io.IOException;
@@ -71,7 +71,8 @@ final class SpaceAhead {
         // With fsync the next sync would write the pages that this makes dirty, and protect them again.
         this.populates = isMapped && !forces;
         this.syncSize = files.syncSize();
-        this.thread = ReplicationThreads.named("balsa-journal-space-" + name).newThread(this::run);
+        this.thread = ReplicationThreads.named("balsa-journal-space-" + name)
+                .newThread(HelperThreads.restarting(this::prepare));
     }
 
     /** Whether files are allocated ahead at all with that configuration. */
@@ -192,18 +193,6 @@ final class SpaceAhead {
     void wake() {
         if (parked) {
             LockSupport.unpark(thread);
-        }
-    }
-
-    private void run() {
-        try {
-            prepare();
-        } catch (RuntimeException | Error failure) {
-            new CarrierSafeLogger(SpaceAhead.class.getName())
-                    .log(
-                            System.Logger.Level.ERROR,
-                            "no more space is allocated for the journal; the node will stop",
-                            failure);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.journal.scrub;
 
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.HelperThreads;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
@@ -43,7 +44,7 @@ public final class ScrubThread {
         this.config = config;
         this.durablePosition = durablePosition;
         this.pass = pass;
-        this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
+        this.thread = HelperThreads.create(name, HelperThreads.restarting(this::run));
     }
 
     /** Does nothing if scrubbing is off. */
@@ -96,8 +97,6 @@ public final class ScrubThread {
     private boolean sleep(long ns) {
         long endNs = System.nanoTime() + ns;
         for (long leftNs = ns; leftNs > 0 && !isStopped; leftNs = endNs - System.nanoTime()) {
-            // A stray interrupt would turn the wait into a spin.
-            Thread.interrupted();
             LockSupport.parkNanos(this, leftNs);
         }
         return !isStopped;

@@ -28,6 +28,11 @@ interface Driver extends AutoCloseable {
     /** Whether its directory has so many bytes free for new links. True for a driver in another process. */
     boolean hasRoomFor(long bytes);
 
+    /** Whether one of its threads has died, so that it must be replaced. */
+    default boolean hasFailed() {
+        return false;
+    }
+
     /** As {@link io.balsa.spi.Arrivals#wake}. Any thread. */
     void wake();
 

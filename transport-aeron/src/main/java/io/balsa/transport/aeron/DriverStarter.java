@@ -4,12 +4,12 @@ import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.reports.LossReportUtil;
-import io.balsa.spi.ReplicationThreads;
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.TransportException;
 import java.io.File;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -77,7 +77,7 @@ record DriverStarter(
                     config.udp().offload(),
                     shared.counts,
                     log,
-                    work -> Thread.ofPlatform().daemon().name("balsa-offload").start(work));
+                    work -> HelperThreads.create("balsa-offload", work).start());
         }
         return factory;
     }
@@ -122,15 +122,17 @@ record DriverStarter(
                     "cannot read the media driver's directory " + directory + ": " + e.getMessage(), e);
         }
         if (!active) {
-            throw new TransportException("no media driver runs at " + directory
-                    + ": start aeronmd with -Daeron.dir=" + directory
-                    + ", correct balsa.transport.driver.directory, or set balsa.transport.driver.mode = embedded");
+            throw new TransportException(
+                    "no media driver runs at " + directory
+                            + ": start aeronmd with -Daeron.dir=" + directory
+                            + ", correct balsa.transport.driver.directory, or set balsa.transport.driver.mode ="
+                            + " embedded",
+                    new ConnectException(directory.toString()));
         }
     }
 
     private MediaDriver.Context context(DriverDirectory directory, Reservations reservations) {
         AeronConfig.LinkConfig links = config.links();
-        ThreadFactory threads = ReplicationThreads.named("balsa-driver");
         MediaDriver.Context context = new MediaDriver.Context()
                 .aeronDirectoryName(directory.driver())
                 .dirDeleteOnStart(true)
@@ -139,9 +141,6 @@ record DriverStarter(
                 .errorHandler(log)
                 .senderPortManager(sources)
                 .threadingMode(ThreadingMode.DEDICATED)
-                .conductorThreadFactory(threads)
-                .senderThreadFactory(threads)
-                .receiverThreadFactory(threads)
                 .conductorIdleStrategy(idle())
                 .senderIdleStrategy(idle())
                 .receiverIdleStrategy(idle())

@@ -147,7 +147,7 @@ final class Media implements AutoCloseable {
         turned = false;
         Driver present = driver;
         Aeron client = aeron;
-        if (present == null || client == null || client.isClosed()) {
+        if (present == null || client == null || client.isClosed() || present.hasFailed()) {
             uninterrupted(this::rebuild);
             return 0;
         }

@@ -2,6 +2,10 @@ package io.balsa.transport.aeron;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
+import io.balsa.spi.HelperThreads;
+import io.balsa.spi.ReplicationThreads;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.NoOpLock;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +19,15 @@ final class ThreadedDriver implements Driver {
     private final long timeoutMs;
     private final @Nullable MediaDriver own;
     private final @Nullable DriverDirectory ownDirectory;
+    private final AtomicBoolean hasFailed;
 
     private ThreadedDriver(
-            String directory, long timeoutMs, @Nullable MediaDriver own, @Nullable DriverDirectory ownDirectory) {
+            String directory,
+            long timeoutMs,
+            @Nullable MediaDriver own,
+            @Nullable DriverDirectory ownDirectory,
+            AtomicBoolean hasFailed) {
+        this.hasFailed = hasFailed;
         this.directory = directory;
         this.timeoutMs = timeoutMs;
         this.own = own;
@@ -26,12 +36,21 @@ final class ThreadedDriver implements Driver {
 
     /** @param directory closed with the driver */
     static ThreadedDriver inThisProcess(MediaDriver.Context context, long timeoutMs, DriverDirectory directory) {
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        ThreadFactory threads = agent -> ReplicationThreads.named("balsa-driver")
+                .newThread(HelperThreads.reportingTo(_ -> hasFailed.set(true), agent));
+        context.conductorThreadFactory(threads).senderThreadFactory(threads).receiverThreadFactory(threads);
         MediaDriver driver = MediaDriver.launch(context);
-        return new ThreadedDriver(driver.aeronDirectoryName(), timeoutMs, driver, directory);
+        return new ThreadedDriver(driver.aeronDirectoryName(), timeoutMs, driver, directory, hasFailed);
     }
 
     static ThreadedDriver elsewhere(String directory, long timeoutMs) {
-        return new ThreadedDriver(directory, timeoutMs, null, null);
+        return new ThreadedDriver(directory, timeoutMs, null, null, new AtomicBoolean());
+    }
+
+    @Override
+    public boolean hasFailed() {
+        return hasFailed.get();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.balsa.spi.Transport;
 import io.balsa.transport.aeron.AeronConfig.DriverMode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Queue;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Links in every driver mode, and how they come back when something under them is taken away. */
 @Timeout(90)
@@ -38,6 +40,27 @@ class MendingTest {
             stage.untilAllHear();
             assertThat(stage.heardByOne.goneClients).hasSize(1);
             ((AeronClientTransport) stage.client).media().aeron().close();
+            stage.untilAllHear();
+        }
+    }
+
+    @Test
+    void linksComeBackWhenAThreadOfTheDriverDies() throws Exception {
+        try (Stage stage = new Stage(Configs.with(DriverMode.DEDICATED, parent.toString()))) {
+            stage.untilAllHear();
+            Media media = ((AeronTransport) stage.one).media();
+            MediaDriver driver = (MediaDriver)
+                    ReflectionSupport.tryToReadFieldValue(ThreadedDriver.class.getDeclaredField("own"), media.driver())
+                            .get();
+            @SuppressWarnings("unchecked")
+            Queue<Runnable> ofSender = (Queue<Runnable>) ReflectionSupport.tryToReadFieldValue(
+                            MediaDriver.Context.class.getDeclaredField("senderCommandQueue"), driver.context())
+                    .get();
+            long life = media.life();
+            ofSender.add(() -> {
+                throw new AssertionError("ends the sender's thread");
+            });
+            Turns.until(() -> stage.turn() && media.life() > life);
             stage.untilAllHear();
         }
     }

@@ -1,5 +1,6 @@
 package io.balsa.internal.host.server;
 
+import io.balsa.spi.HelperThreads;
 import io.balsa.spi.WarmUpAwareLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -30,10 +31,7 @@ final class ShardWatchdog {
         this.shard = shard;
         this.name = name;
         // Virtual threads that wait for the same class may pin every carrier of the JDK's scheduler.
-        thread = Thread.ofPlatform()
-                .daemon()
-                .name("balsa-watchdog-" + shard.hosts.self())
-                .unstarted(this::run);
+        thread = HelperThreads.create("balsa-watchdog-" + shard.hosts.self(), HelperThreads.restarting(this::run));
     }
 
     void start() {
@@ -62,8 +60,9 @@ final class ShardWatchdog {
             carrier = Thread.currentThread();
             hasAnswered = true;
         };
+        // After a restart, the last question may not have been posted.
+        hasAnswered = true;
         for (long missed = 0; !hasEnded; LockSupport.parkNanos(this, intervalNs)) {
-            Thread.interrupted();
             if (hasAnswered) {
                 if (isStalled) {
                     LOG.log(System.Logger.Level.INFO, "{0} is no longer stalled", name);
