@@ -17,6 +17,11 @@ public final class OutOfMemory {
             "balsa: out of memory, so the process exits; give it more with -Xmx (direct memory: -XX:MaxDirectMemorySize)\n"
                     .getBytes(StandardCharsets.US_ASCII);
 
+    private static final long WRITE_TIMEOUT_MS = 2000;
+
+    /** Standard error may be a full pipe, which must not prevent the exit. */
+    private static final Thread WRITER = new Thread(OutOfMemory::write, "balsa-out-of-memory");
+
     private OutOfMemory() {}
 
     /** For every thread of this process that does not catch the error itself. */
@@ -41,13 +46,22 @@ public final class OutOfMemory {
         }
     }
 
-    private static void end() {
+    private static synchronized void end() {
         try {
-            ERR.write(MESSAGE);
-        } catch (IOException untold) {
-            // Nobody listens; the exit code tells.
+            WRITER.start();
+            WRITER.join(WRITE_TIMEOUT_MS);
+        } catch (OutOfMemoryError | InterruptedException notAwaited) {
+            write();
         } finally {
             Runtime.getRuntime().halt(EXIT_CODE);
+        }
+    }
+
+    private static void write() {
+        try {
+            ERR.write(MESSAGE);
+        } catch (IOException ignored) {
+            // The exit code reports it too.
         }
     }
 }

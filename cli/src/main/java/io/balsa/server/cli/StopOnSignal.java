@@ -1,5 +1,6 @@
 package io.balsa.server.cli;
 
+import io.balsa.internal.platform.ShutdownLog;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,8 @@ public final class StopOnSignal {
     private static void haltUnless(CountDownLatch closed, Duration limit) {
         try {
             if (!closed.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                System.err.println("balsa: closing took longer than " + limit.toSeconds() + " s; exiting now");
+                ShutdownLog.write(() ->
+                        System.err.println("balsa: closing took longer than " + limit.toSeconds() + " s; exiting now"));
                 Runtime.getRuntime().halt(HALTED);
             }
         } catch (InterruptedException e) {

@@ -5,6 +5,7 @@ import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Completions;
 import io.balsa.internal.eventloop.LoopControl;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.platform.ShutdownLog;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
 import io.balsa.spi.NodeIdentity;
@@ -127,10 +128,10 @@ public final class NodeHandle {
             completer.awaitEnd(closeTimeoutNs);
         } else {
             loop.pendingCalls().close();
-            NodeThreads.LOG.log(
+            ShutdownLog.write(() -> NodeThreads.LOG.log(
                     System.Logger.Level.WARNING,
                     "{0} does not stop: its event loop is blocked, perhaps by the state machine or an outcome handler",
-                    RoleLog.nameOf(identity));
+                    RoleLog.nameOf(identity)));
         }
     }
 }

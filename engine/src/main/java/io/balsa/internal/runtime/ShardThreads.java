@@ -5,6 +5,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.platform.ShutdownLog;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
@@ -99,10 +100,10 @@ public final class ShardThreads {
     public void close() {
         runner.stop();
         if (!runner.isOnLoop() && !Interrupts.await(stopped, STEPS_OF_CLOSE * closeTimeoutNs)) {
-            log.log(
+            ShutdownLog.write(() -> log.log(
                     Level.WARNING,
                     "{0} does not stop: its shard is blocked, perhaps by a long computation in a state machine",
-                    name);
+                    name));
         }
     }
 
@@ -111,9 +112,9 @@ public final class ShardThreads {
         Throwable failure = runner.failure();
         try {
             if (failure == null) {
-                log.log(Level.INFO, "{0} is closed", name);
+                ShutdownLog.write(() -> log.log(Level.INFO, "{0} is closed", name));
             } else {
-                log.log(Level.ERROR, name + " has stopped: " + failure.getMessage(), failure);
+                ShutdownLog.write(() -> log.log(Level.ERROR, name + " has stopped: " + failure.getMessage(), failure));
             }
         } finally {
             try {

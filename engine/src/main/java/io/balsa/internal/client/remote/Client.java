@@ -10,6 +10,7 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.eventloop.PolledLoop;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.platform.ShutdownLog;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.WarmUpAwareLogger;
 import java.util.concurrent.CountDownLatch;
@@ -167,10 +168,10 @@ public final class Client implements ClientHandle {
         }
         boolean hasEnded = Interrupts.await(stopped, STEPS_OF_CLOSE * closeTimeoutNs);
         if (!hasEnded) {
-            LOG.log(
+            ShutdownLog.write(() -> LOG.log(
                     WARNING,
                     "{0} does not stop: its event loop is blocked, perhaps by an outcome handler",
-                    "balsa-client-" + name);
+                    "balsa-client-" + name));
         }
         return hasEnded;
     }

@@ -21,6 +21,7 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.platform.ShutdownLog;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Arrivals;
@@ -438,10 +439,10 @@ public final class ClientShard implements Loop {
         runner.stop();
         if (!runner.isOnLoop()
                 && !Interrupts.await(stopped, STEPS_OF_CLOSE * settings.limits().closeTimeoutNs())) {
-            LOG.log(
+            ShutdownLog.write(() -> LOG.log(
                     System.Logger.Level.WARNING,
                     "the client of {0} does not stop: its event loop is blocked, perhaps by an outcome handler",
-                    settings.clusterName());
+                    settings.clusterName()));
         }
     }
 
