@@ -99,6 +99,15 @@ final class LogTail {
         }
     }
 
+    /** Drops all entries, and returns their memory. */
+    void close() {
+        releaseBefore(Long.MAX_VALUE);
+        if (!isElastic()) {
+            beginAfter(lastIndex);
+            DirectMemory.discard(buffer.byteBuffer());
+        }
+    }
+
     /** Grows, within the limits, if so many frames of so many bytes in one piece would push out what is needed. */
     private void growFor(int length, int frames) {
         long keep = Math.max(neededFrom, firstIndex);

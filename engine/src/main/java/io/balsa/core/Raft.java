@@ -460,9 +460,9 @@ public final class Raft implements RaftView {
         roles.leader.progress().releaseBuffers(role == roles.leader, state.log.lastIndex());
     }
 
-    /** The last turn is over: returns the memory of an elastic tail, with whatever it holds. */
+    /** The last turn is over: returns the memory of the tail, with whatever it holds. */
     public void close() {
-        state.log.tail().releaseBefore(Long.MAX_VALUE);
+        state.log.tail().close();
     }
 
     /**

@@ -1,8 +1,13 @@
 package io.balsa.internal.platform;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.spi.CarrierSafeLogger;
 import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import org.agrona.UnsafeApi;
 
@@ -12,6 +17,10 @@ public final class DirectMemory {
     private static final long REST_BYTES = 4 << 20;
 
     private static final int MIB_BITS = 20;
+    private static final int MADV_DONTNEED = 4;
+
+    /** Less is not worth binding a system call. */
+    private static final int MIN_DISCARDED_BYTES = 1 << 20;
 
     private DirectMemory() {}
 
@@ -69,5 +78,40 @@ public final class DirectMemory {
         return MemorySegment.ofAddress(address)
                 .reinterpret(bytes, Arena.ofAuto(), memory -> UnsafeApi.freeMemory(address))
                 .asByteBuffer();
+    }
+
+    /**
+     * On Linux, returns the pages of a direct buffer to the system, without waiting for the garbage collector. Its content is lost. Its addresses stay
+     * valid, so an application that has wrongly kept a view of it cannot crash the JVM.
+     */
+    public static void discard(ByteBuffer buffer) {
+        if (buffer.capacity() < MIN_DISCARDED_BYTES
+                || !"Linux".equals(System.getProperty("os.name"))
+                || !DirectMemory.class.getModule().isNativeAccessEnabled()) {
+            return;
+        }
+        MemorySegment all = MemorySegment.ofBuffer(buffer.duplicate().clear());
+        long page = UnsafeApi.pageSize();
+        long skipped = -all.address() & (page - 1);
+        if (dropPages(all.asSlice(skipped, (all.byteSize() - skipped) & -page)) != 0) {
+            new CarrierSafeLogger(DirectMemory.class.getName())
+                    .log(
+                            System.Logger.Level.INFO,
+                            "madvise was refused, so the garbage collector frees the log's tail");
+        }
+    }
+
+    @SuppressWarnings("restricted") // the caller has checked for native access
+    private static int dropPages(MemorySegment pages) {
+        Linker linker = Linker.nativeLinker();
+        MethodHandle madvise = linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("madvise"),
+                FunctionDescriptor.of(
+                        ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT));
+        try {
+            return (int) madvise.invokeExact(pages, pages.byteSize(), MADV_DONTNEED);
+        } catch (Throwable e) {
+            throw new IllegalStateException("madvise could not be called", e);
+        }
     }
 }
