@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -92,7 +93,7 @@ public final class AdminServer implements AutoCloseable {
     private static ServerSocket listen(AdminConfig config) throws IOException {
         InetSocketAddress address = new InetSocketAddress(config.address(), config.port());
         if (address.isUnresolved()) {
-            throw new IOException(
+            throw new UnknownHostException(
                     "the address " + address.getHostString() + " cannot be resolved; change balsa.admin.address");
         }
         ServerSocket listener = new ServerSocket();

@@ -60,7 +60,10 @@ class TarballTest {
 
         node.process().destroy();
         assertThat(node.assertExit(143)).doesNotContain("SLF4J", "WARNING: ");
-        assertThat(home().resolve("share/systemd/balsa.service")).content().containsPattern("SuccessExitStatus=.*143");
+        assertThat(home().resolve("share/systemd/balsa.service"))
+                .content()
+                .containsPattern("SuccessExitStatus=.*143")
+                .contains("StartLimitIntervalSec=0");
     }
 
     @Tag("thorough")

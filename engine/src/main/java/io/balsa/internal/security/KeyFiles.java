@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -95,7 +96,9 @@ final class KeyFiles {
         String where = "balsa.security." + key + ": " + file + " ";
         ByteBuffer bytes = contents.get(file);
         if (bytes == null) {
-            throw new IllegalArgumentException(where + whyUnreadable(file));
+            throw new IllegalArgumentException(
+                    where + whyUnreadable(file),
+                    Files.notExists(file) ? new NoSuchFileException(file.toString()) : null);
         }
         try {
             byte[] copy = new byte[bytes.remaining()];

@@ -1,7 +1,10 @@
 package io.balsa.server.command;
 
+import io.balsa.config.AdminConfig;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.platform.ShutdownLog;
 import io.balsa.journal.ChronicleJournal;
+import io.balsa.redis.ServerConfig;
 import io.balsa.server.cli.NodeFile;
 import io.balsa.server.cli.OutOfMemory;
 import io.balsa.server.cli.StopOnSignal;
@@ -10,7 +13,6 @@ import io.balsa.server.node.RunningNode;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.TransportException;
 import java.io.IOException;
-import java.net.BindException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +34,18 @@ final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
-        try (RunningNode node = open(file, RunningNode::start)) {
+        try (RunningNode node = open(file, NodeCommand::start)) {
             StopOnSignal.install(node::close, node.closeLimit());
             return exitCode("node", node.awaitStop());
         }
+    }
+
+    private static RunningNode start(BalsaConfig config) throws IOException {
+        LateResources.awaitAddress(
+                config,
+                "balsa.server.address",
+                config.section(ServerConfig.class).address());
+        return RunningNode.start(config);
     }
 
     /** Starts a node or a host. */
@@ -50,38 +60,32 @@ final class NodeCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         OutOfMemory.endIfCausedBy(cause);
-        LOG.log(System.Logger.Level.ERROR, "the " + what + " stopped: " + describe(cause), cause);
+        ShutdownLog.write(
+                () -> LOG.log(System.Logger.Level.ERROR, "the " + what + " stopped: " + describe(cause), cause));
         return ExitCode.SOFTWARE;
     }
 
-    /** @throws IOException if a port is in use. That may pass, so the exit code must be one that a service manager restarts */
+    /** @throws IOException if a port is in use, or an address, name or mount is missing. That may pass, so the exit code must be one that a service manager restarts */
     static <T> T open(Path file, Starter<T> starter) throws IOException {
         ChronicleJournal.preload();
         BalsaConfig config = NodeFile.loadOwn(file);
         try {
+            AdminConfig admin = config.section(AdminConfig.class);
+            if (admin.enabled()) {
+                LateResources.awaitAddress(config, "balsa.admin.address", admin.address());
+            }
             return starter.start(config);
         } catch (JournalException
                 | TransportException
                 | IOException
                 | IllegalArgumentException
                 | IllegalStateException e) {
-            if (isPortInUse(e)) {
+            if (LateResources.isTemporary(e, config)) {
                 throw new IOException(e.getMessage(), e);
             }
             // The last two are for settings that do not fit together, and for flags of the JVM that are missing.
             throw new UserError(e.getMessage(), e);
         }
-    }
-
-    /** Only the message tells the errors of {@code bind} apart. In another language all count, which at worst costs a few restarts. */
-    private static boolean isPortInUse(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof BindException) {
-                String reason = String.valueOf(cause.getMessage());
-                return !reason.contains("assign requested address") && !reason.contains("Permission denied");
-            }
-        }
-        return false;
     }
 
     private static @Nullable String describe(Throwable cause) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.harness.Program;
 import io.balsa.journal.chronicle.DirectoryLock;
+import io.balsa.server.Main;
 import io.balsa.server.cli.BalsaCommand;
 import io.balsa.server.cli.UserError;
 import io.balsa.server.cluster.FreePorts;
@@ -18,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -172,12 +174,38 @@ class NodeCommandTest {
         }
     }
 
+    @Tag("thorough")
     @ParameterizedTest
-    @CsvSource({"Cannot assign requested address", "Permission denied"})
-    void anAddressThatCanNeverBeBoundIsAnErrorOfTheConfiguration(String reason) throws IOException {
+    @CsvSource({"node", "host"})
+    void aMissingNameMountOrDriverEndsWithACodeThatIsRestarted(String command) throws IOException {
+        Path mount = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("unmounted/volume"));
+        for (String setting : List.of(
+                "journal.directory = \"%s/late\"",
+                "transport.driver.directory = \"%s/late\"",
+                "transport.driver { mode = external, directory = \"%s/late\" }",
+                "security { mode = require, certificate = \"%1$s/late\", authorities = \"%1$s/late\" }")) {
+            exits(1, command, valid() + "balsa." + setting.formatted(mount), "/late");
+        }
+        for (String setting : List.of("transport.udp.bind-address = late", "admin { address = late, port = 0 }")) {
+            Path file = write(valid() + "balsa.transport.links.resolve-timeout = 10ms, balsa." + setting);
+            List<String> noNames = List.of("-Djdk.net.hosts.file=" + folder.resolve("hosts"));
+            assertThat(Program.java(noNames, Main.class, command, "--config", file)
+                            .run(1))
+                    .containsPattern("balsa: .*late");
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void aMalformedAddressIsAnErrorOfTheConfiguration() throws IOException {
+        fails(valid() + "balsa.transport.udp.bind-address = \"::1::1\"", "::1::1");
+    }
+
+    @Test
+    void aPrivilegedPortIsAnErrorOfTheConfiguration() throws IOException {
         Path file = write(valid());
         assertThatThrownBy(() -> NodeCommand.open(file, config -> {
-                    throw new IOException("cannot listen", new BindException(reason));
+                    throw new IOException("cannot listen", new BindException("Permission denied"));
                 }))
                 .isInstanceOf(UserError.class);
     }

@@ -1,18 +1,18 @@
 package io.balsa.server.parity;
 
-import io.balsa.api.ReplicatedStateMachine;
-import java.util.concurrent.CompletableFuture;
-import io.balsa.api.Outcome;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.RaftClient;
 import io.balsa.RaftNode;
+import io.balsa.api.Outcome;
+import io.balsa.api.ReplicatedStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 

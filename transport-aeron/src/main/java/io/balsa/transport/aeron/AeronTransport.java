@@ -92,7 +92,7 @@ public final class AeronTransport implements Transport {
 
     /**
      * Starts the driver and listens. Blocks until the port is open, at most {@code balsa.transport.driver.open-timeout}. Before that
-     * it waits up to {@code balsa.transport.links.resolve-timeout} for its own host name.
+     * it waits up to {@code balsa.transport.links.resolve-timeout} for its own host name and address.
      *
      * @param identity of the node; its address is taken from the initial members in the configuration
      * @throws TransportException if the driver cannot be started or reached, the address cannot be bound, the keys cannot be used, or the longest frame that other
@@ -139,8 +139,7 @@ public final class AeronTransport implements Transport {
             throw new TransportException("node " + identity.nodeId() + " is not among the members: " + initial.all());
         }
         ErrorLog log = new ErrorLog("node " + self.id());
-        List<InetSocketAddress> addresses =
-                new ListenAddresses(self, initial, log).await(config.udp().bindAddress(), config.links());
+        List<InetSocketAddress> addresses = new ListenAddresses(self, initial, log).await(config);
         SocketBuffers buffers = SocketBuffers.probe(config.udp(), log);
         String name = identity.clusterName() + "." + identity.groupId() + "." + identity.nodeId();
         DriverSpace space = DriverSpace.ofNode(initial.all().size(), maxClients, config.links());

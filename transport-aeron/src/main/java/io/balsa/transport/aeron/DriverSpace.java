@@ -6,6 +6,7 @@ import io.aeron.logbuffer.LogBufferDescriptor;
 import io.balsa.spi.TransportException;
 import io.balsa.transport.aeron.AeronConfig.LinkConfig;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -119,7 +120,10 @@ record DriverSpace(int counterBytes, long driverBytes, long neededBytes, long ex
         // Links with holes in their buffers may get by with less.
         long needed = sparse ? driverBytes() : neededBytes();
         if (usableBytes(chosen) < needed) {
-            throw new TransportException(shortage(owner, chosen, needed));
+            // The cause marks a failure that a later mount can end.
+            throw new TransportException(
+                    shortage(owner, chosen, needed),
+                    new FileSystemException(chosen.resolve(owner).toString()));
         }
         if (!chosen.equals(best)) {
             log.info(

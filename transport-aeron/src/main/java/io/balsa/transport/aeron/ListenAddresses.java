@@ -2,9 +2,11 @@ package io.balsa.transport.aeron;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.config.Address;
 import io.balsa.spi.TransportException;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,14 +38,22 @@ final class ListenAddresses {
         this.localAddressFor = localAddressFor;
     }
 
-    /** As {@link #find}, but first waits while the host name is unknown, or still has the address of an earlier pod or machine. */
-    List<InetSocketAddress> await(String bindAddress, AeronConfig.LinkConfig links) {
+    /** As {@link #find}, but first waits while the host name is unknown, or the machine does not have the address. */
+    List<InetSocketAddress> await(AeronConfig config) {
+        String bindAddress = config.udp().bindAddress();
+        AeronConfig.LinkConfig links = config.links();
         HostAddress own = configured(bindAddress);
+        if (own.isNumeric()) {
+            requireWellFormed(own);
+            if (config.driver().mode() == AeronConfig.DriverMode.EXTERNAL) {
+                // That driver may run in another network namespace.
+                return find(bindAddress);
+            }
+        }
         long deadlineNs = System.nanoTime() + links.resolveTimeoutNs();
         boolean hasWarned = false;
         while (true) {
-            boolean isLast = own.isNumeric()
-                    || System.nanoTime() - deadlineNs >= 0
+            boolean isLast = System.nanoTime() - deadlineNs >= 0
                     || Thread.currentThread().isInterrupted();
             if (isLast) {
                 return find(bindAddress);
@@ -65,13 +75,24 @@ final class ListenAddresses {
         }
     }
 
+    /** The interface after a {@code %} may appear later. Nothing else can make a numeric address valid. */
+    private static void requireWellFormed(HostAddress numeric) {
+        try {
+            InetAddress _ = InetAddress.ofLiteral(
+                    Address.parse(numeric.toString()).host().replaceFirst("%[^\\]]*", ""));
+        } catch (IllegalArgumentException e) {
+            throw new TransportException(numeric + " is not a valid IP address and port; correct it", e);
+        }
+    }
+
     private static void requireLocal(HostAddress name, InetSocketAddress address) {
         try {
             new DatagramSocket(0, address.getAddress()).close();
         } catch (IOException e) {
             throw new TransportException(
-                    name + " resolves to " + address.getAddress().getHostAddress()
-                            + ", where this machine cannot listen: " + e.getMessage(),
+                    (name.isNumeric() ? "its address is " : name + " resolves to ")
+                            + address.getAddress().getHostAddress() + ", where this machine cannot listen: "
+                            + e.getMessage(),
                     e);
         }
     }

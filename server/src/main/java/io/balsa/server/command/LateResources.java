@@ -1,0 +1,70 @@
+package io.balsa.server.command;
+
+import io.balsa.config.BalsaConfig;
+import io.balsa.journal.JournalConfig;
+import io.balsa.transport.aeron.AeronConfig;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** Addresses, names, ports and mounts that a booting machine may provide only after the node has started. */
+final class LateResources {
+    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+
+    private LateResources() {}
+
+    /** Waits until a TCP port could be opened at the address of that key. After the timeout, opening it reports the error. */
+    static void awaitAddress(BalsaConfig config, String key, String host) {
+        AeronConfig.LinkConfig links = config.section(AeronConfig.class).links();
+        long deadlineNs = System.nanoTime() + links.resolveTimeoutNs();
+        for (boolean isFirst = true; System.nanoTime() - deadlineNs < 0; isFirst = false) {
+            try (Socket socket = new Socket()) {
+                socket.bind(new InetSocketAddress(host, 0));
+                return;
+            } catch (IOException e) {
+                if (isFirst) {
+                    LOG.log(
+                            System.Logger.Level.WARNING,
+                            "cannot listen on " + host + " (" + key + ") yet: " + e.getMessage()
+                                    + ". Retrying for up to " + TimeUnit.NANOSECONDS.toSeconds(links.resolveTimeoutNs())
+                                    + " s (balsa.transport.links.resolve-timeout)");
+                }
+                LockSupport.parkNanos(Math.min(links.resolveEveryNs(), deadlineNs - System.nanoTime()));
+            }
+        }
+    }
+
+    /** Whether a start that has failed so may succeed later with the same configuration. */
+    static boolean isTemporary(Throwable failure, BalsaConfig config) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SocketException || cause instanceof UnknownHostException) {
+                // Only the message identifies a privileged port. In another language that is restarted too.
+                return !String.valueOf(cause.getMessage()).contains("Permission denied");
+            }
+            if (cause instanceof FileSystemException e && e.getFile() != null) {
+                Path data = config.section(JournalConfig.class).directory().toAbsolutePath();
+                return mayBeUnmounted(Path.of(e.getFile()).toAbsolutePath(), data);
+            }
+        }
+        return false;
+    }
+
+    private static boolean mayBeUnmounted(Path file, Path data) {
+        boolean isInJournal = file.startsWith(data) && Files.exists(data.resolve("identity"));
+        if (isInJournal || Files.exists(file)) {
+            return false;
+        }
+        Path existing = file;
+        while (existing != null && !Files.exists(existing)) {
+            existing = existing.getParent();
+        }
+        return existing == null || Files.isDirectory(existing);
+    }
+}
