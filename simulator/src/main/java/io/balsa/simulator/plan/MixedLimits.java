@@ -5,13 +5,8 @@ import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.machine.Chance;
 
 /** Limits of commands that differ between the members, and change at restarts (Rule 88). */
-public final class MixedLimits {
+final class MixedLimits {
     private MixedLimits() {}
-
-    /** No member of such a plan has a lower limit. */
-    public static int lowest(Parameters plan) {
-        return halved(plan, plan.get(Parameter.MIXED_LIMITS));
-    }
 
     /** Half of the starts have the full limit, so that long commands get into the log. */
     static NodeOptions atStartOf(Node node, Parameters plan, NodeOptions options) {

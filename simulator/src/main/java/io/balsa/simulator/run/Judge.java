@@ -18,6 +18,7 @@ import io.balsa.simulator.history.Oracle;
 import io.balsa.simulator.history.RegisterModel;
 import io.balsa.simulator.history.Verdict;
 import io.balsa.simulator.trace.Judgements;
+import io.balsa.spi.Recovered;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -45,8 +46,8 @@ final class Judge implements StepObserver, NodeObserver {
     /** The attempts that have an answer in the history. */
     private final List<Answered> answered = new ArrayList<>();
 
-    /** The lowest limit of commands that a member may have. */
-    int leastMaxLength;
+    /** The lowest limit of commands that a member has run with. */
+    private int leastMaxLength;
 
     private long lastSerial;
     /** Up to here some node applied every command. */
@@ -61,6 +62,7 @@ final class Judge implements StepObserver, NodeObserver {
         this.answers = simulation.judgements.of(Jury.ORACLE);
         this.maxLength = simulation.options().node().limits().maxCommandLength();
         this.leastMaxLength = maxLength;
+        simulation.nodes().forEach(this::noteLimit);
         this.oracle = new Oracle(anomaly -> {
             if (jury.includes(Jury.ORACLE)) {
                 throw impossible(anomaly.kind().name(), anomaly.toString());
@@ -68,6 +70,15 @@ final class Judge implements StepObserver, NodeObserver {
         });
         simulation.observe((StepObserver) this);
         simulation.observe((NodeObserver) this);
+    }
+
+    @Override
+    public void onStart(Node node, Recovered recovered) {
+        noteLimit(node);
+    }
+
+    private void noteLimit(Node node) {
+        leastMaxLength = Math.min(leastMaxLength, node.options().limits().maxCommandLength());
     }
 
     private HistoryException impossible(String what, String text) {

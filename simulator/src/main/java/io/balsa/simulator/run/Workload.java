@@ -8,7 +8,6 @@ import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.plan.Action;
 import io.balsa.simulator.plan.DemandAction;
 import io.balsa.simulator.plan.LoadAction;
-import io.balsa.simulator.plan.MixedLimits;
 import io.balsa.simulator.plan.Parameter;
 import io.balsa.simulator.plan.Parameters;
 import io.balsa.simulator.plan.Plan;
@@ -44,7 +43,6 @@ final class Workload {
         long seed = number == 0 ? plan.seed() : Chance.mix(plan.seed()) + number;
         replays = jury.includes(ReplayTruth.NAME) ? ReplayTruth.watch(simulation) : null;
         judge = new Judge(record, jury);
-        judge.leastMaxLength = MixedLimits.lowest(parameters);
         former = new FormerMembers(simulation);
         load = new Load(simulation, judge, parameters, new Chance(seed).branch(LOAD));
         load.begin(plan.actions().stream().noneMatch(timed -> timed.action() instanceof SiteAction));
