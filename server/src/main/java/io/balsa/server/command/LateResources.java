@@ -2,8 +2,10 @@ package io.balsa.server.command;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.JournalConfig;
+import io.balsa.server.cli.UserError;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -22,6 +24,7 @@ final class LateResources {
 
     /** Waits until a TCP port could be opened at the address of that key. After the timeout, opening it reports the error. */
     static void awaitAddress(BalsaConfig config, String key, String host) {
+        requireWellFormed(key, host);
         AeronConfig.LinkConfig links = config.section(AeronConfig.class).links();
         long deadlineNs = System.nanoTime() + links.resolveTimeoutNs();
         for (boolean isFirst = true; System.nanoTime() - deadlineNs < 0; isFirst = false) {
@@ -37,6 +40,17 @@ final class LateResources {
                                     + " s (balsa.transport.links.resolve-timeout)");
                 }
                 LockSupport.parkNanos(Math.min(links.resolveEveryNs(), deadlineNs - System.nanoTime()));
+            }
+        }
+    }
+
+    private static void requireWellFormed(String key, String host) {
+        if (host.contains(":") || host.matches("[0-9.]+")) {
+            try {
+                // The interface after a % may appear later.
+                InetAddress _ = InetAddress.ofLiteral(host.replaceFirst("%[^\\]]*", ""));
+            } catch (IllegalArgumentException e) {
+                throw new UserError(host + " is not a valid IP address; change " + key, e);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.balsa.server.command;
 
+import io.balsa.api.RemovedException;
 import io.balsa.config.AdminConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.platform.ShutdownLog;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class NodeCommand implements Callable<Integer> {
     private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final String STAY_DOWN = "BALSA_STAY_DOWN_IF_REMOVED";
 
     @Option(names = "--config", required = true, paramLabel = "FILE", description = "The node's configuration (HOCON).")
     private Path file = Path.of("");
@@ -62,7 +64,17 @@ final class NodeCommand implements Callable<Integer> {
         OutOfMemory.endIfCausedBy(cause);
         ShutdownLog.write(
                 () -> LOG.log(System.Logger.Level.ERROR, "the " + what + " stopped: " + describe(cause), cause));
-        return ExitCode.SOFTWARE;
+        return staysDown(cause) ? ExitCode.USAGE : ExitCode.SOFTWARE;
+    }
+
+    /** A removed node exits with 1 by default, which a service manager without a start limit would restart forever. */
+    private static boolean staysDown(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof RemovedException) {
+                return Boolean.parseBoolean(System.getProperty(STAY_DOWN, System.getenv(STAY_DOWN)));
+            }
+        }
+        return false;
     }
 
     /** @throws IOException if a port is in use, or an address, name or mount is missing. That may pass, so the exit code must be one that a service manager restarts */
@@ -85,6 +97,8 @@ final class NodeCommand implements Callable<Integer> {
             }
             // The last two are for settings that do not fit together, and for flags of the JVM that are missing.
             throw new UserError(e.getMessage(), e);
+        } catch (RuntimeException e) {
+            throw staysDown(e) ? new UserError(e.getMessage(), e) : e;
         }
     }
 
