@@ -28,6 +28,8 @@ final class DivergedFenced extends Checker {
 
     /** Nodes that had the right state, and reported a dispute, at the end of their last turn. */
     private final IntHashSet rightAndDisputed = new IntHashSet();
+    /** Nodes whose dispute was judged when it began. It may be with a node that a recovery has given up since. */
+    private final IntHashSet disputed = new IntHashSet();
 
     DivergedFenced(ClusterView cluster) {
         super(cluster);
@@ -42,6 +44,9 @@ final class DivergedFenced extends Checker {
         Node node = view.node();
         if (node != null && Divergences.isFenced(node)) {
             fencedAtStart.add(view.id());
+        }
+        if (node != null && Divergences.stateOf(node) == State.DISPUTED && Divergences.wasCaused(node)) {
+            disputed.add(view.id());
         }
     }
 
@@ -76,6 +81,9 @@ final class DivergedFenced extends Checker {
         if (node != null) {
             requireDisputedStateKept(view, node, state);
         }
+        if (state != State.DISPUTED) {
+            disputed.remove(view.id());
+        }
         if (node == null || state == State.NONE) {
             // The operator has chosen a fenced node.
             fenced.remove(view.id());
@@ -85,8 +93,8 @@ final class DivergedFenced extends Checker {
         }
         count.judge();
         if (state == State.DISPUTED) {
-            // The node that has diverged may be one that a recovery has given up since.
-            require(Divergences.wasCaused(node), view, "reports a divergence, and no node has diverged");
+            boolean isNew = disputed.add(view.id());
+            require(!isNew || isAnyFaulty(), view, "reports a divergence, and no node has diverged");
             return;
         }
         if (isOverruled(node)) {
@@ -146,5 +154,15 @@ final class DivergedFenced extends Checker {
             }
         }
         return true;
+    }
+
+    private boolean isAnyFaulty() {
+        for (NodeView view : cluster.nodes()) {
+            Node node = view.node();
+            if (node != null && Divergences.wasMadeToDiverge(node)) {
+                return true;
+            }
+        }
+        return false;
     }
 }
