@@ -63,6 +63,13 @@ class NetworkFaultsTest {
         network.onEachMachine("ip link set eth0 up");
 
         commitOnAll("submit");
+
+        // A network manager also removes the address, so that no socket can be bound.
+        cluster.ids().forEach(id -> network.on(id, "ip addr flush dev eth0"));
+        cluster.ids().forEach(id -> cluster.member(id).awaitOutput("Cannot assign requested address"));
+        cluster.ids().forEach(id -> network.on(id, "ip addr add 192.0.2." + id + "/24 dev eth0"));
+
+        commitOnAll("submit");
     }
 
     /** Member 1 listens on all addresses. Member 2 is behind NAT, on an interface without multicast like WireGuard's. */
