@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.simulator.machine.Sources;
 import org.jspecify.annotations.Nullable;
 
 /** Where a client's calls go: into a node's process, or into a process of the client's own. */
@@ -27,4 +28,7 @@ interface Caller {
 
     /** Has messages delivered from now on, as the simulation asks for them. */
     void hearMessages();
+
+    /** The histories that can have answered a call of that time. */
+    Sources sourcesSince(long timeNs);
 }

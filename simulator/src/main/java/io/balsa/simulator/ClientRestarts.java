@@ -10,11 +10,14 @@ import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.EventQueue;
+import io.balsa.simulator.machine.SimHistory;
+import io.balsa.simulator.machine.Sources;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.LongHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +31,7 @@ public final class ClientRestarts {
     private final EventQueue time;
     private final List<RemoteProcess> replaced = new ArrayList<>();
     private final List<CommandId> unknown = new ArrayList<>();
-    private final LongHashSet keptAlive = new LongHashSet();
-    private final LongHashSet ended = new LongHashSet();
-    private final LongHashSet opened = new LongHashSet();
-    /** A later session may be of another history. */
-    private long lostAfter = Long.MAX_VALUE;
+    private final Set<SessionCalls.Name> keptAlive = new LinkedHashSet<>();
 
     private boolean hasEvents;
     private boolean keepsAnswers;
@@ -56,19 +55,6 @@ public final class ClientRestarts {
             @Override
             public void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {
                 hasEvents = true;
-                if (end != null) {
-                    ended.add(session);
-                } else {
-                    opened.add(session);
-                }
-            }
-
-            @Override
-            public void onRecovery(long sharedIndex) {
-                keepsAnswers = false;
-                lostAfter = Math.min(lostAfter, sharedIndex);
-                opened.removeIfLong(session -> session > sharedIndex);
-                keptAlive.removeIfLong(session -> session > sharedIndex);
             }
         });
     }
@@ -86,14 +72,13 @@ public final class ClientRestarts {
         boolean resumes = session != null && chance.below(4) > 0;
         boolean isKeptAlive = resumes || chance.below(3) > 0;
         Hearer before = earlier.hearer();
-        long lastMessage =
-                resumes && session != null && before != null && before.session() == session.id() ? before.number() : 0;
+        long lastMessage = resumes && session != null && before != null ? before.resumePointOf(session.id()) : 0;
         simulation.note("client %d restarts%s", client.id(), resumes ? " and resumes its session" : "");
         SessionTerms kept = isKeptAlive ? new SessionTerms(timeoutMs, resumes ? session : null, lastMessage) : null;
         RemoteProcess next = replace(client, chance, kept, !isKeptAlive);
         Hearer hearer = next.hearer();
-        if (hearer != null && session != null && resumes) {
-            hearer.resume(session.id(), lastMessage);
+        if (hearer != null && before != null && session != null && resumes) {
+            hearer.resume(session.id(), before);
         }
         switch (chance.below(3)) {
             case 0 -> earlier.kill();
@@ -121,9 +106,8 @@ public final class ClientRestarts {
             SimClient client, Chance chance, @Nullable SessionTerms kept, boolean readsFromFollowers) {
         RemoteProcess earlier = (RemoteProcess) client.caller();
         SessionCalls.Name session = earlier.keptSession();
-        // The recovered cluster may yet give the id of a lost session to a process that does not keep it alive.
-        if (session != null && (session.id() <= lostAfter || opened.contains(session.id()))) {
-            keptAlive.add(session.id());
+        if (session != null) {
+            keptAlive.add(session);
         }
         RemoteProcess next = new RemoteProcess(
                 simulation, (int) -client.id(), time, chance.branch(chance.nextLong()), kept, readsFromFollowers);
@@ -143,14 +127,22 @@ public final class ClientRestarts {
         all.forEach(RemoteProcess::kill);
     }
 
-    /** Whether a replaced process has kept a session alive. */
-    public boolean hasKeptSessions() {
-        return !keptAlive.isEmpty();
+    /** Restarts the clients that refuse the original after a recovery is undone, as docs/recovery.md says. One that has refused a drill runs on. */
+    public void restartUsersOf(SimHistory undone, Chance chance) {
+        for (SimClient client : simulation.clients()) {
+            Sources sources = client.caller().sourcesSince(0);
+            if (client.caller() instanceof RemoteProcess earlier
+                    && (undone.isDrill ? sources.replied() : sources.heard()).contains(undone)) {
+                simulation.note("client %d restarts", client.id());
+                replace(client, chance, null, false);
+                earlier.kill();
+            }
+        }
     }
 
-    /** Whether every session that a replaced process kept alive has ended. */
-    public boolean haveSessionsEnded() {
-        return keptAlive.stream().allMatch(ended::contains);
+    /** The sessions, of any history, that replaced processes have kept alive. */
+    public Set<SessionCalls.Name> keptSessions() {
+        return keptAlive;
     }
 
     /** A remote client asks about a command of any process whose outcome was unknown. */
@@ -163,22 +155,22 @@ public final class ClientRestarts {
 
     private final class Answer implements OutcomeHandler {
         private final CommandId id;
-        private final int client;
+        private final Caller process;
         private final long askedAtNs = time.nowNs();
 
         Answer(CommandId id, SimClient asking) {
             this.id = id;
-            this.client = (int) -asking.id();
+            this.process = asking.caller();
         }
 
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             Outcome outcome = SettledCommand.read(result, offset, length);
             simulation.note("command %s turns out as %s", id, outcome);
-            boolean isOwn = !simulation.wires().histories.hasHeardOtherSince(client, askedAtNs);
-            if (isOwn && (keepsAnswers || !(outcome instanceof Outcome.Unknown))) {
+            SimHistory history = process.sourcesSince(askedAtNs).soleReplier();
+            if (history != null && (keepsAnswers || !(outcome instanceof Outcome.Unknown))) {
                 // In a step of its own: the client would swallow what a checker throws in a handler.
-                simulation.in(Duration.ZERO, () -> simulation.observers().onLookup(id, outcome));
+                simulation.in(Duration.ZERO, () -> simulation.observers().onLookup(history, id, outcome));
             }
         }
 

@@ -61,11 +61,12 @@ final class EchoedEffects {
 
         @Override
         public boolean send(long session, DirectBuffer message, int offset, int length) {
+            simulation.hearing.beforeSend(node, session, message, offset, index);
             boolean isSent = real.send(session, message, offset, length);
+            simulation.hearing.onSend(isSent);
             ofFirst = fold(ofFirst, session, Transcript.hashOf(message, offset, length));
             if (isSent) {
                 transcript.onMessage(session, message, offset, length);
-                simulation.hearing.onSend(node, session, message, offset);
             }
             return told(isSent);
         }

@@ -25,29 +25,40 @@ public final class Hearer implements MessageTaker {
     private static final int ROOM = 12;
 
     private final Simulation simulation;
+    private final Caller caller;
     private final String process;
     private final Chance chance;
     /** The id by which the state machine knows the session, after the process has resumed its own; 0 for none. */
     private LongSupplier publicSession = () -> 0;
 
     private long resumedSession;
-    private long session;
-    private long number;
+    private HeardMessage last = HeardMessage.NONE;
+    private HeardMessage arriving = HeardMessage.NONE;
+
+    /** Of the last message, as the engine has numbered it. */
+    private long resumePoint;
+
     private boolean hasMissed;
     private boolean isResuming;
 
     /** {@code process}: its name in reports. */
-    Hearer(Simulation simulation, String process, Chance chance) {
+    Hearer(Simulation simulation, Caller caller, String process, Chance chance) {
+        this.caller = caller;
         this.simulation = simulation;
         this.process = process;
         this.chance = chance;
     }
 
-    /** Its process resumes a session after that message; 0 for none. */
-    void resume(long resumed, long lastNumber) {
+    /** What a process stores in order to resume that session; 0 if it has heard no message to it. */
+    long resumePointOf(long session) {
+        return last.session() == session ? resumePoint : 0;
+    }
+
+    /** Its process resumes a session after the last message that an earlier one has heard. */
+    void resume(long resumed, Hearer earlier) {
         resumedSession = resumed;
-        session = lastNumber == 0 ? 0 : resumed;
-        number = lastNumber;
+        resumePoint = earlier.resumePointOf(resumed);
+        last = resumePoint == 0 ? HeardMessage.NONE : earlier.last;
         isResuming = true;
     }
 
@@ -95,9 +106,12 @@ public final class Hearer implements MessageTaker {
         long toNumber = numberOf(message.buffer(), at);
         simulation.note("%s hears message %d to session %d", process, toNumber, toSession);
         simulation.coverage().exercised(Coverage.Feature.MESSAGE);
+        simulation.hearing.onSend(true);
+        arriving = new HeardMessage(
+                toSession, toNumber, message.index(), caller.sourcesSince(0).heard());
         simulation.observers().onMessage(this, toSession, toNumber);
-        session = toSession;
-        number = toNumber;
+        last = arriving;
+        resumePoint = message.number();
         hasMissed = false;
         isResuming = false;
         return true;
@@ -116,18 +130,28 @@ public final class Hearer implements MessageTaker {
     @Override
     public boolean evicted(long evicted) {
         simulation.note("%s hears that session %d was evicted", process, evicted);
-        simulation.observers().onEvictionHeard(evicted, resumedSession);
+        simulation.observers().onEvictionHeard(caller.sourcesSince(0), evicted, resumedSession);
         return true;
     }
 
     /** Session of the last message; 0 for none. */
     public long session() {
-        return session;
+        return last.session();
     }
 
     /** Number of the last message. */
     public long number() {
-        return number;
+        return last.number();
+    }
+
+    /** It has session 0 if there was none. */
+    public HeardMessage last() {
+        return last;
+    }
+
+    /** During {@link NodeObserver#onMessage}. */
+    public HeardMessage arriving() {
+        return arriving;
     }
 
     /** Whether its last message is one that an earlier process has heard. */

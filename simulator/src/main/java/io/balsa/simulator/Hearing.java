@@ -1,9 +1,9 @@
 package io.balsa.simulator;
 
-import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Hearing {
     private final Simulation simulation;
-    /** By session: the number of the last message that any node sent. */
-    private final Long2LongHashMap newest = new Long2LongHashMap(0);
+    private @Nullable Runnable unreported;
+    private boolean hasMessages;
 
     private boolean hasBegun;
 
@@ -37,37 +37,35 @@ public final class Hearing {
         return hasBegun;
     }
 
-    /** Sessions use their ids and numbers again. */
-    void onRecovery() {
-        newest.clear();
+    /** A state machine is about to send a message. A process in the same node hears it before that call returns. */
+    void beforeSend(Node sender, long session, DirectBuffer message, int offset, long index) {
+        if (hasBegun) {
+            long number = Hearer.numberOf(message, Hearer.find(message, offset, session, session));
+            unreported = () -> simulation.observers().onSend(sender, session, number, index);
+        }
     }
 
-    void onSend(Node sender, long session, DirectBuffer message, int offset) {
-        if (hasBegun && !sender.isApart()) {
-            newest.put(
-                    session,
-                    Math.max(
-                            newest.get(session),
-                            Hearer.numberOf(message, Hearer.find(message, offset, session, session))));
+    /** As soon as it is known whether the engine has taken that message. */
+    void onSend(boolean isTaken) {
+        if (isTaken && unreported != null) {
+            hasMessages = true;
+            unreported.run();
         }
+        unreported = null;
     }
 
     /** Whether any node has sent a message. */
     public boolean hasMessages() {
-        return !newest.isEmpty();
+        return hasMessages;
     }
 
-    /** Whether every member and every remote client heard the newest message to its session, or that it missed some. */
-    public boolean isEveryGapTold(Predicate<Node> isMember) {
-        List<SimClient> clients = simulation.clients();
-        return simulation.nodes().stream().filter(isMember).map(Node::hearer).allMatch(this::knowsNewest)
-                && clients.stream()
-                        .filter(SimClient::isRemote)
-                        .map(SimClient::hearer)
-                        .allMatch(this::knowsNewest);
-    }
-
-    private boolean knowsNewest(@Nullable Hearer hearer) {
-        return hearer == null || hearer.hasMissed() || hearer.number() >= newest.get(hearer.session());
+    /** Those of the members and of the remote clients. */
+    public Stream<Hearer> hearers(Predicate<Node> isMember) {
+        return Stream.concat(
+                        simulation.nodes().stream().filter(isMember).map(Node::hearer),
+                        simulation.clients().stream()
+                                .filter(SimClient::isRemote)
+                                .map(SimClient::hearer))
+                .filter(Objects::nonNull);
     }
 }

@@ -18,6 +18,7 @@ import io.balsa.simulator.machine.OfflineRestore;
 import io.balsa.simulator.machine.PageCache;
 import io.balsa.simulator.machine.SimSnapshots;
 import io.balsa.simulator.machine.SimStore;
+import io.balsa.simulator.machine.Sources;
 import io.balsa.simulator.machine.VirtualClock;
 import io.balsa.spi.Recovered;
 import java.util.List;
@@ -217,7 +218,7 @@ abstract class Host implements Caller {
     public void hearMessages() {
         Incarnation present = process;
         if (present != null && simulation.hearing.hasBegun()) {
-            Hearer made = new Hearer(simulation, node.toString(), chance.branch(HEARING + lives));
+            Hearer made = new Hearer(simulation, this, node.toString(), chance.branch(HEARING + lives));
             present.loop().deliverTo(made);
             hearer = made;
         } else if (present != null && simulation.options().testsStateMachine()) {
@@ -298,5 +299,10 @@ abstract class Host implements Caller {
     /** Whether no node of the simulation, up or down, has a journal without batches. */
     final boolean allStoreBatches() {
         return simulation.nodes().stream().allMatch(each -> each.storage().storesBatches());
+    }
+
+    @Override
+    public Sources sourcesSince(long timeNs) {
+        return Sources.of(node.history());
     }
 }

@@ -13,6 +13,7 @@ import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.Incarnation;
 import io.balsa.simulator.machine.PageCache;
+import io.balsa.simulator.machine.SimHistory;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.time.Duration;
@@ -72,6 +73,11 @@ public final class Node {
      */
     public boolean isApart() {
         return simulation.wires().histories.isApart(id);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public SimHistory history() {
+        return simulation.wires().histories.of(id);
     }
 
     // Its lives.

@@ -4,6 +4,8 @@ import io.balsa.api.Command;
 import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.api.StateMachine.SessionEnd;
+import io.balsa.simulator.machine.SimHistory;
+import io.balsa.simulator.machine.Sources;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
@@ -67,7 +69,7 @@ public interface NodeObserver {
      *
      * @hidden Internal, not part of the API.
      */
-    default void onEvictionHeard(long session, long resumed) {}
+    default void onEvictionHeard(Sources sources, long session, long resumed) {}
 
     /**
      * At that index, the state machine was told which session follows another; 0 for none.
@@ -88,7 +90,7 @@ public interface NodeObserver {
      *
      * @hidden Internal, not part of the API.
      */
-    default void onLookup(CommandId id, Outcome outcome) {}
+    default void onLookup(SimHistory history, CommandId id, Outcome outcome) {}
 
     /** Term and vote were written to the journal. */
     default void onVote(Node node, long term, int votedFor, long position) {}
@@ -118,11 +120,11 @@ public interface NodeObserver {
     default void onErased(Node node) {}
 
     /**
-     * The cluster goes on from a recovered log, which has the committed entries up to that index. Later indexes are used again.
+     * At that index, the state machine has sent a session the message with that number of its own.
      *
      * @hidden Internal, not part of the API.
      */
-    default void onRecovery(long sharedIndex) {}
+    default void onSend(Node node, long session, long number, long index) {}
 
     /**
      * Whether it is also told of the nodes that are {@linkplain Node#isApart apart}.

@@ -6,6 +6,8 @@ import io.balsa.api.Outcome;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.frame.SingleEntries;
 import io.balsa.simulator.machine.JournalObserver;
+import io.balsa.simulator.machine.SimHistory;
+import io.balsa.simulator.machine.Sources;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
@@ -43,8 +45,8 @@ final class Observers {
         return node.isApart() ? ofAllHistories : ofNodes;
     }
 
-    void onRecovery(long sharedIndex) {
-        ofNodes.forEach(observer -> observer.onRecovery(sharedIndex));
+    void onSend(Node node, long session, long number, long index) {
+        of(node).forEach(observer -> observer.onSend(node, session, number, index));
     }
 
     void clear() {
@@ -118,8 +120,8 @@ final class Observers {
         tell(node, observer -> observer.onEvent(node, event));
     }
 
-    void onLookup(CommandId id, Outcome outcome) {
-        ofNodes.forEach(observer -> observer.onLookup(id, outcome));
+    void onLookup(SimHistory history, CommandId id, Outcome outcome) {
+        ofNodes.forEach(observer -> observer.onLookup(history, id, outcome));
     }
 
     void onErased(Node node) {
@@ -145,8 +147,8 @@ final class Observers {
         }
     }
 
-    void onEvictionHeard(long session, long resumed) {
-        ofNodes.forEach(observer -> observer.onEvictionHeard(session, resumed));
+    void onEvictionHeard(Sources sources, long session, long resumed) {
+        ofNodes.forEach(observer -> observer.onEvictionHeard(sources, session, resumed));
     }
 
     void onMessage(Hearer hearer, long session, long number) {

@@ -4,6 +4,7 @@ import io.balsa.api.CommandId;
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.internal.client.CallForms;
+import io.balsa.simulator.machine.Sources;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class Operation {
     private long endedNs = Long.MAX_VALUE;
     private @Nullable Outcome outcome;
     private boolean isAbandoned;
+    private Sources sources = Sources.NONE;
     private @Nullable Source source;
 
     /**
@@ -199,7 +201,17 @@ public final class Operation {
         return requireOutcome().asBytes();
     }
 
+    /**
+     * The histories that can have given its outcome.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public Sources sources() {
+        return sources;
+    }
+
     void resolve(Outcome told, long nowNs) {
+        sources = process.sourcesSince(invokedNs);
         outcome = told;
         endedNs = Math.min(endedNs, nowNs);
     }

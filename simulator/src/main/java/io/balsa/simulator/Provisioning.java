@@ -4,6 +4,7 @@ import io.balsa.api.Membership;
 import io.balsa.internal.runtime.StandbyLag;
 import io.balsa.simulator.machine.OfflineRecovery;
 import io.balsa.simulator.machine.OfflineRestore;
+import io.balsa.simulator.machine.SimHistory;
 import io.balsa.spi.NodeIdentity;
 import java.util.List;
 import java.util.Objects;
@@ -76,15 +77,14 @@ public final class Provisioning {
         return call.process instanceof RemoteProcess process ? process.losses : List.of();
     }
 
-    public static boolean areOfOneProcess(Operation one, Operation other) {
-        return one.process.equals(other.process);
+    /** A key for the process that made a call. */
+    public static Object processOf(Operation call) {
+        return call.process;
     }
 
-    /** Tells all that keeps a record by index that the cluster goes on from a recovered log. */
-    public static void announceRecovery(Simulation simulation, long sharedIndex) {
-        simulation.stateHashes().forgetAfter(sharedIndex);
-        simulation.hearing.onRecovery();
-        simulation.observers().onRecovery(sharedIndex);
+    /** The states of a new history are compared with those of its parent up to that index, and then among its own nodes. */
+    public static void forkStates(Simulation simulation, SimHistory parent, SimHistory child, long sharedIndex) {
+        simulation.forkStateHashes(parent, child, sharedIndex);
     }
 
     /** As {@code balsa restore}, after the node was killed and its directory deleted. */

@@ -17,8 +17,10 @@ import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;
+import io.balsa.simulator.machine.HeardHistories;
 import io.balsa.simulator.machine.SimClientDriver;
 import io.balsa.simulator.machine.SimClientTransport;
+import io.balsa.simulator.machine.Sources;
 import io.balsa.simulator.machine.VirtualClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,7 @@ final class RemoteProcess implements Caller {
     private final PendingCalls pendingCalls;
     private final IntSupplier loop;
     private final @Nullable SessionTerms kept;
+    private final HeardHistories heard = new HeardHistories();
     private final Turn turn = new Turn();
     private final ClientLoop own;
     private final String name;
@@ -70,8 +73,8 @@ final class RemoteProcess implements Caller {
         this.time = time;
         VirtualClock clock = new VirtualClock(time, chance.nextLong() >>> 14);
         ClientSettings settings = settings(readsFromFollowers);
-        transport = new SimClientTransport(simulation.wires(), id, this::wake);
-        driver = simulation.hasSpareLinks ? new SimClientDriver(simulation.wires(), id, this::wake) : null;
+        transport = new SimClientTransport(simulation.wires(), id, this::wake, heard);
+        driver = simulation.hasSpareLinks ? new SimClientDriver(simulation.wires(), id, this::wake, heard) : null;
         simulation.certificates.onRemoteClient(-id, transport);
         pendingCalls = new PendingCalls(
                 settings.limits(),
@@ -190,6 +193,11 @@ final class RemoteProcess implements Caller {
     }
 
     @Override
+    public Sources sourcesSince(long timeNs) {
+        return heard.since(timeNs);
+    }
+
+    @Override
     public int nodeId() {
         return 0;
     }
@@ -207,7 +215,7 @@ final class RemoteProcess implements Caller {
     @Override
     public void hearMessages() {
         if (simulation.hearing.hasBegun()) {
-            hearer = new Hearer(simulation, name, hearing);
+            hearer = new Hearer(simulation, this, name, hearing);
             hearer.followSession(() -> keptSession() instanceof SessionCalls.Name kept ? kept.id() : 0);
             own.deliverTo(hearer);
         } else if (simulation.options().testsStateMachine()) {

@@ -232,7 +232,7 @@ final class Replica implements StateMachine {
         require(hashOf(second) == hash, "two states after the command at", index);
         requireSameEffects(index);
         require(
-                node.isApart() || simulation.stateHashes().of(format).agree(index, hash),
+                simulation.stateHashes(node.history()).of(format).agree(index, hash),
                 "a state unlike another node's after the command at",
                 index);
         if (isUnderTest) {
@@ -492,8 +492,7 @@ final class Replica implements StateMachine {
             require(hashOf(first) == hash, "another state than was written into the snapshot of", index);
             require(hashOf(second) == hash, "two states out of the snapshot of", index);
             boolean isKnown = command == 0
-                    || node.isApart()
-                    || simulation.stateHashes().of(format).agree(command, hash);
+                    || simulation.stateHashes(node.history()).of(format).agree(command, hash);
             require(isKnown, "a state unlike another node's in the snapshot of", index);
             coverage.exercised(node.host().isUp() ? Coverage.Feature.INSTALL : Coverage.Feature.RESTORE);
             simulation.observers().onRestore(node, index);

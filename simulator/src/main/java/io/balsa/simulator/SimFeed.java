@@ -3,6 +3,7 @@ package io.balsa.simulator;
 import io.balsa.api.CommandFeed;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.feed.FeedCalls;
+import io.balsa.simulator.machine.Sources;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,6 +40,11 @@ public final class SimFeed {
         return process == null
                 ? null
                 : new SimFeed(caller, process, opener.apply(process.forms().feeds()));
+    }
+
+    /** The histories that can have answered a call of that time. */
+    public Sources sourcesSince(long timeNs) {
+        return caller.sourcesSince(timeNs);
     }
 
     /** For everything but polling. */

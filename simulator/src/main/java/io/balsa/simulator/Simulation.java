@@ -7,13 +7,16 @@ import io.balsa.internal.client.CallForms;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
 import io.balsa.simulator.machine.EventQueue;
+import io.balsa.simulator.machine.SimHistory;
 import io.balsa.simulator.machine.SimNetwork;
 import io.balsa.simulator.trace.Judgements;
 import io.balsa.simulator.trace.Story;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -45,7 +48,7 @@ public final class Simulation implements AutoCloseable {
     private List<Node> allNodes = List.of();
     private final List<SimClient> clients = new ArrayList<>();
     private final Observers observers = new Observers();
-    private final StateHashes stateHashes = new StateHashes();
+    private final Map<SimHistory, StateHashes> stateHashes = new LinkedHashMap<>();
     private final StateHashes resultHashes = new StateHashes();
     private final Coverage coverage = new Coverage();
     private final Step step = new Step();
@@ -482,7 +485,15 @@ public final class Simulation implements AutoCloseable {
     }
 
     StateHashes stateHashes() {
-        return stateHashes;
+        return stateHashes(wires.histories.followed());
+    }
+
+    StateHashes stateHashes(SimHistory history) {
+        return stateHashes.computeIfAbsent(history, _ -> new StateHashes());
+    }
+
+    void forkStateHashes(SimHistory parent, SimHistory child, long sharedIndex) {
+        stateHashes.put(child, stateHashes(parent).upTo(sharedIndex));
     }
 
     StateHashes resultHashes() {

@@ -31,10 +31,14 @@ final class StateHashes {
                         .sum();
     }
 
-    /** A recovery uses the later indexes again. */
-    void forgetAfter(long index) {
-        Arrays.fill(isKnown, (int) Math.min(index + 1, isKnown.length), isKnown.length, false);
-        otherFormats.values().forEach(other -> other.forgetAfter(index));
+    /** The hashes of a history that shares the entries up to that index. */
+    StateHashes upTo(long index) {
+        StateHashes prefix = new StateHashes();
+        int length = (int) Math.min(index + 1, hashes.length);
+        prefix.hashes = Arrays.copyOf(hashes, length);
+        prefix.isKnown = Arrays.copyOf(isKnown, length);
+        otherFormats.forEach((format, other) -> prefix.otherFormats.put(format, other.upTo(index)));
+        return prefix;
     }
 
     /** From now on an index names no state: there may be several clusters. */

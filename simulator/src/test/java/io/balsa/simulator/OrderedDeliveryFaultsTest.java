@@ -18,6 +18,7 @@ import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.simulator.hosts.SingleGroup;
+import io.balsa.simulator.machine.HeardHistories;
 import io.balsa.simulator.machine.SimClientTransport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -231,7 +232,7 @@ class OrderedDeliveryFaultsTest {
                 simulation,
                 new ClientLoop(
                         settings,
-                        new SimClientTransport(simulation.wires(), -1, () -> {}),
+                        new SimClientTransport(simulation.wires(), -1, () -> {}, new HeardHistories()),
                         calls,
                         simulation::nowNs,
                         7));

@@ -1,8 +1,6 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
-import io.balsa.api.CommandId;
-import io.balsa.api.Outcome;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.Hearer;
 import io.balsa.simulator.Operation;
@@ -11,15 +9,15 @@ import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
-import java.util.List;
 import java.util.Locale;
-import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One invariant of {@code docs/internals/invariants.md}, or a part of one; its comment begins with the number. Told of everything as it happens;
  * looks only at what changed. What is told from within a turn comes before the view of the cluster takes it over, what is told after a
  * turn comes after that.
+ *
+ * <p>It watches the nodes of the followed history, and lasts through a recovery. So it names entries by index and term, or is a {@link HistoryChecker}.
  */
 abstract class Checker {
     final ClusterView cluster;
@@ -78,21 +76,6 @@ abstract class Checker {
     /** The state machine hears that a session opens, or why it ends. */
     void onSessionEvent(NodeView node, long session, @Nullable SessionEnd end, long index) {}
 
-    /** The state machine has evicted a session. */
-    void onEviction(NodeView node, long session, long index) {}
-
-    /** A process was told that its session was evicted. {@code resumed}: the session that it has resumed, or 0. */
-    void onEvictionHeard(long session, long resumed) {}
-
-    /** The state machine was told which session follows another; 0 for none. */
-    void onNextSession(NodeView node, long after, long next, long index) {}
-
-    /** A client learns what became of a command. */
-    void onLookup(CommandId id, Outcome outcome) {}
-
-    /** A recovery has lost the entries after that index. The view still shows them as committed. */
-    void onRecovery(long sharedIndex) {}
-
     // After a turn, in this order.
 
     /** The node is now what it was not before the turn. */
@@ -113,8 +96,8 @@ abstract class Checker {
     /** A client was told something, or gave up. */
     void onEnded(Operation operation) {}
 
-    /** In place of {@link #onEnded}: the outcome is of another history, or may be. {@code isLost}: it is certainly a lost result. */
-    void onEndedElsewhere(Operation operation, boolean isLost) {}
+    /** In place of {@link #onEnded}: the outcome is of another history, or may be. */
+    void onEndedElsewhere(Operation operation) {}
 
     /** To be thrown when what must hold does not. */
     final void require(boolean holds, NodeView node, String what) {
@@ -129,12 +112,5 @@ abstract class Checker {
             throw cluster.violation(
                     name(), "node " + node.id() + " " + String.format(Locale.ROOT, format, first, second));
         }
-    }
-
-    /** Removes the entries whose values are later indexes. */
-    static void forgetAfter(Long2LongHashMap indexes, long sharedIndex) {
-        List.copyOf(indexes.keySet()).stream()
-                .filter(key -> indexes.get(key.longValue()) > sharedIndex)
-                .forEach(indexes::remove);
     }
 }

@@ -1,8 +1,6 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
-import io.balsa.api.CommandId;
-import io.balsa.api.Outcome;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.simulator.Hearer;
 import io.balsa.simulator.Node;
@@ -41,7 +39,6 @@ public final class Checkers implements StepObserver, NodeObserver {
             UniqueEntry::new,
             LeaderCompleteness::new,
             StateMachineSafety::new,
-            CommittedStays::new,
             OwnTermCounts::new,
             DurableQuorum::new,
             CommitInBounds::new,
@@ -51,12 +48,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             StopsOnlyOnFaults::new,
             RecoveryTruth::new,
             RepairKeepsPromises::new,
-            ExactlyOnce::new,
-            SessionOrder::new,
-            StreamPrefix::new,
             MessagesInOrder::new,
             ResultsInLimit::new,
-            FreshReads::new,
             SnapshotTruth::new,
             SnapshotsEnd::new,
             KeptLogsBounded::new,
@@ -73,7 +66,6 @@ public final class Checkers implements StepObserver, NodeObserver {
             RoundsInTime::new,
             PausesApart::new,
             MajorityTime::new,
-            RemovedStayOut::new,
             LearnersFollow::new,
             VotersKept::new,
             ReplacementsApplied::new,
@@ -83,23 +75,24 @@ public final class Checkers implements StepObserver, NodeObserver {
             ReservesKept::new,
             TrueCallers::new,
             SessionsLast::new,
-            SessionsEnd::new,
-            ManagedSessions::new,
-            SessionEvents::new,
             VersionAgreed::new,
-            SurvivorTruth::new,
             StandbyTruth::new,
             LossesReported::new);
 
     private final ClusterView cluster;
-    private final List<Checker> checkers;
-    private final List<Checker> ofBatches;
-    private final List<Checker> ofAppends;
-    private final List<Checker> ofApplies;
-    private final List<Checker> ofTurns;
-    private final List<Checker> ofTaken;
-    private final List<Checker> ofSent;
-    private final List<Checker> ofTurnEnds;
+    private final HistoryCheckers ofHistories;
+    private final List<Checker> lasting;
+
+    /** The lasting ones, and those of the followed history. */
+    private List<Checker> checkers;
+
+    private List<Checker> ofBatches;
+    private List<Checker> ofAppends;
+    private List<Checker> ofApplies;
+    private List<Checker> ofTurns;
+    private List<Checker> ofTaken;
+    private List<Checker> ofSent;
+    private List<Checker> ofTurnEnds;
     private final List<Checker> ofOperations;
     private final SentFrame frame = new SentFrame();
     private boolean hasPauseChanged;
@@ -137,15 +130,27 @@ public final class Checkers implements StepObserver, NodeObserver {
         Checkers checkers = new Checkers(simulation, wanted);
         simulation.observe((StepObserver) checkers);
         simulation.observe((NodeObserver) checkers);
+        simulation.observe(checkers.ofHistories);
         return new OperatorRecord(simulation, checkers.cluster);
     }
 
     private Checkers(Simulation simulation, Predicate<String> wanted) {
-        cluster = new ClusterView(simulation::where, simulation.judgements);
+        cluster = new ClusterView(
+                simulation::where,
+                simulation.judgements,
+                simulation.network().histories().followed());
         cluster.certificates = simulation.certificates;
-        cluster.histories = simulation.network().histories();
         simulation.nodes().forEach(cluster::add);
-        checkers = make(cluster).filter(checker -> wanted.test(checker.name())).toList();
+        lasting = make(cluster).filter(checker -> wanted.test(checker.name())).toList();
+        ofHistories = new HistoryCheckers(cluster, wanted);
+        follow();
+        ofOperations = those("onEnded").stream().filter(lasting::contains).toList();
+        cluster.histories.onFork(_ -> follow());
+    }
+
+    private void follow() {
+        checkers = Stream.concat(lasting.stream(), ofHistories.ofFollowed().stream())
+                .toList();
         ofBatches = those("onBatch");
         ofAppends = those("onAppend");
         ofApplies = those("onApply");
@@ -153,7 +158,6 @@ public final class Checkers implements StepObserver, NodeObserver {
         ofTaken = those("onTaken");
         ofSent = those("onSent");
         ofTurnEnds = those("onTurnEnd");
-        ofOperations = those("onEnded");
     }
 
     /** Those that look at what happens all the time: nobody else is told. */
@@ -170,12 +174,15 @@ public final class Checkers implements StepObserver, NodeObserver {
 
     /** Names of all checkers. */
     public static List<String> names() {
-        return make(new ClusterView(() -> "")).map(Checker::name).toList();
+        ClusterView none = new ClusterView(() -> "");
+        return Stream.concat(make(none), new HistoryCheckers(none, _ -> true).ofFollowed().stream())
+                .map(Checker::name)
+                .toList();
     }
 
     @Override
     public void onStart(Node node, Recovered recovered) {
-        NodeView view = viewOf(node);
+        NodeView view = cluster.viewOf(node);
         view.stepped(node.storage().failedWrites());
         view.beforeStart();
         for (int i = 0; i < checkers.size(); i++) {
@@ -187,23 +194,19 @@ public final class Checkers implements StepObserver, NodeObserver {
     @Override
     public void onRefused(Node node) {
         for (int i = 0; i < checkers.size(); i++) {
-            checkers.get(i).onRefused(viewOf(node));
+            checkers.get(i).onRefused(cluster.viewOf(node));
         }
     }
 
     @Override
     public void onWipe(Node node) {
-        viewOf(node).wiped();
+        cluster.viewOf(node).wiped();
     }
 
     /** @hidden Internal, not part of the API. */
     @Override
     public void onErased(Node node) {
-        checkers.forEach(checker -> checker.onErased(viewOf(node)));
-    }
-
-    private NodeView viewOf(Node node) {
-        return cluster.has(node.id()) ? cluster.node(node.id()) : cluster.add(node);
+        checkers.forEach(checker -> checker.onErased(cluster.viewOf(node)));
     }
 
     @Override
@@ -264,7 +267,7 @@ public final class Checkers implements StepObserver, NodeObserver {
     @Override
     public void onPause(Node node, boolean isOpen) {
         hasPauseChanged = true;
-        checkers.forEach(checker -> checker.onPause(viewOf(node), isOpen));
+        checkers.forEach(checker -> checker.onPause(cluster.viewOf(node), isOpen));
     }
 
     @Override
@@ -301,37 +304,7 @@ public final class Checkers implements StepObserver, NodeObserver {
     /** @hidden Internal, not part of the API. */
     @Override
     public void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {
-        checkers.forEach(checker -> checker.onSessionEvent(cluster.node(node.id()), session, end, index));
-    }
-
-    /** @hidden Internal, not part of the API. */
-    @Override
-    public void onEviction(Node node, long session, long index) {
-        checkers.forEach(checker -> checker.onEviction(cluster.node(node.id()), session, index));
-    }
-
-    /** @hidden Internal, not part of the API. */
-    @Override
-    public void onEvictionHeard(long session, long resumed) {
-        checkers.forEach(checker -> checker.onEvictionHeard(session, resumed));
-    }
-
-    /** @hidden Internal, not part of the API. */
-    @Override
-    public void onNextSession(Node node, long after, long next, long index) {
-        checkers.forEach(checker -> checker.onNextSession(cluster.node(node.id()), after, next, index));
-    }
-
-    /** @hidden Internal, not part of the API. */
-    @Override
-    public void onLookup(CommandId id, Outcome outcome) {
-        checkers.forEach(checker -> checker.onLookup(id, outcome));
-    }
-
-    /** @hidden Internal, not part of the API. */
-    @Override
-    public void onRecovery(long sharedIndex) {
-        checkers.forEach(checker -> checker.onRecovery(sharedIndex));
+        lasting.forEach(checker -> checker.onSessionEvent(cluster.node(node.id()), session, end, index));
     }
 
     @Override
@@ -344,7 +317,9 @@ public final class Checkers implements StepObserver, NodeObserver {
                 onTurn(view, turned, step);
             }
             view.stepped(turned.storage().failedWrites());
-        } else if (turned == null && step.arrived().isEmpty()) {
+        } else if (turned != null) {
+            ofHistories.onTurnApart(turned);
+        } else if (step.arrived().isEmpty()) {
             countFailures();
         }
         tellOperations(step);
@@ -426,26 +401,15 @@ public final class Checkers implements StepObserver, NodeObserver {
     private void tellOperations(Step step) {
         List<Operation> invoked = step.invoked();
         for (int i = 0; i < invoked.size(); i++) {
+            ofHistories.onInvoked(invoked.get(i));
             for (int k = 0; k < ofOperations.size(); k++) {
                 ofOperations.get(k).onInvoked(invoked.get(i));
             }
         }
         List<Operation> ended = step.ended();
         for (int i = 0; i < ended.size(); i++) {
-            tellEnded(ended.get(i));
-        }
-    }
-
-    private void tellEnded(Operation operation) {
-        SurvivingHistory.Origin origin = cluster.histories.hasForked()
-                ? cluster.surviving.originOf(operation, cluster.histories)
-                : SurvivingHistory.Origin.OWN;
-        for (int k = 0; k < ofOperations.size(); k++) {
-            if (origin == SurvivingHistory.Origin.OWN) {
-                ofOperations.get(k).onEnded(operation);
-            } else {
-                ofOperations.get(k).onEndedElsewhere(operation, origin == SurvivingHistory.Origin.LOST);
-            }
+            ofHistories.onEnded(ended.get(i));
+            ofHistories.tellEnded(ofOperations, cluster.followed(), ended.get(i));
         }
     }
 }

@@ -7,6 +7,7 @@ import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.simulator.frame.WireVersions;
 import io.balsa.simulator.machine.Histories;
+import io.balsa.simulator.machine.SimHistory;
 import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.LogEnd;
@@ -15,23 +16,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
-/** What the checkers share: every node as it is now, and what the whole cluster ever wrote, led and committed. */
+/** What the checkers share: every node as it is now, and what the followed history ever wrote, led and committed. */
 final class ClusterView {
     final Judgements judgements;
+    final HistoryRecords histories;
 
     private final Int2ObjectHashMap<NodeView> byId = new Int2ObjectHashMap<>();
     private final List<NodeView> nodes = new ArrayList<>();
-    private final Ledger ledger = new Ledger();
-    private final Committed committed = new Committed();
+
     private final Leaderships leaderships = new Leaderships();
     private final Acknowledgements acknowledgements = new Acknowledgements();
-    final SurvivingHistory surviving = new SurvivingHistory(ledger, committed);
+
     private final List<LogEnd> leaderExpiries = new ArrayList<>();
     private final Supplier<String> where;
-    private Ledger.@Nullable Batch openBatch;
-    Histories histories = new Histories();
+
+    /** Of any committed configuration. */
+    final IntHashSet everMembers = new IntHashSet();
 
     /** Whether members may run an earlier release. */
     boolean hasOldReleases;
@@ -45,16 +48,17 @@ final class ClusterView {
 
     /** {@code where}: seed, step and time, for messages. */
     ClusterView(Supplier<String> where) {
-        this(where, new Judgements());
+        this(where, new Judgements(), new Histories().followed());
     }
 
-    ClusterView(Supplier<String> where, Judgements judgements) {
+    ClusterView(Supplier<String> where, Judgements judgements, SimHistory first) {
+        this.histories = new HistoryRecords(first);
         this.judgements = judgements;
         this.where = where;
     }
 
     NodeView add(int id, @Nullable Node node, Membership initial) {
-        NodeView view = new NodeView(id, node, initial, committed);
+        NodeView view = new NodeView(id, node, initial, this::committed);
         byId.put(id, view);
         nodes.add(view);
         return view;
@@ -63,6 +67,14 @@ final class ClusterView {
     /** A node that has not begun yet, or begins right now. */
     NodeView add(Node node) {
         return add(node.id(), node, node.membership());
+    }
+
+    NodeView viewOf(Node node) {
+        return has(node.id()) ? node(node.id()) : add(node);
+    }
+
+    HistoryRecord followed() {
+        return histories.followed();
     }
 
     boolean has(int id) {
@@ -91,11 +103,11 @@ final class ClusterView {
     }
 
     Ledger ledger() {
-        return ledger;
+        return followed().ledger;
     }
 
     Committed committed() {
-        return committed;
+        return followed().committed;
     }
 
     Leaderships leaderships() {
@@ -120,23 +132,18 @@ final class ClusterView {
 
     /** The commands of this batch are appended next. */
     void beginBatch(EntryFrame batch) {
-        openBatch = new Ledger.Batch(batch.index(), batch.lastIndex(), ledger.hashOf(batch), batch.frameLength());
+        followed().beginBatch(batch);
     }
 
     /** The batch of the entry that is being appended; null when it has none. */
     Ledger.@Nullable Batch openBatch() {
-        return openBatch;
+        return followed().openBatch();
     }
 
     void appended(NodeView node, EntryFrame entry, long position) {
-        if (ledger.find(entry.index(), entry.term()) == null) {
-            if (hasOldReleases && WireVersions.versionSetBy(entry) >= Features.LEADER_EXPIRY) {
-                leaderExpiries.add(new LogEnd(entry.term(), entry.index()));
-            }
-            ledger.add(entry, node.journal().written().log().termAt(entry.index() - 1), openBatch);
-        }
-        if (openBatch != null && openBatch.lastIndex() == entry.index()) {
-            openBatch = null;
+        boolean isNew = followed().append(entry, node.journal().written().log().termAt(entry.index() - 1));
+        if (isNew && hasOldReleases && WireVersions.versionSetBy(entry) >= Features.LEADER_EXPIRY) {
+            leaderExpiries.add(new LogEnd(entry.term(), entry.index()));
         }
         node.journal().append(entry.term(), entry.index(), position);
     }
@@ -152,8 +159,9 @@ final class ClusterView {
         if (node.becameLeader()) {
             leaderships.add(node.id(), seen.term(), node.log());
         }
-        for (long index = committed.last() + 1; index <= seen.commit(); index++) {
-            committed.add(node.termAt(index), seen.term(), node.node() instanceof Node real ? real.virtualTimeNs() : 0);
+        for (long index = committed().last() + 1; index <= seen.commit(); index++) {
+            committed()
+                    .add(node.termAt(index), seen.term(), node.node() instanceof Node real ? real.virtualTimeNs() : 0);
         }
     }
 
@@ -161,14 +169,14 @@ final class ClusterView {
     boolean hasLeaderExpiryAt(long index) {
         return !hasOldReleases
                 || leaderExpiries.stream()
-                        .anyMatch(entry -> entry.index() <= index && committed.termAt(entry.index()) == entry.term());
+                        .anyMatch(entry -> entry.index() <= index && committed().termAt(entry.index()) == entry.term());
     }
 
     /** Bytes of the committed entries after one index, up to another. */
     long committedBytes(long after, long upTo) {
         long bytes = 0;
-        for (long index = after + 1; index <= Math.min(upTo, committed.last()); index++) {
-            Ledger.Entry entry = ledger.find(index, committed.termAt(index));
+        for (long index = after + 1; index <= Math.min(upTo, committed().last()); index++) {
+            Ledger.Entry entry = ledger().find(index, committed().termAt(index));
             bytes += entry == null ? 0 : entry.length;
         }
         return bytes;

@@ -29,9 +29,13 @@ final class Committed {
         return seenAtNs[(int) index];
     }
 
-    /** A recovery has lost the later entries. */
-    void truncateAfter(long index) {
-        last = Math.min(last, index);
+    /** A copy of the entries up to that index. */
+    Committed upTo(long index) {
+        Committed prefix = new Committed();
+        for (long at = 1; at <= index; at++) {
+            prefix.add(termAt(at), seenIn(at), seenAtNs(at));
+        }
+        return prefix;
     }
 
     /** A node in {@code nodeTerm} reports the index after the last. */

@@ -1,19 +1,18 @@
 package io.balsa.simulator.check;
 
 import io.balsa.simulator.Operation;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** 9: once any node reported an index committed with a term, there is no other term at that index; what was acknowledged to a client is there. */
-final class CommittedStays extends Checker {
-    private long reported;
+final class CommittedStays extends HistoryChecker {
+    private long reported = history.sharedIndex;
 
-    CommittedStays(ClusterView cluster) {
-        super(cluster);
+    CommittedStays(ClusterView cluster, HistoryRecord history) {
+        super(cluster, history);
     }
 
     @Override
     void onTurn(NodeView node) {
-        Committed committed = cluster.committed();
+        Committed committed = history.committed;
         // The first report of an index is the record itself.
         long known = reported;
         reported = committed.last();
@@ -32,17 +31,9 @@ final class CommittedStays extends Checker {
             return;
         }
         count.judge();
-        long index = SurvivingHistory.indexOf(operation);
-        Ledger.Entry entry = cluster.ledger().find(index, cluster.committed().termAt(index));
-        UnsafeBuffer payload = new UnsafeBuffer(operation.payload());
-        int expected = cluster.ledger().hashOf(payload, 0, payload.capacity());
-        if (entry == null || entry.payload != expected) {
+        long index = HistoryRecord.indexOf(operation);
+        if (index > history.commitIndex() || !history.hasAt(operation, index)) {
             throw cluster.violation(name(), operation + " was acknowledged at index " + index + " where it is not");
         }
-    }
-
-    @Override
-    void onRecovery(long sharedIndex) {
-        reported = Math.min(reported, sharedIndex);
     }
 }

@@ -1,11 +1,9 @@
 package io.balsa.simulator.check;
 
-import io.balsa.api.Command;
 import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.spi.CommandNumber;
-import java.util.stream.Stream;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2LongHashMap;
 
@@ -13,7 +11,7 @@ import org.agrona.collections.Long2LongHashMap;
  * 20: a command that is sent once is committed at most once. A command that may be sent again is applied at one index only, and never after the
  * entry that settled its outcome. Its id tells which.
  */
-final class ExactlyOnce extends Checker {
+final class ExactlyOnce extends HistoryChecker {
     private static final int EXPECTED = 1 << 12;
     private static final String TOO_LATE = "applies at %d a command whose outcome was settled at %d";
 
@@ -22,14 +20,14 @@ final class ExactlyOnce extends Checker {
     private final Long2LongHashMap settled = new Long2LongHashMap(0);
     private long looked;
 
-    ExactlyOnce(ClusterView cluster) {
-        super(cluster);
+    ExactlyOnce(ClusterView cluster, HistoryRecord history) {
+        super(cluster, history);
     }
 
     @Override
-    void onApply(NodeView node, Command command) {
+    void onCommand(NodeView node, AppliedCommand command) {
         long index = command.index();
-        Ledger.Entry entry = cluster.ledger().find(index, command.term());
+        Ledger.Entry entry = history.ledger.find(index, command.term());
         if (entry != null && entry.isOnce) {
             long key = keyOf(entry.session, CommandNumber.number(entry.sequence));
             count.judge();
@@ -43,10 +41,10 @@ final class ExactlyOnce extends Checker {
 
     @Override
     void onTurn(NodeView node) {
-        Committed committed = cluster.committed();
+        Committed committed = history.committed;
         while (looked < committed.last()) {
             looked++;
-            Ledger.Entry entry = cluster.ledger().find(looked, committed.termAt(looked));
+            Ledger.Entry entry = history.ledger.find(looked, committed.termAt(looked));
             if (entry != null && entry.isCommand && entry.session != 0) {
                 count.judge();
                 long before = indexes.put(keyOf(entry.session, entry.sequence), looked);
@@ -66,8 +64,7 @@ final class ExactlyOnce extends Checker {
         if (session >= looked) {
             return true;
         }
-        Ledger.Entry opening =
-                cluster.ledger().find(session, cluster.committed().termAt(session));
+        Ledger.Entry opening = history.ledger.find(session, history.committed.termAt(session));
         return opening != null
                 && settling.sessionCheck.isPresent()
                 && settling.sessionCheck.getAsInt() != opening.sessionCheck.orElse(0);
@@ -75,8 +72,16 @@ final class ExactlyOnce extends Checker {
 
     @Override
     void onLookup(CommandId id, Outcome outcome) {
+        boolean mayBeForeign = cluster.histories.hasForked() && !history.hasSession(id.session(), id.check());
         count.judge();
-        long index = applied.get(keyOf(id.session(), id.number()));
+        if (mayBeForeign && outcome instanceof Outcome.Unknown) {
+            return;
+        }
+        if (id.session() <= history.sharedIndex) {
+            cluster.judgements.reach("a command is looked up after a recovery");
+        }
+        long index =
+                history.mayHaveSession(id.session(), id.check()) ? applied.get(keyOf(id.session(), id.number())) : 0;
         long answered = outcome instanceof Outcome.Applied known ? known.index() : 0;
         if (outcome instanceof Outcome.Unknown || answered != index) {
             String truth = index == 0 ? "was not applied" : "was applied at " + index;
@@ -86,11 +91,5 @@ final class ExactlyOnce extends Checker {
 
     private static long keyOf(long session, long number) {
         return Chance.mix(session + Chance.mix(number));
-    }
-
-    @Override
-    void onRecovery(long sharedIndex) {
-        Stream.of(indexes, applied, settled).forEach(known -> forgetAfter(known, sharedIndex));
-        looked = Math.min(looked, sharedIndex);
     }
 }

@@ -1,26 +1,31 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
-import io.balsa.api.Identity;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
+import io.balsa.simulator.SimEvent;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
+import io.balsa.simulator.check.FeedRecord.Position;
+import io.balsa.simulator.machine.SimHistory;
+import io.balsa.simulator.machine.Sources;
 import io.balsa.simulator.trace.Judgements;
-import io.balsa.spi.Checksum;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rule 43: a feed delivers the commands that the state machines were given, each once and in order, and nothing else but the {@linkplain EventTruth events} that a reader asks for.
- * A reader is told of a gap
+ * Rule 43: a feed delivers the commands that the state machines were given, each once and in order, and nothing else but the events that a reader asks for.
+ * All that a reader gets, also across its checkpoints, is of one history. It is told of a gap
  * only if no member can serve it, and no node purges what a cursor holds, except to remove a hole from its journal.
  * Rule 56: no node skips such entries while its leader can send them.
  *
@@ -33,24 +38,27 @@ public final class FeedTruth implements NodeObserver, StepObserver {
 
     private final Simulation simulation;
     private final boolean isJudging;
-    private final Checksum checksum = new Checksum();
-    private final TreeMap<Long, Seen> applied = new TreeMap<>();
+    private final HistoryRecords histories;
+    private final PerHistory<FeedRecord> records;
+    private final FeedInputs inputs;
     private final Map<Integer, Log> logs = new TreeMap<>();
     /** By the id of each snapshot: the {@link Log#unservableIndex} of the node that took it. */
     private final Map<Long, Long> inherited = new TreeMap<>();
 
-    /** A node that has applied this index knows the cursor. */
-    private long cursorKnownAt = Long.MAX_VALUE;
-    /** The cursor is not beyond this index. */
+    /** The cursor is not beyond this index in any history. */
     private long cursorAtMost = 1;
 
-    private record Seen(
-            long term,
-            long timeMs,
-            long session,
-            long sequence,
-            int payload,
-            @Nullable Identity caller) {}
+    /**
+     * How far a reader has come.
+     *
+     * @param histories each of them explains all that it has read; empty if it has read nothing
+     * @hidden Internal, not part of the API.
+     */
+    public record Progress(Position position, List<HistoryRecord> histories) {
+        public static Progress at(long index) {
+            return new Progress(new Position(index, 0), List.of());
+        }
+    }
 
     /** What was seen of a node's log in its present life. */
     private static final class Log {
@@ -66,63 +74,120 @@ public final class FeedTruth implements NodeObserver, StepObserver {
         long unservableIndex;
     }
 
-    public FeedTruth(Simulation simulation, boolean isJudging) {
-        this.simulation = simulation;
+    public FeedTruth(OperatorRecord record, boolean isJudging) {
+        this.simulation = record.simulation();
+        this.histories = record.histories();
+        this.records = new PerHistory<>(histories, _ -> new FeedRecord());
+        this.inputs = new FeedInputs(records, what -> require(false, what));
         this.count = simulation.judgements.of(NAME);
         this.isJudging = isJudging;
     }
 
     public void watch() {
+        simulation.observe(inputs);
         simulation.observe((NodeObserver) this);
         simulation.observe((StepObserver) this);
     }
 
-    private Seen see(Command command) {
-        int payload = checksum.of(command.buffer(), command.offset(), command.length());
-        return new Seen(
-                command.term(),
-                command.clusterTimeMs(),
-                command.session(),
-                command.sequence(),
-                payload,
-                command.caller());
+    public FeedRecord followed() {
+        return records.of(histories.followed().id);
     }
 
-    @Override
-    public void onApply(Node node, Command command) {
-        applied.computeIfAbsent(command.index(), index -> see(command));
-    }
-
-    /** The cursor may be lost with the log, or be back at an earlier index. */
-    @Override
-    public void onRecovery(long sharedIndex) {
-        applied.tailMap(sharedIndex, false).clear();
-        cursorKnownAt = Long.MAX_VALUE;
-    }
-
-    /** 0 for none. */
-    public long lastCommand() {
-        return applied.isEmpty() ? 0 : applied.lastKey();
-    }
-
-    /** A reader that had come to {@code position} is given a command. */
-    public void onDelivered(long position, Command command) {
-        long index = command.index();
+    public Progress onDelivered(Progress from, Sources sources, Command command, boolean withEvents) {
         count.judge();
-        require(index >= position, "delivers index " + index + " again, at position " + position);
-        onPassed(position, index);
-        Seen seen = applied.get(index);
-        require(seen != null, "delivers index " + index + ", which no state machine was given");
-        Seen delivered = see(command);
-        require(delivered.equals(seen), "delivers " + delivered + " at index " + index + ", applied was " + seen);
+        FeedRecord.Seen delivered = inputs.see(command);
+        return advance(
+                from,
+                new Position(command.index() + 1, 0),
+                sources,
+                record -> record.faultOfCommand(from.position, command.index(), delivered, withEvents));
     }
 
-    /** A reader's position moves without a command. */
-    public void onPassed(long from, long to) {
-        Long missed = applied.ceilingKey(from);
+    public Progress onDelivered(Progress from, Sources sources, SimEvent event) {
+        count.judge();
+        return advance(from, from.position.after(event), sources, record -> record.faultOfEvent(from.position, event));
+    }
+
+    /** A reader's position moves without a delivery. */
+    public Progress onPassed(Progress from, Sources sources, long to, boolean withEvents) {
+        require(to > from.position.index(), "goes back from index " + from.position.index() + " to " + to);
+        return advance(
+                from, new Position(to, 0), sources, record -> record.skipped(from.position, to, withEvents ? to : 0));
+    }
+
+    /** The step must be right in a history that the reader's process has heard, and that has all which the reader has read before. */
+    private Progress advance(
+            Progress from, Position to, Sources sources, Function<FeedRecord, @Nullable String> faultIn) {
+        List<HistoryRecord> explaining = new ArrayList<>();
+        List<String> faults = new ArrayList<>();
+        for (HistoryRecord history : histories.of(sources.heard())) {
+            boolean continues = from.histories.isEmpty()
+                    || from.histories.stream().anyMatch(read -> history.shares(read, from.position.lastRead()));
+            String fault =
+                    continues ? faultIn.apply(records.of(history.id)) : "goes on from " + from + " in another log";
+            if (fault == null) {
+                explaining.add(history);
+            } else {
+                faults.add(histories.hasForked() ? fault + " (" + history + ")" : fault);
+            }
+        }
+        require(!explaining.isEmpty(), String.join(", or ", faults));
+        if (!from.histories.isEmpty() && !from.histories.containsAll(explaining)) {
+            simulation.judgements.reach("a reader goes on in another history");
+        }
+        return new Progress(to, explaining);
+    }
+
+    /** A reader is told that the log is no longer the one that it has read. A drill accepts no checkpoint of the original. */
+    public void onLogChanged(Progress at, Sources sources, String message) {
+        count.judge();
+        List<HistoryRecord> heard = histories.of(sources.heard());
+        List<HistoryRecord> read = at.histories.isEmpty() ? heard : at.histories;
         require(
-                missed == null || missed >= to,
-                "skips the command at index " + missed + ", from " + from + " to " + to);
+                read.stream()
+                        .anyMatch(one -> heard.stream()
+                                .anyMatch(other -> other.id.isDrill != one.id.isDrill
+                                        || !other.shares(one, at.position.lastRead()))),
+                "fails at " + at + ": " + message);
+        simulation.judgements.reach("a reader has read a lost entry");
+    }
+
+    /** Records the effect of a call, unless it is open which history has answered it. A later history inherits it with the entries up to now. */
+    private void onAnswer(Sources sources, ObjLongConsumer<FeedRecord> effect) {
+        if (sources.soleReplier() instanceof SimHistory history) {
+            long lastIndex = simulation.nodes().stream()
+                    .filter(node -> node.history().equals(history))
+                    .mapToLong(Node::lastIndex)
+                    .reduce(histories.of(history).commitIndex(), Math::max);
+            records.tell(history, lastIndex, record -> effect.accept(record, lastIndex));
+        }
+    }
+
+    /** The cursor, whose lag has no limit that a run reaches, was opened. */
+    public void onCursorHolds(Sources sources) {
+        onAnswer(sources, (record, index) -> record.cursorKnownAt = Math.min(record.cursorKnownAt, index));
+    }
+
+    public void onCommitted(Sources sources, long position) {
+        long nowNs = simulation.nowNs();
+        onAnswer(
+                sources,
+                (record, _) -> record.confirmed.put(
+                        nowNs, Math.max(position, record.confirmed.lastEntry().getValue())));
+    }
+
+    public void onEventsGranted(Sources sources) {
+        long nowNs = simulation.nowNs();
+        onAnswer(sources, (record, index) -> {
+            record.eventsRequestedAt = Math.min(record.eventsRequestedAt, index);
+            record.eventsRequestedAtNs = Math.min(record.eventsRequestedAtNs, nowNs);
+        });
+    }
+
+    /** Whether a request for events of that time can have been the first of its history. */
+    public boolean mayBeFirstRequest(Sources sources, long timeNs) {
+        return sources.heard().isEmpty()
+                || sources.heard().stream().anyMatch(history -> records.of(history).eventsRequestedAtNs >= timeNs);
     }
 
     /** A reader was told of a gap while all was healed, and these members could be asked. */
@@ -134,26 +199,17 @@ public final class FeedTruth implements NodeObserver, StepObserver {
         }
     }
 
-    /** The cursor, whose lag has no limit that a run reaches, was opened. */
-    public void onCursorHolds() {
-        cursorKnownAt = Math.min(cursorKnownAt, lastIndex());
-    }
-
-    /** Of the longest log. */
-    public long lastIndex() {
-        return simulation.nodes().stream()
-                .filter(node -> !node.isApart())
-                .mapToLong(Node::lastIndex)
-                .max()
-                .orElse(0);
-    }
-
     public void onCommitAsked(long index) {
         cursorAtMost = Math.max(cursorAtMost, index);
     }
 
-    /** @param confirmed the highest commit that had succeeded before the cursor was opened */
-    public void onResumed(long position, long confirmed) {
+    /** A reader gets the position of the cursor that it has opened at that time. */
+    public void onResumed(Sources sources, long openedNs, long position) {
+        long confirmed = sources.replied().stream()
+                .mapToLong(history ->
+                        records.of(history).confirmed.floorEntry(openedNs).getValue())
+                .min()
+                .orElse(1);
         count.judge();
         require(
                 position >= confirmed && position <= cursorAtMost,
@@ -168,7 +224,7 @@ public final class FeedTruth implements NodeObserver, StepObserver {
     public void onRestore(Node node, long index) {
         recordSnapshots(node);
         log(node).restoredIndex = index;
-        log(node).unservableIndex = index < cursorKnownAt
+        log(node).unservableIndex = index < followed().cursorKnownAt
                 ? index
                 : node.snapshots().stream()
                         .filter(head -> head.index() == index)
@@ -192,7 +248,7 @@ public final class FeedTruth implements NodeObserver, StepObserver {
     @Override
     public void onBeginAfter(Node node, SnapshotHead head, long position) {
         log(node).firstIndex = head.index() + 1;
-        boolean skipsHeldLog = head.index() >= cursorAtMost && head.index() > cursorKnownAt;
+        boolean skipsHeldLog = head.index() >= cursorAtMost && head.index() > followed().cursorKnownAt;
         if (skipsHeldLog) {
             count.judgeUnless(node.storage().reserve().wasEverFull());
         }
@@ -238,13 +294,13 @@ public final class FeedTruth implements NodeObserver, StepObserver {
         if (log.restoredIndex == 0) {
             log.unservableIndex = 0;
         }
-        if (firstIndex > log.firstIndex && log.appliedIndex >= cursorKnownAt) {
+        if (firstIndex > log.firstIndex && log.appliedIndex >= followed().cursorKnownAt) {
             count.judgeUnless(
                     firstIndex > cursorAtMost && firstIndex <= Math.max(node.holesUpTo(), log.unservableIndex) + 1);
         }
         if (firstIndex > Math.max(log.firstIndex, Math.max(node.holesUpTo(), log.unservableIndex) + 1)
                 && firstIndex > cursorAtMost
-                && log.appliedIndex >= cursorKnownAt) {
+                && log.appliedIndex >= followed().cursorKnownAt) {
             require(
                     false,
                     "loses its log: " + node + " purges up to " + firstIndex + ", beyond the cursor " + cursorAtMost);

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import org.agrona.collections.Long2LongHashMap;
 
 /** 21: a linearizable read reflects every answer given before it began, and a stale read stays within its bounds. */
-final class FreshReads extends Checker {
-    FreshReads(ClusterView cluster) {
-        super(cluster);
+final class FreshReads extends HistoryChecker {
+    FreshReads(ClusterView cluster, HistoryRecord history) {
+        super(cluster, history);
     }
 
     private final Long2LongHashMap floors = new Long2LongHashMap(-1);
@@ -38,7 +38,7 @@ final class FreshReads extends Checker {
     void onEnded(Operation operation) {
         long floor = floors.remove(operation.id());
         if (operation.isApplied()) {
-            long index = SurvivingHistory.indexOf(operation);
+            long index = HistoryRecord.indexOf(operation);
             if (floor > 0) {
                 count.judge();
             }
@@ -51,12 +51,5 @@ final class FreshReads extends Checker {
                 answeredAt.put(operation.endedNs(), index);
             }
         }
-    }
-
-    @Override
-    void onRecovery(long sharedIndex) {
-        answered = Math.min(answered, sharedIndex);
-        answeredAt.replaceAll((_, index) -> Math.min(index, sharedIndex));
-        floors.replaceAllLong((_, floor) -> Math.min(floor, sharedIndex));
     }
 }

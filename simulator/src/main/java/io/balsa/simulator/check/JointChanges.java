@@ -47,8 +47,8 @@ final class JointChanges extends Checker {
         if (SentFrame.isConfiguration(entry)) {
             Membership next = MembershipCodec.decode(entry.buffer(), entry.offset());
             Membership before = latest.put(node.id(), next);
-            if (cluster.surviving.isRecovered()
-                    && SurvivingHistory.beginsHistory(
+            if (cluster.followed().isRecovered()
+                    && HistoryRecord.beginsHistory(
                             entry.term(), node.journal().written().log().end().term())) {
                 count.exempt();
                 return;

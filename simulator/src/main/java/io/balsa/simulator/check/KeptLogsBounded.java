@@ -16,7 +16,8 @@ final class KeptLogsBounded extends Checker {
     /** The windows of the engine begin at other times, and a follower hears of progress late. */
     private static final int MOST_LOSING_WINDOWS = 2;
 
-    private final Int2ObjectHashMap<Trend> trends = new Int2ObjectHashMap<>();
+    private final PerHistory<Int2ObjectHashMap<Trend>> trends =
+            new PerHistory<>(cluster.histories, _ -> new Int2ObjectHashMap<>());
     private long longestRetainedBytes;
 
     /** The lag of a member since it began to fetch its latest snapshot. */
@@ -40,12 +41,12 @@ final class KeptLogsBounded extends Checker {
         if (member == null || !frame.asksForSnapshotBytes()) {
             return;
         }
-        Trend known = trends.get(node.id());
+        Trend known = trends().get(node.id());
         if (known == null || known.snapshotIndex != frame.snapshotIndex()) {
             Trend trend = new Trend();
             trend.snapshotIndex = frame.snapshotIndex();
             trend.sampledAtNs = member.virtualTimeNs();
-            trends.put(node.id(), trend);
+            trends().put(node.id(), trend);
         }
     }
 
@@ -75,7 +76,7 @@ final class KeptLogsBounded extends Checker {
     }
 
     private void sample(NodeView node, long nowNs, SnapshotConfig config) {
-        Trend trend = trends.get(node.id());
+        Trend trend = trends().get(node.id());
         long commit = node.now().commit();
         if (trend == null
                 || commit <= Math.max(trend.snapshotIndex, node.before().commit())
@@ -106,7 +107,7 @@ final class KeptLogsBounded extends Checker {
                 allowed);
         int losing = 0;
         for (NodeView other : cluster.nodes()) {
-            Trend trend = trends.get(other.id());
+            Trend trend = trends().get(other.id());
             if (trend != null && other.now().commit() < snapshotIndex) {
                 if (trend.losingWindows <= MOST_LOSING_WINDOWS) {
                     return;
@@ -122,8 +123,7 @@ final class KeptLogsBounded extends Checker {
                 losing);
     }
 
-    @Override
-    void onRecovery(long sharedIndex) {
-        trends.clear();
+    private Int2ObjectHashMap<Trend> trends() {
+        return trends.of(cluster.followed().id);
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.simulator.frame.WireVersions;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
 import java.util.Arrays;
@@ -8,7 +9,7 @@ import java.util.OptionalInt;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Every entry that any node ever wrote, those included that were lost: by index and term. */
+/** Every entry that any node of one history ever wrote, those included that were lost: by index and term. */
 final class Ledger {
     private @Nullable Entry[] newest = new Entry[256];
 
@@ -33,6 +34,8 @@ final class Ledger {
         final boolean isOnce;
         final SentFrame.@Nullable CommandName settled;
         final OptionalInt sessionCheck;
+        final long openingToken;
+        final int versionSet;
         final boolean isCommand;
         final boolean isConfiguration;
         final int payload;
@@ -49,6 +52,8 @@ final class Ledger {
             this.batch = batch;
             this.settled = SentFrame.settledBy(frame);
             this.sessionCheck = SentFrame.sessionCheckOf(frame);
+            this.openingToken = SentFrame.openingTokenOf(frame);
+            this.versionSet = WireVersions.versionSetBy(frame);
             this.isOnce = frame.isOnce();
             this.isCommand = frame.isCommand();
             this.isConfiguration = SentFrame.isConfiguration(frame);
@@ -56,6 +61,13 @@ final class Ledger {
             this.session = frame.session();
             this.sequence = frame.sequence();
         }
+    }
+
+    /** For a new history. Both hold the same objects for the entries so far, and different ones for all later entries. */
+    Ledger copy() {
+        Ledger copy = new Ledger();
+        copy.newest = newest.clone();
+        return copy;
     }
 
     /** Null when nobody ever wrote it. */

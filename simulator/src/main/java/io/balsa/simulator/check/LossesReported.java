@@ -3,44 +3,27 @@ package io.balsa.simulator.check;
 import io.balsa.simulator.LossNotice;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Provisioning;
+import io.balsa.simulator.machine.Sources;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * 65: a remote client that has a result which a recovery has lost is told so before the surviving history applies its next command. No client is
- * told of the loss of a result that has survived.
+ * 65: before a history applies a command of a remote client, that client is told of each of its results that the history lacks. No client is told of the
+ * loss of a result that has survived. A drill answers no client of the original.
  */
 final class LossesReported extends Checker {
-    /** The results of the surviving history. */
-    private final List<Operation> results = new ArrayList<>();
-
-    private final List<Loss> untold = new ArrayList<>();
-    private long leastSharedIndex = Long.MAX_VALUE;
-
-    private record Loss(Operation operation, long index, long term) {}
+    /** By process and history: the results whose loss has not been reported. */
+    private final Map<Object, Map<HistoryRecord, List<Operation>>> results = new LinkedHashMap<>();
 
     LossesReported(ClusterView cluster) {
         super(cluster);
     }
 
     @Override
-    void onRecovery(long sharedIndex) {
-        leastSharedIndex = Math.min(leastSharedIndex, sharedIndex);
-        for (Operation result : results) {
-            long index = SurvivingHistory.indexOf(result);
-            if (index > sharedIndex) {
-                untold.add(new Loss(result, index, cluster.committed().termAt(index)));
-            }
-        }
-        results.removeIf(result -> SurvivingHistory.indexOf(result) > sharedIndex);
-    }
-
-    @Override
-    void onEndedElsewhere(Operation operation, boolean isLost) {
-        if (isLost) {
-            untold.add(
-                    new Loss(operation, SurvivingHistory.indexOf(operation), cluster.surviving.lostTermOf(operation)));
-        }
+    void onEndedElsewhere(Operation operation) {
+        onEnded(operation);
     }
 
     @Override
@@ -48,43 +31,61 @@ final class LossesReported extends Checker {
         if (operation.nodeId() != 0 || !operation.isApplied()) {
             return;
         }
-        results.add(operation);
-        List<LossNotice> notices = Provisioning.lossesToldTo(operation);
-        for (int i = 0; i < notices.size(); i++) {
-            requireTrue(notices.get(i));
+        Provisioning.lossesToldTo(operation).forEach(notice -> requireTrue(notice, operation.sources()));
+        HistoryRecord origin = cluster.histories.originOf(operation);
+        if (origin == null) {
+            count.exempt();
+            return;
         }
-        if (operation.kind() == Operation.Kind.COMMAND
-                && SurvivingHistory.indexOf(operation)
-                        > cluster.surviving.chosen().last()) {
-            untold.removeIf(loss -> isJudgedBy(operation, loss, notices));
+        Map<HistoryRecord, List<Operation>> known =
+                results.computeIfAbsent(Provisioning.processOf(operation), _ -> new LinkedHashMap<>());
+        known.forEach((other, earlier) -> {
+            if (!other.equals(origin)) {
+                earlier.removeIf(result -> isReportedLost(result, other, operation, origin));
+            }
+        });
+        known.computeIfAbsent(origin, _ -> new ArrayList<>()).add(operation);
+    }
+
+    /** Judges an earlier result when its process gets one from another history. */
+    private boolean isReportedLost(Operation result, HistoryRecord from, Operation later, HistoryRecord to) {
+        // A stream holds outcomes back, so their order alone does not show that the client has gone back or sideways.
+        if (!to.descendsFrom(from.id) && later.invokedNs() < result.endedNs()) {
+            return false;
         }
+        if (to.id.isDrill && result.kind() == Operation.Kind.COMMAND && later.invokedNs() >= result.endedNs()) {
+            throw cluster.violation(name(), "a drill answers " + later + ", after the original has applied " + result);
+        }
+        long index = HistoryRecord.indexOf(result);
+        if (later.kind() != Operation.Kind.COMMAND
+                || HistoryRecord.indexOf(later) <= to.chosen.last()
+                || to.shares(from, index)) {
+            return false;
+        }
+        count.judge();
+        cluster.judgements.reach(
+                to.descendsFrom(from.id) ? "a client loses a result" : "a client moves to a rival history");
+        if (Provisioning.lossesToldTo(later).stream()
+                .noneMatch(notice -> index > notice.lastIndex() || from.termAt(index) > notice.lastTerm())) {
+            throw cluster.violation(
+                    name(),
+                    later + " is applied in " + to + ", and its client was not told of the loss of " + result + " at "
+                            + index + " in " + from);
+        }
+        return true;
     }
 
     /**
      * A leader that has compacted the entry cannot tell, and says so. A read comes with the term of its node and not of its entry, so its client may get a
      * notice that gives up no index.
      */
-    private void requireTrue(LossNotice notice) {
-        boolean isTrue = cluster.surviving.isRecovered()
-                && (notice.lastIndex() == 0 || notice.lastIndex() >= Math.min(notice.seenIndex(), leastSharedIndex));
-        if (!isTrue) {
-            String truth = cluster.surviving.isRecovered()
-                    ? "the log is kept up to " + leastSharedIndex
-                    : "there was no recovery";
-            throw cluster.violation(name(), "a client is told " + notice + ", although " + truth);
-        }
-    }
-
-    private boolean isJudgedBy(Operation later, Loss loss, List<LossNotice> notices) {
-        if (!Provisioning.areOfOneProcess(later, loss.operation)) {
-            return false;
-        }
-        count.judge();
-        cluster.judgements.reach("a client loses a result");
-        if (notices.stream().noneMatch(notice -> loss.index > notice.lastIndex() || loss.term > notice.lastTerm())) {
+    private void requireTrue(LossNotice notice, Sources sources) {
+        List<HistoryRecord> heard = cluster.histories.of(sources.heard());
+        boolean isVague = notice.lastIndex() == 0 || notice.lastIndex() >= notice.seenIndex();
+        boolean isLost = heard.stream().anyMatch(one -> !one.shares(heard.getFirst(), notice.lastIndex() + 1));
+        if (!isLost && !(isVague && cluster.histories.hasForked())) {
             throw cluster.violation(
-                    name(), later + " is applied, and its client was not told of the loss of " + loss.operation);
+                    name(), "a client is told " + notice + ", although the next entry is the same in " + heard);
         }
-        return true;
     }
 }

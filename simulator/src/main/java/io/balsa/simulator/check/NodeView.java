@@ -9,6 +9,7 @@ import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What is known of one node: what it is, what it was before its last turn, and what it has written. */
@@ -96,7 +97,7 @@ final class NodeView {
     }
 
     /** {@code node}: null in tests of a checker alone. */
-    NodeView(int id, @Nullable Node node, Membership initial, Committed committed) {
+    NodeView(int id, @Nullable Node node, Membership initial, Supplier<Committed> committed) {
         this.id = id;
         this.node = node;
         this.membership = initial;

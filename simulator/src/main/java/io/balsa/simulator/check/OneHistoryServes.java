@@ -42,6 +42,12 @@ public final class OneHistoryServes implements NodeObserver {
         replaced.addAll(nodes);
     }
 
+    /** A node of a replaced history was recovered too, so that no history is newer than its own. */
+    public void onTwin(int node) {
+        replaced.remove(node);
+        stopped.remove(node);
+    }
+
     /** The operator has stopped the new history, and resumed the original. */
     public void onResumed() {
         replaced.clear();

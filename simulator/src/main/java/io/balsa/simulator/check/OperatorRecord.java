@@ -1,13 +1,12 @@
 package io.balsa.simulator.check;
 
-import io.balsa.api.Command;
+import io.balsa.simulator.Hearer;
 import io.balsa.simulator.Node;
-import io.balsa.simulator.NodeObserver;
-import io.balsa.simulator.Operation;
 import io.balsa.simulator.Provisioning;
 import io.balsa.simulator.Simulation;
-import io.balsa.simulator.machine.Histories;
+import io.balsa.simulator.machine.SimHistory;
 import io.balsa.spi.SnapshotHead;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -20,27 +19,24 @@ import java.util.List;
 public final class OperatorRecord {
     private final Simulation simulation;
     private final ClusterView cluster;
+    private final List<Runnable> replacementListeners = new ArrayList<>();
 
     OperatorRecord(Simulation simulation, ClusterView cluster) {
         this.simulation = simulation;
         this.cluster = cluster;
-        simulation.observe(new NodeObserver() {
-            @Override
-            public boolean watchesAllHistories() {
-                return true;
-            }
-
-            @Override
-            public void onApply(Node node, Command command) {
-                if (node.isApart()) {
-                    cluster.surviving.onApplyElsewhere(command);
-                }
-            }
-        });
     }
 
     public Simulation simulation() {
         return simulation;
+    }
+
+    public HistoryRecords histories() {
+        return cluster.histories;
+    }
+
+    /** It runs whenever a recovery has replaced the followed history. */
+    public void afterReplacement(Runnable listener) {
+        replacementListeners.add(listener);
     }
 
     /** Before the first step. */
@@ -53,12 +49,24 @@ public final class OperatorRecord {
         cluster.isUpgradeHeld = holds;
     }
 
-    /** A node begins a history of its own, or has been wiped after one. */
-    public void onApart(int node, boolean isApart) {
-        simulation.network().histories().setApart(node, isApart);
-        if (cluster.has(node)) {
-            cluster.setApart(cluster.node(node), isApart);
-        }
+    /** A node, which has stopped without losing a write, begins a history that the run does not follow. */
+    public void onRival(Node node, boolean isDrill) {
+        HistoryRecord parent = cluster.histories.of(node.history());
+        Terms log = logOf(node.id(), parent);
+        fork(simulation.network().histories().addRival(node.id(), isDrill, simulation.nowNs()), parent, log);
+        cluster.setApart(cluster.viewOf(node), true);
+    }
+
+    /** A rival is about to be wiped, and belongs to the followed history again. */
+    public void onRejoined(Node node) {
+        simulation.network().histories().rejoin(node.id());
+        cluster.setApart(cluster.viewOf(node), false);
+    }
+
+    private HistoryRecord fork(SimHistory id, HistoryRecord parent, Terms log) {
+        HistoryRecord child = cluster.histories.fork(id, parent, log);
+        Provisioning.forkStates(simulation, parent.id, id, child.sharedIndex);
+        return child;
     }
 
     /** Whether the best log of these stopped nodes lacks what another has in a snapshot, for which a recovery must be refused. */
@@ -83,67 +91,70 @@ public final class OperatorRecord {
                 .orElseThrow();
     }
 
-    /** A snapshot that was received just before the end replaces a log that does not reach it. */
     private Terms logOf(int id) {
+        return logOf(id, cluster.followed());
+    }
+
+    /** A snapshot that was received just before the end replaces a log that does not reach it. */
+    private Terms logOf(int id, HistoryRecord history) {
         Terms written = cluster.node(id).journal().written().log();
+        if (simulation.node(id).isApart() || cluster.node(id).isRecoveredOffline) {
+            // Its journal has writes that the view has not seen.
+            written = new Terms();
+            written.set(simulation.node(id).rehearseRecovery(1).getFirst(), history.committed);
+        }
         List<SnapshotHead> heads = simulation.node(id).snapshots();
         if (heads.isEmpty()
                 || written.termAt(heads.getFirst().index()) == heads.getFirst().term()) {
             return written;
         }
         Terms replaced = new Terms();
-        replaced.set(cluster.committed(), heads.getFirst().index());
+        replaced.set(history.committed, heads.getFirst().index());
         return replaced;
     }
 
-    /** These nodes, which have stopped without losing a write, are recovered. All others are apart from now on. */
-    public void onRecovery(List<Integer> survivors) {
-        cluster.surviving.onRecovery(logOf(bestOf(survivors)));
-        simulation.network().histories().onRecovery();
+    /** These nodes, which have stopped without losing a write, begin the history that the run follows from now on. */
+    public void onReplacement(SimHistory id, List<Integer> survivors) {
+        HistoryRecord parent = cluster.followed();
+        HistoryRecord child = fork(id, parent, logOf(bestOf(survivors)));
         for (Node node : simulation.nodes()) {
             if (survivors.contains(node.id())) {
                 cluster.node(node.id()).isRecoveredOffline = true;
             } else {
-                onApart(node.id(), true);
+                cluster.setApart(cluster.viewOf(node), true);
             }
         }
         cluster.isUpgradeHeld = false;
-        long sharedIndex = cluster.surviving.sharedIndex();
-        if (sharedIndex < cluster.committed().last()) {
+        if (child.sharedIndex < parent.commitIndex()) {
             simulation.judgements.reach("a recovery loses committed entries");
         }
-        if (sharedIndex
-                < Math.min(
-                        cluster.committed().last(), cluster.surviving.chosen().last())) {
+        if (child.sharedIndex < Math.min(parent.commitIndex(), child.chosen.last())) {
             simulation.judgements.reach("a recovery keeps an entry that a later leader has replaced");
         }
-        Provisioning.announceRecovery(simulation, sharedIndex);
-        cluster.committed().truncateAfter(sharedIndex);
+        replacementListeners.forEach(Runnable::run);
+    }
+
+    /** Whether a survivor has not started since its recovery. */
+    public boolean isAbsent(int node) {
+        return cluster.has(node) && cluster.node(node).isRecoveredOffline;
     }
 
     /** Whether the history of the last recovery has committed an entry of its own. */
     public boolean hasServed() {
-        return cluster.committed().last() > cluster.surviving.chosen().last();
+        return cluster.committed().last() > cluster.followed().chosen.last();
     }
 
     /** Whether a node's log has the entry with which the last recovery has begun its history. */
     public boolean followsRecovery(int node) {
-        long index = cluster.surviving.chosen().last() + 1;
-        return !cluster.surviving.isRecovered()
+        long index = cluster.followed().chosen.last() + 1;
+        return !cluster.followed().isRecovered()
                 || (hasServed()
                         && cluster.node(node).termAt(index)
                                 == cluster.committed().termAt(index));
     }
 
-    /** Whether an outcome that has just arrived says something about the surviving history. */
-    public boolean isOwn(Operation operation) {
-        Histories histories = simulation.network().histories();
-        return !histories.hasForked()
-                || cluster.surviving.originOf(operation, histories) == SurvivingHistory.Origin.OWN;
-    }
-
-    /** Whether a command that was refused before the last recovery may take effect after all. */
-    public boolean mayRevive(Operation command) {
-        return cluster.surviving.mayRevive(command);
+    /** Whether a process has heard the newest message of the followed history to its session, or that it has missed some. */
+    public boolean knowsNewestMessage(Hearer hearer) {
+        return hearer.hasMissed() || MessagesInOrder.isNewest(cluster.histories, hearer.last());
     }
 }

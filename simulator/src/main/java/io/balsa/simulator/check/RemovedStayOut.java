@@ -14,7 +14,7 @@ import org.agrona.collections.IntHashSet;
  * 16: who was removed disturbs nobody. It does not campaign once it knows that its removal was committed. Members listen to it for a while,
  * because it may have to hand over; after that they answer none of its requests for votes.
  */
-final class RemovedStayOut extends Checker {
+final class RemovedStayOut extends HistoryChecker {
     /** Election timeouts; members listen for four. */
     private static final int LISTENING = 6;
 
@@ -27,14 +27,13 @@ final class RemovedStayOut extends Checker {
      */
     private final Int2ObjectHashMap<Known> knownBefore = new Int2ObjectHashMap<>();
 
-    private final IntHashSet everMembers = new IntHashSet();
     private final IntHashSet removed = new IntHashSet();
-    private long newestIndex;
+    private long newestIndex = history.sharedIndex;
 
     private record Known(long configurationIndex, long forNs) {}
 
-    RemovedStayOut(ClusterView cluster) {
-        super(cluster);
+    RemovedStayOut(ClusterView cluster, HistoryRecord history) {
+        super(cluster, history);
     }
 
     @Override
@@ -78,9 +77,9 @@ final class RemovedStayOut extends Checker {
     }
 
     private void onCommitted(Membership membership) {
-        removed.addAll(everMembers);
+        removed.addAll(cluster.everMembers);
         for (Member member : membership.all()) {
-            everMembers.add(member.id());
+            cluster.everMembers.add(member.id());
             removed.remove(member.id());
         }
     }
@@ -112,11 +111,5 @@ final class RemovedStayOut extends Checker {
     private static boolean isOutFor(Node node, Raft raft, int id) {
         boolean hasReturned = node.isHosted() && raft.repair().latest().find(id) != null;
         return raft.membership().find(id) == null && !hasReturned;
-    }
-
-    @Override
-    void onRecovery(long sharedIndex) {
-        newestIndex = Math.min(newestIndex, sharedIndex);
-        removed.clear();
     }
 }

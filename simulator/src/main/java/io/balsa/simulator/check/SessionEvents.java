@@ -1,10 +1,7 @@
 package io.balsa.simulator.check;
 
-import io.balsa.api.Command;
 import io.balsa.api.StateMachine.SessionEnd;
-import io.balsa.simulator.frame.SentFrame;
-import io.balsa.spi.EntryFrame;
-import java.util.LinkedHashMap;
+import io.balsa.simulator.Node;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.collections.Long2LongHashMap;
@@ -14,41 +11,31 @@ import org.jspecify.annotations.Nullable;
  * 38: every replica sees a session open and end at the same indexes. No command of a session is applied after its end, nor one of its
  * earlier process after one of a later process. A repeated request opens no second session while the first is open.
  */
-final class SessionEvents extends Checker {
+final class SessionEvents extends HistoryChecker {
     private final Long2LongHashMap opened = new Long2LongHashMap(0);
     private final Map<Long, End> ended = new TreeMap<>();
 
     /** By session: the internal id in its last command. */
     private final Long2LongHashMap holders = new Long2LongHashMap(0);
 
-    /** Of the entries that ask for a session. */
-    private final Map<Position, Long> tokens = new LinkedHashMap<>();
-
     private final Long2LongHashMap sessionsByToken = new Long2LongHashMap(0);
 
     private long lastCommand;
 
-    private record Position(long index, long term) {}
-
     private record End(SessionEnd reason, long index) {}
 
-    SessionEvents(ClusterView cluster) {
-        super(cluster);
-    }
-
-    @Override
-    void onAppend(NodeView node, EntryFrame entry) {
-        long token = SentFrame.openingTokenOf(entry);
-        if (token != 0) {
-            tokens.put(new Position(entry.index(), entry.term()), token);
-        }
+    SessionEvents(ClusterView cluster, HistoryRecord history) {
+        super(cluster, history);
     }
 
     private void requireOneSession(NodeView node, long session) {
-        Committed committed = cluster.committed();
-        long term = session <= committed.last() ? committed.termAt(session) : node.termAt(session);
-        Long token = tokens.get(new Position(session, term));
-        long first = token == null ? 0 : sessionsByToken.put(token.longValue(), session);
+        long term = history.termAt(session);
+        if (term == 0) {
+            // The node applies the entry in the turn in which it commits it.
+            term = node.node() instanceof Node real ? real.termAt(session) : node.termAt(session);
+        }
+        long token = history.ledger.find(session, term) instanceof Ledger.Entry entry ? entry.openingToken : 0;
+        long first = token == 0 ? 0 : sessionsByToken.put(token, session);
         require(
                 first == 0 || ended.containsKey(first),
                 node,
@@ -77,9 +64,9 @@ final class SessionEvents extends Checker {
     }
 
     @Override
-    void onApply(NodeView node, Command command) {
+    void onCommand(NodeView node, AppliedCommand command) {
         long index = command.index();
-        Ledger.Entry entry = cluster.ledger().find(index, command.term());
+        Ledger.Entry entry = history.ledger.find(index, command.term());
         if (entry == null || !entry.isOnce) {
             return;
         }
@@ -94,14 +81,5 @@ final class SessionEvents extends Checker {
             long before = holders.put(command.session(), entry.session);
             require(entry.session >= before, node, "applies at %d a command that was fenced at %d", index, before);
         }
-    }
-
-    @Override
-    void onRecovery(long sharedIndex) {
-        forgetAfter(opened, sharedIndex);
-        forgetAfter(sessionsByToken, sharedIndex);
-        ended.values().removeIf(end -> end.index() > sharedIndex);
-        holders.clear();
-        lastCommand = Math.min(lastCommand, sharedIndex);
     }
 }

@@ -1,6 +1,5 @@
 package io.balsa.simulator.check;
 
-import io.balsa.api.Command;
 import io.balsa.simulator.Operation;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -10,19 +9,19 @@ import java.util.TreeMap;
  * 45: the commands of a process, or of one of its streams, are applied in the order of their calls. Exempt are only commands that their caller
  * submitted without a session.
  */
-final class SessionOrder extends Checker {
-    private final AppliedCommands applied = new AppliedCommands(cluster, this::onApplied);
+final class SessionOrder extends HistoryChecker {
+    private final AppliedCommands applied = new AppliedCommands(history, this::onApplied);
 
     /** By source: the index of each applied command, by the id of its operation. */
     private final Map<Object, TreeMap<Long, Long>> indexes = new LinkedHashMap<>();
 
-    SessionOrder(ClusterView cluster) {
-        super(cluster);
+    SessionOrder(ClusterView cluster, HistoryRecord history) {
+        super(cluster, history);
     }
 
     @Override
-    void onApply(NodeView node, Command command) {
-        applied.onApply(command);
+    void onCommand(NodeView node, AppliedCommand command) {
+        applied.onCommand(command);
     }
 
     @Override
@@ -52,11 +51,5 @@ final class SessionOrder extends Checker {
                     name(), command + " was applied at " + index + ", after operation " + later.getKey());
         }
         others.put(command.id(), index);
-    }
-
-    @Override
-    void onRecovery(long sharedIndex) {
-        applied.onRecovery(sharedIndex);
-        indexes.values().forEach(ofSource -> ofSource.values().removeIf(index -> index > sharedIndex));
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * term. A leader serves between two turns that are at most an election timeout apart, and in which it has applied its whole log and no
  * member's disk is full.
  */
-final class SessionsEnd extends Checker {
+final class SessionsEnd extends HistoryChecker {
     private static final long NS_PER_MS = 1_000_000;
     private static final int TIMEOUTS = 4;
     private static final int HEARTBEATS_PER_TERM = 2;
@@ -41,22 +41,25 @@ final class SessionsEnd extends Checker {
     private long allowanceNs;
     private long servingAtNs;
 
-    SessionsEnd(ClusterView cluster) {
-        super(cluster);
+    SessionsEnd(ClusterView cluster, HistoryRecord history) {
+        super(cluster, history);
     }
 
     @Override
     void onAppend(NodeView view, EntryFrame entry) {
         if (entry.isOnce()) {
             onHeard(entry.session());
-        } else if (SessionRenewal.of(entry) instanceof SessionRenewal change) {
-            long session = change.isResumption() ? change.session() : entry.index();
-            timeoutsMs.put(session, Math.max(timeoutsMs.get(session), change.timeoutMs()));
-            if (change.isResumption()) {
-                publicIds.put(entry.index(), session);
-            }
-            onHeard(change.session());
         }
+    }
+
+    @Override
+    void onRenewal(long index, SessionRenewal change) {
+        long session = change.isResumption() ? change.session() : index;
+        timeoutsMs.put(session, Math.max(timeoutsMs.get(session), change.timeoutMs()));
+        if (change.isResumption()) {
+            publicIds.put(index, session);
+        }
+        onHeard(change.session());
     }
 
     /** A request that the leader refuses is in no log. */
@@ -125,13 +128,5 @@ final class SessionsEnd extends Checker {
             }
         }
         return true;
-    }
-
-    /** The entries that had counted a session's silence may be lost. */
-    @Override
-    void onRecovery(long sharedIndex) {
-        opened.removeIfLong(session -> session > sharedIndex);
-        heardAtNs.keySet().removeIf(session -> session > sharedIndex);
-        heardAtNs.replaceAll((_, _) -> servedNs);
     }
 }

@@ -9,9 +9,11 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
@@ -33,14 +35,17 @@ final class SessionsLast extends Checker {
     /** By session: the entries that renew it if they are committed. */
     private final Map<Long, List<Position>> renewals = new LinkedHashMap<>();
 
-    private final Map<Long, Position> lastCommands = new LinkedHashMap<>();
+    /** By session: the commands that any history has applied. */
+    private final Map<Long, Set<Position>> commands = new LinkedHashMap<>();
     /** Keep-alives under their first id renew nothing. */
     private final LongHashSet resumed = new LongHashSet();
 
-    private final LongHashSet ended = new LongHashSet();
+    private final Set<Expiry> judged = new LinkedHashSet<>();
     private long gainedNs;
 
     private record Position(long index, long term) {}
+
+    private record Expiry(long session, Position at) {}
 
     /** When the entries of a turn were made. */
     private record Moment(long earliestMs, long latestMs) {}
@@ -120,15 +125,13 @@ final class SessionsLast extends Checker {
 
     @Override
     void onApply(NodeView view, Command command) {
-        Position last = lastCommands.get(command.session());
-        if (last == null || last.index() < command.index()) {
-            lastCommands.put(command.session(), new Position(command.index(), command.term()));
-        }
+        commands.computeIfAbsent(command.session(), _ -> new LinkedHashSet<>())
+                .add(new Position(command.index(), command.term()));
     }
 
     @Override
     void onSessionEvent(NodeView view, long session, @Nullable SessionEnd reason, long index) {
-        if (reason != SessionEnd.EXPIRED || !ended.add(session)) {
+        if (reason != SessionEnd.EXPIRED || !judged.add(new Expiry(session, committedAt(view, index)))) {
             return;
         }
         if (!cluster.hasLeaderExpiryAt(index - 1)) {
@@ -151,9 +154,12 @@ final class SessionsLast extends Checker {
 
     private Position lastRenewal(NodeView view, Position opening, long endIndex) {
         long session = opening.index();
-        Position last = lastCommands.getOrDefault(session, opening);
-        for (Position at :
-                resumed.contains(session) ? List.<Position>of() : renewals.getOrDefault(session, List.of())) {
+        List<Position> signs = new ArrayList<>(commands.getOrDefault(session, Set.of()));
+        if (!resumed.contains(session)) {
+            signs.addAll(renewals.getOrDefault(session, List.of()));
+        }
+        Position last = opening;
+        for (Position at : signs) {
             if (at.index() > last.index() && at.index() < endIndex && at.equals(committedAt(view, at.index()))) {
                 last = at;
             }
@@ -181,11 +187,5 @@ final class SessionsLast extends Checker {
         return turn == null
                 ? nowMs(Objects.requireNonNull(view.node()))
                 : turn.getValue().latestMs();
-    }
-
-    @Override
-    void onRecovery(long sharedIndex) {
-        lastCommands.values().removeIf(at -> at.index() > sharedIndex);
-        ended.clear();
     }
 }

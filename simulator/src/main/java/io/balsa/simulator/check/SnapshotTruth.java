@@ -1,10 +1,12 @@
 package io.balsa.simulator.check;
 
 import io.balsa.simulator.Node;
+import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
-import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotTruth extends Checker {
     private static final int UNKNOWN = -1;
 
-    /** By index: the cluster time of the first snapshot there. */
-    private final Long2LongHashMap times = new Long2LongHashMap(UNKNOWN);
+    /** By entry: the cluster time of the first snapshot there. */
+    private final Map<LogEnd, Long> times = new LinkedHashMap<>();
 
     /** By node: where its log began anew last. */
     private final Long2LongHashMap beganAfter = new Long2LongHashMap(0);
@@ -30,9 +32,6 @@ final class SnapshotTruth extends Checker {
 
     /** By node: the part before its log that a snapshot covered when a damaged journal was recovered. */
     private final Long2LongHashMap coveredAtStart = new Long2LongHashMap(UNKNOWN);
-
-    /** Committed indexes that hold no configuration, so that each snapshot does not search the whole log again. */
-    private final BitSet withoutConfiguration = new BitSet();
 
     SnapshotTruth(ClusterView cluster) {
         super(cluster);
@@ -86,9 +85,8 @@ final class SnapshotTruth extends Checker {
         long term = cluster.committed().termAt(index);
         require(head.term() == term, node, "has a snapshot of %d, which was committed with term %d", index, term);
         requireConfiguration(node, head);
-        long time = times.get(index);
-        times.put(index, head.clusterTimeMs());
-        boolean isSame = time == UNKNOWN || time == head.clusterTimeMs();
+        long time = times.computeIfAbsent(new LogEnd(term, index), _ -> head.clusterTimeMs());
+        boolean isSame = time == head.clusterTimeMs();
         require(isSame, node, "has a snapshot of %d whose time is not %d, as another node's", index, time);
     }
 
@@ -97,10 +95,10 @@ final class SnapshotTruth extends Checker {
         long index = head.index();
         Ledger.@Nullable Entry entry = entryAt(index);
         while (entry == null
-                ? cluster.surviving.isCommandOfRecovery(cluster.committed()::termAt, index)
+                ? cluster.followed().isCommandOfRecovery(cluster.committed()::termAt, index)
                 : !entry.isConfiguration) {
-            withoutConfiguration.set((int) index);
-            index = withoutConfiguration.previousClearBit((int) index);
+            cluster.followed().withoutConfiguration.set((int) index);
+            index = cluster.followed().withoutConfiguration.previousClearBit((int) index);
             entry = entryAt(index);
         }
         UnsafeBuffer payload = new UnsafeBuffer(head.configuration());
@@ -161,13 +159,5 @@ final class SnapshotTruth extends Checker {
             count.judge();
         }
         require(index >= applied, node, "takes the state of %d after it had applied %d", index, applied);
-    }
-
-    @Override
-    void onRecovery(long sharedIndex) {
-        List.copyOf(times.keySet()).stream()
-                .filter(index -> index > sharedIndex)
-                .forEach(times::remove);
-        withoutConfiguration.clear((int) sharedIndex + 1, Integer.MAX_VALUE);
     }
 }

@@ -138,9 +138,4 @@ final class SnapshotsEnd extends Checker {
             fetches.count = 0;
         }
     }
-
-    @Override
-    void onRecovery(long sharedIndex) {
-        byNode.clear();
-    }
 }

@@ -26,7 +26,7 @@ final class StateMachineSafety extends Checker {
                 && cluster.ledger().hashOf(command.buffer(), command.offset(), command.length()) == known.payload
                 && (!(command instanceof EntryFrame frame) || cluster.ledger().isSame(known, frame));
         require(
-                isKnown || (known == null && cluster.surviving.isCommandOfRecovery(node::termAt, index)),
+                isKnown || (known == null && cluster.followed().isCommandOfRecovery(node::termAt, index)),
                 node,
                 "applies %d of term %d, which was never written so",
                 index,

@@ -1,6 +1,5 @@
 package io.balsa.simulator.check;
 
-import io.balsa.api.Command;
 import io.balsa.api.CommandStream;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
@@ -13,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * 46: between two resumes, the applied commands of a stream are a prefix of those submitted, which ends at a rejection. A query sees the commands before it and none after
  * it, outcomes arrive in order, and only a stream's own failure breaks it.
  */
-final class StreamPrefix extends Checker {
+final class StreamPrefix extends HistoryChecker {
     private static final Outcome BROKEN = new Outcome.NotAppended(Reason.STREAM_BROKEN);
 
-    private final AppliedCommands applied = new AppliedCommands(cluster, this::onApplied);
+    private final AppliedCommands applied = new AppliedCommands(history, this::onApplied);
     private final Map<Operation.Source, Segment> segments = new LinkedHashMap<>();
     private final Map<Object, Long> lastEnded = new LinkedHashMap<>();
 
@@ -34,8 +33,8 @@ final class StreamPrefix extends Checker {
         long seenIndex;
     }
 
-    StreamPrefix(ClusterView cluster) {
-        super(cluster);
+    StreamPrefix(ClusterView cluster, HistoryRecord history) {
+        super(cluster, history);
     }
 
     private @Nullable Segment segmentOf(Operation operation) {
@@ -55,9 +54,9 @@ final class StreamPrefix extends Checker {
     }
 
     @Override
-    void onApply(NodeView node, Command command) {
+    void onCommand(NodeView node, AppliedCommand command) {
         if (!segments.isEmpty()) {
-            applied.onApply(command);
+            applied.onCommand(command);
         }
     }
 
@@ -117,14 +116,7 @@ final class StreamPrefix extends Checker {
 
     /** A stream goes on after a lost result, of which {@link LossesReported} demands a notice. */
     @Override
-    void onRecovery(long sharedIndex) {
-        applied.onRecovery(sharedIndex);
-        indexes.replaceAll((_, index) -> Math.min(index, sharedIndex));
-        segments.values().forEach(segment -> segment.seenIndex = Math.min(segment.seenIndex, sharedIndex));
-    }
-
-    @Override
-    void onEndedElsewhere(Operation operation, boolean isLost) {
+    void onEndedElsewhere(Operation operation) {
         if (segmentOf(operation) instanceof Segment segment) {
             segment.mayBeBroken = true;
             indexes.put(operation.id(), 0L);

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden Internal, not part of the API.
  */
-public final class SurvivorTruth extends Checker {
+public final class SurvivorTruth extends HistoryChecker {
     private static final String NAME = "SurvivorTruth";
 
     /** Of the recovered history. */
     private final List<Membership> configurations = new ArrayList<>();
 
-    private long judgedIndex = Long.MAX_VALUE;
+    private long judgedIndex = history.isRecovered() ? history.sharedIndex : Long.MAX_VALUE;
 
-    SurvivorTruth(ClusterView cluster) {
-        super(cluster);
+    SurvivorTruth(ClusterView cluster, HistoryRecord history) {
+        super(cluster, history);
     }
 
     /**
@@ -47,30 +47,22 @@ public final class SurvivorTruth extends Checker {
     }
 
     @Override
-    void onRecovery(long sharedIndex) {
-        judgedIndex = sharedIndex;
-        configurations.clear();
-    }
-
-    @Override
     void onAppend(NodeView node, EntryFrame entry) {
-        if (cluster.surviving.isRecovered()
-                && SentFrame.isConfiguration(entry)
-                && entry.index() > cluster.surviving.chosen().last()) {
+        if (history.isRecovered() && SentFrame.isConfiguration(entry) && entry.index() > history.chosen.last()) {
             configurations.add(MembershipCodec.decode(entry.buffer(), entry.offset()));
         }
     }
 
     @Override
     void onTurn(NodeView node) {
-        Terms chosen = cluster.surviving.chosen();
-        while (judgedIndex <= chosen.last() && judgedIndex < cluster.committed().last()) {
+        Terms chosen = history.chosen;
+        while (judgedIndex <= chosen.last() && judgedIndex < history.committed.last()) {
             long index = ++judgedIndex;
-            long term = cluster.committed().termAt(index);
+            long term = history.committed.termAt(index);
             count.judge();
             boolean isKept = index <= chosen.last()
                     ? term == chosen.termAt(index)
-                    : SurvivingHistory.beginsHistory(term, chosen.end().term());
+                    : HistoryRecord.beginsHistory(term, chosen.end().term());
             require(isKept, node, "commits index %d of term %d, which the best log lacks", index, term);
         }
     }
@@ -78,7 +70,7 @@ public final class SurvivorTruth extends Checker {
     /** Also at a start, because a member that has stopped as removed refuses to run again. */
     @Override
     void onEnd(NodeView view) {
-        if (cluster.surviving.isRecovered() && view.node() instanceof Node node && node.isRemoved()) {
+        if (history.isRecovered() && view.node() instanceof Node node && node.isRemoved()) {
             count.judge();
             boolean wasRemoved = configurations.stream().anyMatch(members -> members.find(node.id()) == null);
             require(wasRemoved, view, "has obeyed the history that was given up: " + node.failure());

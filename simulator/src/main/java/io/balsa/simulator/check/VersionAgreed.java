@@ -27,7 +27,6 @@ final class VersionAgreed extends Checker {
     /** The entries that set the present version, and whether each was written during a hold. */
     private final Map<LogEnd, Boolean> raises = new LinkedHashMap<>();
 
-    private long raisedIndex = Long.MAX_VALUE;
     private boolean mayHaveExpiry;
 
     /** What one node has heard in its present term. */
@@ -54,9 +53,15 @@ final class VersionAgreed extends Checker {
         byNode.remove(node.id());
     }
 
-    @Override
-    void onRecovery(long sharedIndex) {
-        raisedIndex = raisedIndex > sharedIndex ? Long.MAX_VALUE : raisedIndex;
+    /** Of the first raise that is committed; {@link Long#MAX_VALUE} for none. */
+    private long raisedIndex() {
+        long first = Long.MAX_VALUE;
+        for (LogEnd at : raises.keySet()) {
+            if (cluster.committed().termAt(at.index()) == at.term()) {
+                first = Math.min(first, at.index());
+            }
+        }
+        return first;
     }
 
     private Knowledge knowledgeOf(NodeView view, Node node) {
@@ -79,7 +84,7 @@ final class VersionAgreed extends Checker {
         require(mayHaveExpiry || !WireVersions.isExpiry(entry), view, "writes an entry that old members cannot read");
         if (version == WireVersions.CURRENT && !raises.containsKey(new LogEnd(entry.term(), entry.index()))) {
             raises.put(new LogEnd(entry.term(), entry.index()), cluster.isUpgradeHeld && entry.index() > 1);
-            if (entry.index() > 1 && raisedIndex == Long.MAX_VALUE) {
+            if (entry.index() > 1 && raisedIndex() == Long.MAX_VALUE) {
                 requireWait(view, node);
             }
         }
@@ -109,7 +114,7 @@ final class VersionAgreed extends Checker {
         boolean isOld = frame.version() < WireVersions.CURRENT;
         if (frame.isAcknowledgement() && frame.term() == known.term) {
             peer.missedAtNs = isOld ? known.turnedAtNs : peer.missedAtNs;
-            boolean isRefused = isOld && view.before().applied() >= raisedIndex && isConfigured(view, frame.sender());
+            boolean isRefused = isOld && view.before().applied() >= raisedIndex() && isConfigured(view, frame.sender());
             peer.countable = isRefused ? peer.countable : Math.max(peer.countable, frame.matchIndex());
         }
     }
@@ -124,12 +129,9 @@ final class VersionAgreed extends Checker {
         if (!cluster.hasOldReleases || !(view.node() instanceof Node node)) {
             return;
         }
-        raises.forEach((at, wasHeld) -> {
-            if (at.index() < raisedIndex && cluster.committed().termAt(at.index()) == at.term()) {
-                raisedIndex = at.index();
-                require(!wasHeld, view, "commits an entry that raised the version during a hold");
-            }
-        });
+        long raisedIndex = raisedIndex();
+        boolean wasHeld = raises.getOrDefault(new LogEnd(cluster.committed().termAt(raisedIndex), raisedIndex), false);
+        require(!wasHeld, view, "commits an entry that raised the version during a hold");
         boolean hasApplied = view.now().applied() >= raisedIndex;
         count.judge();
         require(!hasApplied || node.clusterVersion() == WireVersions.CURRENT, view, "has lost the raised version");

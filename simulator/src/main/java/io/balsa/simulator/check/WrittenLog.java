@@ -4,6 +4,7 @@ import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +19,14 @@ final class WrittenLog {
     /** The same, and what a durable snapshot stands for. */
     private final State durable = new State();
 
-    private final Committed committed;
+    private final Supplier<Committed> committed;
     /** Where the log began anew last: what was written to it before is no part of it. */
     private long beganAt;
 
     private long durablePosition;
 
     /** {@code committed}: what stands before the first entry of a log that snapshots shortened. */
-    WrittenLog(Committed committed) {
+    WrittenLog(Supplier<Committed> committed) {
         this.committed = committed;
     }
 
@@ -131,7 +132,7 @@ final class WrittenLog {
     /** The log goes on behind a snapshot, which is durable already. */
     void beginAfter(long index, long position) {
         Terms beginning = new Terms();
-        beginning.set(committed, index);
+        beginning.set(committed.get(), index);
         written.log.set(beginning);
         durable.log.set(beginning);
         beganAt = position;
@@ -165,7 +166,7 @@ final class WrittenLog {
     /** Whether that is what was durable and some of the writes after it, without a gap. */
     boolean mayBecome(Recovered recovered) {
         State found = new State();
-        found.set(recovered, committed);
+        found.set(recovered, committed.get());
         State reached = new State();
         reached.set(synced);
         long last = recovered.lastIndex();
@@ -198,7 +199,7 @@ final class WrittenLog {
     /** Whether that is all that was written, and something more: a write that failed may still have happened. */
     boolean mayExceed(Recovered recovered) {
         State found = new State();
-        found.set(recovered, committed);
+        found.set(recovered, committed.get());
         return found.term >= written.term && found.log.agreesWith(written.log, written.log.last());
     }
 
@@ -211,7 +212,7 @@ final class WrittenLog {
     void restart(Recovered recovered) {
         underWay.clear();
         beganAt = 0;
-        written.set(recovered, committed);
+        written.set(recovered, committed.get());
         synced.set(written);
         durable.set(written);
     }

@@ -50,16 +50,6 @@ public final class History {
         complete(number, Operation.REFUSED, nowNs);
     }
 
-    /** A recovery has made the answer meaningless: the outcome is unknown again. */
-    public void forget(int number) {
-        operations.set(number, operations.get(number).relaxed());
-    }
-
-    /** Withdraws the proposals of later places. */
-    public void forgetPlacesAfter(long place) {
-        places.values().removeIf(proposed -> proposed > place);
-    }
-
     /**
      * Proposes where in an order of all operations this one stands; the first proposal counts. One that has no place took no
      * effect, as far as anybody knows. A wrong proposal changes no verdict: it only makes it take longer.

@@ -64,26 +64,6 @@ public final class Oracle {
         }
     }
 
-    /** A recovery has lost the log after a position, and uses the later ones again. Reads that are open must begin anew. */
-    public void forgetAfter(long position) {
-        Map<Integer, Long> lastOfKey = new HashMap<>();
-        for (Write write : writes) {
-            write.knownBefore = Math.min(write.knownBefore, position);
-            if (write.position > position) {
-                log[(int) write.position] = null;
-                write.position = 0;
-                write.isAcknowledged = false;
-            }
-            lastOfKey.merge(write.key, write.position, Math::max);
-        }
-        known = Math.min(known, position);
-        knownOfKey.forEach((key, ofKey) -> ofKey[0] = Math.min(ofKey[0], lastOfKey.getOrDefault(key, 0L)));
-        for (Session session : sessions.values()) {
-            session.read = session.read > position ? 0 : session.read;
-            session.wrote = session.wrote > position ? 0 : session.wrote;
-        }
-    }
-
     /** What a key holds on some member when all is done. Serial and position 0 stand for nothing. */
     public void holdsAtEnd(int key, long serial, long position) {
         Write write = written(serial, position);
@@ -134,11 +114,6 @@ public final class Oracle {
             if (position != 0) {
                 report(Kind.PHANTOM, this + " was refused");
             }
-        }
-
-        /** After a refusal: a recovery has kept an entry of it, so it may take effect after all. */
-        public void revive() {
-            isRefused = false;
         }
 
         /** After a refusal: the client tries once more. */

@@ -1,62 +1,48 @@
 package io.balsa.simulator.machine;
 
-import org.agrona.collections.IntHashSet;
-import org.agrona.collections.Long2LongHashMap;
+import java.util.List;
+import org.agrona.collections.Int2ObjectHashMap;
 
-/**
- * Which machines belong to another history than the one that the checkers follow, and when each remote client last heard that other history. After a
- * recovery these are the machines that it gave up. After a mistaken one it is the machine that was recovered.
- */
+/** The history of each machine. The run follows one of them: new machines join it, and it must be healthy in the end. All other machines are apart. */
 public final class Histories {
-    private static final long NEVER = -1;
-
-    private final IntHashSet apart = new IntHashSet();
-    private final Long2LongHashMap heardAnyAtNs = new Long2LongHashMap(NEVER);
-    private final Long2LongHashMap heardOtherAtNs = new Long2LongHashMap(NEVER);
-    private final IntHashSet haveReachedOwn = new IntHashSet();
-    private boolean hasForked;
+    private final Int2ObjectHashMap<SimHistory> apart = new Int2ObjectHashMap<>();
+    private SimHistory followed = new SimHistory(1, 0, true, false);
+    private int count = 1;
 
     /** Whether there ever was another history. */
     public boolean hasForked() {
-        return hasForked;
+        return count > 1;
+    }
+
+    public SimHistory followed() {
+        return followed;
+    }
+
+    public SimHistory of(int node) {
+        return hasForked() ? apart.getOrDefault(node, followed) : followed;
     }
 
     public boolean isApart(int node) {
-        return hasForked && apart.contains(node);
+        return hasForked() && apart.containsKey(node);
     }
 
-    public void setApart(int node, boolean isApart) {
-        hasForked = true;
-        if (isApart) {
-            apart.add(node);
-        } else {
-            apart.remove(node);
-        }
+    /** The run follows a new history. These machines stay in the ones that they have. */
+    public SimHistory replace(List<Integer> givenUp, long nowNs) {
+        givenUp.forEach(node -> apart.putIfAbsent(node, followed));
+        followed.followedUntilNs = nowNs;
+        followed = new SimHistory(++count, nowNs, true, false);
+        return followed;
     }
 
-    /** All that clients have heard so far came from what is now another history. */
-    public void onRecovery() {
-        hasForked = true;
-        heardOtherAtNs.putAll(heardAnyAtNs);
-        haveReachedOwn.clear();
+    /** One machine begins a history that the run does not follow. */
+    public SimHistory addRival(int node, boolean isDrill, long nowNs) {
+        SimHistory rival = new SimHistory(++count, nowNs, false, isDrill);
+        apart.put(node, rival);
+        return rival;
     }
 
-    /** @param client its negative id */
-    public boolean hasHeardOtherSince(int client, long timeNs) {
-        return heardOtherAtNs.get(client) >= timeNs;
-    }
-
-    /** Whether a survivor of the last recovery has answered that client. */
-    public boolean hasReachedOwn(int client) {
-        return haveReachedOwn.contains(client);
-    }
-
-    void onArrivalAtClient(int from, int client, long nowNs) {
-        heardAnyAtNs.put(client, nowNs);
-        if (isApart(from)) {
-            heardOtherAtNs.put(client, nowNs);
-        } else if (hasForked) {
-            haveReachedOwn.add(client);
-        }
+    /** A machine is wiped, and returns to the followed history. */
+    public void rejoin(int node) {
+        apart.remove(node);
     }
 }

@@ -11,6 +11,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Message extends Event {
     private static final int LEAST_LENGTH = 256;
 
+    /** Of the node that has sent it, at that time. */
+    SimHistory history;
+
     private final SimNetwork network;
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[LEAST_LENGTH]);
     private int length;
@@ -27,12 +30,14 @@ public final class Message extends Event {
 
     Message(SimNetwork network) {
         this.network = network;
+        history = network.histories.followed();
     }
 
     /** Becomes a message; its frame is put next. */
     Message address(long newId, int sender, int receiver) {
         id = newId;
         from = sender;
+        history = network.histories.of(sender);
         to = receiver;
         clientLink = 0;
         length = 0;

@@ -12,9 +12,11 @@ public final class SimClientDriver implements MultiLinkTransport {
     private final SimNetwork network;
     private final int id;
     private final Runnable wake;
+    private final HeardHistories heard;
 
     /** As for a {@link SimClientTransport}. */
-    public SimClientDriver(SimNetwork network, int id, Runnable wake) {
+    public SimClientDriver(SimNetwork network, int id, Runnable wake, HeardHistories heard) {
+        this.heard = heard;
         this.network = network;
         this.id = id;
         this.wake = wake;
@@ -23,7 +25,7 @@ public final class SimClientDriver implements MultiLinkTransport {
     @Override
     public ClientTransport openLink() {
         links.removeIf(SimClientTransport::isClosed);
-        links.add(new SimClientTransport(network, id, wake));
+        links.add(new SimClientTransport(network, id, wake, heard));
         return links.getLast();
     }
 

@@ -18,6 +18,7 @@ public final class SimClientTransport implements ClientTransport {
     private final SimNetwork network;
     private final int id;
     private final Runnable wake;
+    private final HeardHistories heard;
     private final ArrayDeque<Message> inbox = new ArrayDeque<>();
     private int node = NOBODY;
     private long clientLink = NO_LINK;
@@ -33,7 +34,8 @@ public final class SimClientTransport implements ClientTransport {
      * @param id   negative: how links name this end
      * @param wake called when something arrived
      */
-    public SimClientTransport(SimNetwork network, int id, Runnable wake) {
+    public SimClientTransport(SimNetwork network, int id, Runnable wake, HeardHistories heard) {
+        this.heard = heard;
         this.network = network;
         this.id = id;
         this.wake = wake;
@@ -106,6 +108,7 @@ public final class SimClientTransport implements ClientTransport {
         while (count < limit && !inbox.isEmpty()) {
             Message message = inbox.remove();
             network.taken(message);
+            heard.onTaken(message.history, message.frame(), message.length(), network.nowNs());
             handler.onFrame(message.frame(), 0, message.length());
             count++;
         }

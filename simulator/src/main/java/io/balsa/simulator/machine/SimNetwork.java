@@ -195,7 +195,6 @@ public final class SimNetwork {
         if (end == null) {
             lose(message);
         } else {
-            histories.onArrivalAtClient(message.from(), message.to(), time.nowNs());
             end.receive(message);
         }
     }
@@ -352,6 +351,7 @@ public final class SimNetwork {
     public Message duplicate(Message message) {
         Message copy = take().address(++lastId, message.from(), message.to());
         copy.clientLink(message.clientLink());
+        copy.history = message.history;
         DirectBuffer frame = message.frame();
         copy.put(frame, 0, message.length());
         travel(copy, link(message.from(), message.to()));

@@ -4,7 +4,6 @@ import io.balsa.api.Membership;
 import io.balsa.internal.membership.Intent;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Provisioning;
-import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
 import io.balsa.simulator.check.OneHistoryServes;
@@ -16,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member is recovered alone while its cluster goes on: as a drill, as a copy, or as a replacement that stops the cluster. The checkers stay with the
- * original, and its clients do not know the machine. After the healing the operator undoes it.
+ * One member is recovered alone while its cluster goes on: as a drill, as a copy, or as a replacement that stops the cluster. The run follows the
+ * original, whose clients reach both. After the healing the operator undoes it.
  */
 public final class MistakenRecovery {
     private final Simulation simulation;
@@ -34,19 +33,11 @@ public final class MistakenRecovery {
 
     /** @return false if there was a recovery before, or the node is not running on a sound log */
     public boolean begin(Node node, Intent intent, boolean isPromotion) {
-        if (simulation.network().histories().hasForked()
-                || !node.isUp()
-                || node.commitIndex() == 0
-                || node.membership().find(node.id()) == null
-                || node.storage().isDamaged()
-                || node.storage().harmedSnapshotCount() > 0) {
+        if (simulation.network().histories().hasForked() || !isSound(node)) {
             return false;
         }
-        node.storage().heal();
-        Recovery.switchOff(node, PageCache.KEPT);
         rival = node;
-        record.onApart(node.id(), true);
-        keepClientsAway();
+        recover(node, intent, isPromotion);
         if (intent == Intent.REPLACE) {
             replacement = Replacement.of(simulation, List.of(node));
             checker.onReplaced(simulation.nodes().stream()
@@ -54,28 +45,40 @@ public final class MistakenRecovery {
                     .map(Node::id)
                     .toList());
         }
+        return true;
+    }
+
+    /**
+     * Recovers a second survivor alone. Neither history stops the other.
+     *
+     * @return false unless the node is running on a sound log, in a history that was replaced
+     */
+    public boolean beginTwin(Node node) {
+        if (!node.isApart() || node.history().isRival() || !isSound(node)) {
+            return false;
+        }
+        recover(node, Intent.REPLACE, false);
+        checker.onTwin(node.id());
+        return true;
+    }
+
+    private static boolean isSound(Node node) {
+        return node.isUp()
+                && node.commitIndex() > 0
+                && node.membership().find(node.id()) != null
+                && !node.storage().isDamaged()
+                && node.storage().harmedSnapshotCount() == 0;
+    }
+
+    private void recover(Node node, Intent intent, boolean isPromotion) {
+        node.storage().heal();
+        Recovery.switchOff(node, PageCache.KEPT);
+        record.onRival(node, intent == Intent.DRILL);
         try {
             Membership file = Membership.of(List.of(SimulationOptions.member(node.id())));
             Provisioning.recoveryOf(node).recoverAlone(file, intent, isPromotion);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-        return true;
-    }
-
-    /** After links were repaired. */
-    public void keepClientsAway() {
-        if (rival != null) {
-            cutClients(rival, true);
-        }
-    }
-
-    private void cutClients(Node node, boolean isCut) {
-        for (SimClient client : simulation.clients()) {
-            if (client.isRemote()) {
-                simulation.network().link((int) -client.id(), node.id()).cut(isCut);
-                simulation.network().link(node.id(), (int) -client.id()).cut(isCut);
-            }
         }
     }
 
@@ -98,8 +101,7 @@ public final class MistakenRecovery {
         rival = null;
         undone.crash();
         simulation.network().drop(message -> message.from() == undone.id());
-        record.onApart(undone.id(), false);
-        cutClients(undone, false);
+        record.onRejoined(undone);
         if (replacement != null) {
             for (Node node : simulation.nodes()) {
                 node.crash();

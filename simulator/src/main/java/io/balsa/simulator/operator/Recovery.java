@@ -10,6 +10,7 @@ import io.balsa.simulator.check.SurvivorTruth;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.simulator.machine.PageCache;
+import io.balsa.simulator.machine.SimHistory;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,6 +95,26 @@ public final class Recovery {
         return true;
     }
 
+    /** @return false unless that is a sound survivor of the last recovery, and has not started since */
+    public boolean recoverAbsent(int id) {
+        if (isBusy || isAway || !groups.getFirst().isAbsent(id) || !isSound(id)) {
+            return false;
+        }
+        Node node = simulation.node(id);
+        List<Node> others = survivors.stream()
+                .filter(other -> other != id)
+                .map(simulation::node)
+                .toList();
+        node.storage().heal();
+        recover(new Order(List.of(id), false, Duration.ZERO, 0), new ArrayList<>(List.of(node)));
+        if (survivors.size() == 1) {
+            // Its log names the members of the last recovery, which its last process did not know.
+            replacement = new Replacement(List.of(node), others, node.wallMs());
+            simulation.judgements.reach("an absent survivor is recovered");
+        }
+        return true;
+    }
+
     /** Repairs the disks of the survivors, and starts them. A machine is ready once it has run without a fault since the last look. */
     private void look(Order order, int looks, Map<Integer, Long> faultsBefore) {
         List<Node> sound = order.nodes().stream()
@@ -162,10 +183,14 @@ public final class Recovery {
         simulation.tell(() -> "the survivors are " + survivors);
         best = groups.getLast().bestOf(survivors);
         harmed.clear();
-        groups.forEach(group -> group.onRecovery(survivors));
+        List<Integer> givenUp = simulation.nodes().stream()
+                .map(Node::id)
+                .filter(id -> !survivors.contains(id))
+                .toList();
+        SimHistory history = simulation.network().histories().replace(givenUp, simulation.nowNs());
+        groups.forEach(group -> group.onReplacement(history, survivors));
         replacement = Replacement.of(simulation, chosen);
-        checker.onReplaced(
-                simulation.nodes().stream().filter(Node::isApart).map(Node::id).toList());
+        checker.onReplaced(givenUp);
         waiting.addAll(chosen);
         recoverNext(order);
     }

@@ -57,6 +57,11 @@ public final class Stage implements Machines {
                 .forEach(client -> sites.remoteClients.add((int) -client.id()));
         this.operator = new Operator(this, record);
         this.releases = new Releases(record, plan);
+        record.afterReplacement(() -> {
+            // What was asked of the lost cluster is not asked of the recovered one.
+            operator.leave();
+            operator = new Operator(this, record);
+        });
         simulation.observe(sites.slowApplying);
         simulation.observe(new NodeObserver() {
             @Override
@@ -64,13 +69,6 @@ public final class Stage implements Machines {
                 if (plan.get(Parameter.LEARNERS) != 0) {
                     Provisioning.measureStandbyLag(node);
                 }
-            }
-
-            @Override
-            public void onRecovery(long sharedIndex) {
-                // What was asked of the lost cluster is not asked of the recovered one.
-                operator.leave();
-                operator = new Operator(Stage.this, record);
             }
         });
     }
@@ -162,6 +160,10 @@ public final class Stage implements Machines {
      * see "Limits of data loss detection" in {@code docs/recovery.md}.
      */
     private boolean isRemembered(int id) {
+        if (network.histories().isApart(id)) {
+            // The members that remember it may have left its history.
+            return false;
+        }
         List<Node> members = nodes().stream().filter(node -> !node.isRemoved()).toList();
         long unaware = members.stream()
                 .filter(node -> node.id() != id && !node.storage().remembers(id))
@@ -425,7 +427,6 @@ public final class Stage implements Machines {
     boolean reconnect() {
         boolean isAny = each((from, to) -> true, link -> link.cut(false));
         sites.lost.keepCut();
-        sites.mistake.keepClientsAway();
         return isAny;
     }
 

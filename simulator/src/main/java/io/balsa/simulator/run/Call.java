@@ -3,7 +3,6 @@ package io.balsa.simulator.run;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
-import io.balsa.simulator.history.Oracle;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -46,23 +45,22 @@ final class Call {
 
     private final SimClient client;
     private final Wish wish;
-    private final Oracle.@Nullable Write write;
+    private final long serial;
     private final byte[] payload;
     private final long expected;
-    private Oracle.@Nullable Read read;
-    private @Nullable Operation operation;
-    private int number;
 
-    /** {@code write}: null when it only reads; {@code expected}: of a compare-and-set, else {@link #ANYTHING}. */
-    Call(SimClient client, Wish wish, Oracle.@Nullable Write write, long expected) {
+    private @Nullable Operation operation;
+
+    /** {@code serial}: what it writes, 0 when it only reads; {@code expected}: of a compare-and-set, else {@link #ANYTHING}. */
+    Call(SimClient client, Wish wish, long serial, long expected) {
         this.client = client;
         this.wish = wish;
-        this.write = write;
+        this.serial = serial;
         this.expected = expected;
-        this.payload = payload(write == null ? 0 : write.serial());
+        this.payload = encode();
     }
 
-    private byte[] payload(long serial) {
+    private byte[] encode() {
         int key = wish.key();
         return switch (wish.kind()) {
             case WRITE -> Registers.write(key, serial, Math.max(wish.length(), lengthWith(serial)));
@@ -77,9 +75,7 @@ final class Call {
         return 1 + (Long.SIZE - Long.numberOfLeadingZeros(serial) + Byte.SIZE - 1) / Byte.SIZE;
     }
 
-    /** One attempt. @param asked what the oracle makes of it as a read; null when it writes */
-    Operation attempt(Oracle.@Nullable Read asked) {
-        read = asked;
+    Operation attempt() {
         Operation earlier = operation;
         if (earlier != null) {
             operation = client.retry(earlier);
@@ -114,17 +110,9 @@ final class Call {
         return payload.length;
     }
 
-    Oracle.@Nullable Write write() {
-        return write;
-    }
-
-    Oracle.@Nullable Read read() {
-        return read;
-    }
-
-    /** The open attempt begins anew for the oracle. */
-    void read(Oracle.Read again) {
-        read = again;
+    /** What it writes; 0 if it only reads. */
+    long serial() {
+        return serial;
     }
 
     /** Whether it takes effect where that value is. */
@@ -132,18 +120,8 @@ final class Call {
         return expected == ANYTHING || expected == value;
     }
 
-    /** Number of the last attempt in the history. */
-    int number() {
-        return number;
-    }
-
-    void number(int inHistory) {
-        number = inHistory;
-    }
-
     /** In the words of the model. */
     String inWords() {
-        long serial = write == null ? 0 : write.serial();
         return switch (wish.kind()) {
             case WRITE -> "write " + serial;
             case COMPARE_AND_SET -> "cas " + word(expected) + " " + serial;

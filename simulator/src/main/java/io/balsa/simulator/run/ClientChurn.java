@@ -7,6 +7,8 @@ import io.balsa.simulator.Operation;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
+import io.balsa.simulator.check.HistoryRecords;
+import io.balsa.simulator.check.OperatorRecord;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.plan.ClockAction;
 import io.balsa.simulator.plan.Demand;
@@ -24,6 +26,7 @@ final class ClientChurn {
     private static final int STEPS_OF_ONE_RESTART = 12;
 
     private final Simulation simulation;
+    private final HistoryRecords histories;
     private final Chance chance;
     private final List<SimClient> clients;
     private final List<SimClient> remote;
@@ -32,8 +35,9 @@ final class ClientChurn {
     private boolean isOn;
 
     /** After the clients of the load were made. */
-    ClientChurn(Simulation simulation, Plan plan, Chance chance) {
-        this.simulation = simulation;
+    ClientChurn(OperatorRecord record, Plan plan, Chance chance) {
+        this.simulation = record.simulation();
+        this.histories = record.histories();
         this.chance = chance;
         clients = simulation.clients();
         remote = clients.stream().filter(SimClient::isRemote).toList();
@@ -95,12 +99,13 @@ final class ClientChurn {
 
     /** Once the cluster is healthy. */
     void awaitEndOfSessions() {
-        if (simulation.restarts.hasKeptSessions()) {
+        if (!simulation.restarts.keptSessions().isEmpty()) {
             Demand.EVERY_SESSION_ENDS.in(simulation).judgeUnless(!areClocksRight);
         }
         long untilNs = simulation.nowNs()
                 + Duration.ofMillis(Liveness.LEADER_WITHIN * electionMs).toNanos();
-        while (!simulation.restarts.haveSessionsEnded()) {
+        while (simulation.restarts.keptSessions().stream()
+                .anyMatch(kept -> histories.followed().isOpen(kept.id(), kept.check()))) {
             if (simulation.nowNs() > untilNs || !simulation.step()) {
                 throw new LivenessException(
                         Demand.EVERY_SESSION_ENDS, "the session of a crashed client stays open; " + simulation.where());

@@ -1,6 +1,5 @@
 package io.balsa.simulator.run;
 
-import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.CommandFeed.CursorLostException;
@@ -9,28 +8,30 @@ import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.simulator.Node;
-import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.SimClient;
-import io.balsa.simulator.SimEvent;
 import io.balsa.simulator.SimFeed;
 import io.balsa.simulator.Simulation;
-import io.balsa.simulator.check.EventTruth;
-import io.balsa.simulator.check.EventTruth.Position;
 import io.balsa.simulator.check.FeedTruth;
+import io.balsa.simulator.check.FeedTruth.Progress;
+import io.balsa.simulator.check.HistoryRecords;
+import io.balsa.simulator.check.OperatorRecord;
 import io.balsa.simulator.machine.Chance;
+import io.balsa.simulator.machine.SimHistory;
+import io.balsa.simulator.machine.Sources;
 import io.balsa.simulator.plan.Parameter;
 import io.balsa.simulator.plan.Parameters;
 import io.balsa.simulator.plan.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The readers of plans with {@link Parameter#FEED}, which {@link FeedTruth} judges. They stall, crash, and move between the processes of nodes
  * and remote clients. One resumes from a named cursor, after which its predecessor tries to commit. The other goes back to earlier indexes or
- * to its checkpoint, and so reads from journals and through restarts.
+ * to its checkpoint, and so reads from journals and through restarts and recoveries.
  * With {@link Parameter#FEED_EVENTS}, most feeds are read with events.
  */
 final class FeedReaders {
@@ -45,30 +46,29 @@ final class FeedReaders {
     private final Simulation simulation;
     private final Parameters parameters;
     private final Chance chance;
+    private final boolean mayFork;
     private final FeedTruth truth;
-    private final EventTruth eventTruth;
+    private final HistoryRecords histories;
     private final List<SimClient> remote;
     private final List<Reader> readers = List.of(new Reader(true), new Reader(false));
     /** Closed, but their processes may still have calls about the cursor or about events. */
     private final List<SimFeed> abandoned = new ArrayList<>();
 
     private boolean isOver;
-    private int recoveries;
-    private long confirmed = 1;
-    /** The request for events is at or before this index. */
-    private long eventsRequestedAt = Long.MAX_VALUE;
+
     /** The feed that last opened the cursor. */
-    private @Nullable CommandFeed owner;
+    private @Nullable SimFeed owner;
 
     private boolean hasFormerOwnerCommitted;
 
     /** Begins, if the plan has readers. After all remote clients were made. */
-    FeedReaders(Simulation simulation, Parameters parameters, Jury jury, Chance chance) {
-        this.simulation = simulation;
+    FeedReaders(OperatorRecord record, Parameters parameters, Jury jury, Chance chance, boolean mayFork) {
+        this.mayFork = mayFork;
+        this.simulation = record.simulation();
         this.parameters = parameters;
         this.chance = chance;
-        this.truth = new FeedTruth(simulation, jury.includes(FeedTruth.NAME));
-        this.eventTruth = new EventTruth(truth);
+        this.truth = new FeedTruth(record, jury.includes(FeedTruth.NAME));
+        this.histories = record.histories();
         // With certificates, the remote clients lack the role. With restarts, their processes do not last.
         this.remote = simulation.clients().stream()
                 .filter(client -> client.isRemote()
@@ -77,42 +77,8 @@ final class FeedReaders {
                 .toList();
         if (parameters.get(Parameter.FEED) != 0) {
             truth.watch();
-            simulation.observe(eventTruth);
-            simulation.observe(new NodeObserver() {
-                @Override
-                public void onRecovery(long sharedIndex) {
-                    beginAgain(sharedIndex);
-                }
-            });
             simulation.in(TICK, this::tick);
         }
-    }
-
-    /** The operator restarts the readers of a recovered cluster, in its own nodes. Its cursor and its request for events may be lost. */
-    private void beginAgain(long sharedIndex) {
-        for (Reader reader : readers) {
-            reader.close();
-            reader.stored = null;
-            reader.position = Math.min(reader.position, sharedIndex + 1);
-        }
-        recoveries++;
-        owner = null;
-        confirmed = 1;
-        eventsRequestedAt = eventsRequestedAt > sharedIndex ? Long.MAX_VALUE : eventsRequestedAt;
-    }
-
-    /** The outcome of a call from before a recovery may be of either history. */
-    private Runnable unlessRecovered(Runnable onOutcome) {
-        int before = recoveries;
-        return () -> {
-            if (recoveries == before) {
-                onOutcome.run();
-            }
-        };
-    }
-
-    private List<Node> ownNodes() {
-        return simulation.nodes().stream().filter(node -> !node.isApart()).toList();
     }
 
     private void tick() {
@@ -136,7 +102,7 @@ final class FeedReaders {
             return;
         }
         checkReaders(stage, false);
-        if (eventsRequestedAt != Long.MAX_VALUE) {
+        if (truth.followed().hasEventsAt(Long.MAX_VALUE)) {
             checkReaders(stage, true);
         }
     }
@@ -145,41 +111,50 @@ final class FeedReaders {
         List<Node> members = new Electorate(stage).members();
         List<Node> up = members.stream().filter(Node::isUp).toList();
         long patienceNs = PROGRESS_WITHIN * stage.slowest().ns(Parameter.ELECTION_MS) + 2 * Liveness.REMOTE_NS;
-        for (long from : List.of(readers.getFirst().position, 1L)) {
+        for (long from : List.of(readers.getFirst().position(), 1L)) {
             Reader reader = new Reader(false);
-            reader.position = Math.max(1, from);
+            reader.progress = Progress.at(Math.max(1, from));
             reader.hasEvents = withEvents;
-            reader.open(up, calls -> calls.tail(reader.position));
-            long last = Math.max(truth.lastCommand(), reader.hasEvents ? eventTruth.lastIndex() : 0);
+            reader.open(up, calls -> calls.tail(reader.position()));
+            long last = Math.max(
+                    truth.followed().lastCommand(),
+                    reader.hasEvents ? truth.followed().lastEvent() : 0);
             long progressNs = simulation.nowNs();
-            while (reader.position <= last && simulation.nowNs() - progressNs < patienceNs) {
-                long before = reader.position;
+            while (reader.position() <= last && simulation.nowNs() - progressNs < patienceNs) {
+                long before = reader.position();
                 simulation.advance(TICK);
                 reader.poll(members);
-                progressNs = reader.position > before ? simulation.nowNs() : progressNs;
+                progressNs = reader.position() > before ? simulation.nowNs() : progressNs;
             }
-            truth.require(reader.position > last, "stalls at index " + reader.position + " of " + last);
+            truth.require(reader.position() > last, "stalls at index " + reader.position() + " of " + last);
             reader.close();
         }
     }
 
+    /** A checkpoint, and what it stands for. */
+    private record Stored(Checkpoint checkpoint, Progress progress) {}
+
     private final class Reader {
         private final boolean hasCursor;
         private @Nullable SimFeed open;
-        /** {@link CommandFeed#END} while it is not known. */
-        private long position = 1;
-        /** Delivered at the position. */
-        private int events;
+        /** At {@link CommandFeed#END} while the position is not known. */
+        private Progress progress = Progress.at(1);
 
         private boolean hasEvents;
-        private long confirmedAtOpening;
-        private long eventsRequestedAtOpening;
+        private long openedNs;
         private long stalledUntilNs;
         /** As the handler saw it at the first command or event of the last feed. */
-        private @Nullable Checkpoint stored;
+        private @Nullable Stored stored;
+
+        /** The furthest one of all its feeds, which a recovery is most likely to lose. */
+        private @Nullable Stored furthest;
 
         Reader(boolean hasCursor) {
             this.hasCursor = hasCursor;
+        }
+
+        long position() {
+            return progress.position().index();
         }
 
         void act() {
@@ -198,28 +173,33 @@ final class FeedReaders {
 
         private void reopen() {
             hasEvents = parameters.get(Parameter.FEED_EVENTS) != 0 && chance.below(4) != 0;
-            events = 0;
             if (hasCursor) {
-                position = CommandFeed.END;
-                confirmedAtOpening = confirmed;
-                open(ownNodes(), calls -> calls.tail(CURSOR));
+                progress = Progress.at(CommandFeed.END);
+                open(simulation.nodes(), calls -> calls.tail(CURSOR));
+            } else if (furthest != null && histories.hasForked() && chance.below(2) == 0) {
+                resume(furthest);
             } else if (stored != null && chance.below(3) == 0) {
-                Checkpoint from = stored;
-                position = from.index();
-                events = from.events();
-                open(ownNodes(), calls -> calls.tail(from));
+                resume(stored);
             } else {
-                position = chance.below(8) == 0 ? CommandFeed.END : chance.between(1, truth.lastCommand() + 1);
-                open(ownNodes(), calls -> calls.tail(position));
+                progress = Progress.at(
+                        chance.below(8) == 0
+                                ? CommandFeed.END
+                                : chance.between(1, truth.followed().lastCommand() + 1));
+                open(simulation.nodes(), calls -> calls.tail(position()));
             }
         }
 
+        private void resume(Stored from) {
+            progress = from.progress;
+            open(simulation.nodes(), calls -> calls.tail(from.checkpoint));
+        }
+
         void open(List<Node> nodes, Function<FeedCalls, CommandFeed> opener) {
-            open = !remote.isEmpty() && (recoveries == 0 || isOver) && chance.below(2) == 0
+            open = !remote.isEmpty() && chance.below(2) == 0
                     ? SimFeed.open(remote.get(chance.below(remote.size())), opener)
                     : SimFeed.open(nodes.get(chance.below(nodes.size())), opener);
             stored = null;
-            eventsRequestedAtOpening = eventsRequestedAt;
+            openedNs = simulation.nowNs();
             if (open != null) {
                 // Faults may last longer than the default.
                 open.feed().leaderTimeout(Duration.ofDays(1));
@@ -232,98 +212,101 @@ final class FeedReaders {
             if (reading == null || !reading.completeCalls()) {
                 return;
             }
+            Sources sources = reading.sourcesSince(openedNs);
             CommandFeed feed = reading.feed();
+            CommandFeed.Handler commands =
+                    command -> onHandled(truth.onDelivered(progress, sources, command, hasEvents), feed);
             try {
                 if (!hasEvents) {
-                    reading.poll(command -> onCommand(command, feed));
-                } else if (reading.pollWithEvents(command -> onCommand(command, feed), event -> onEvent(event, feed))
+                    reading.poll(commands);
+                } else if (reading.pollWithEvents(
+                                commands, event -> onHandled(truth.onDelivered(progress, sources, event), feed))
                         > 0) {
-                    eventsRequestedAt = Math.min(eventsRequestedAt, truth.lastIndex());
+                    truth.onEventsGranted(sources);
                 }
-                onPosition(feed.position());
+                onPosition(feed.position(), sources);
             } catch (GapException gap) {
-                onPosition(feed.position());
-                boolean areKept =
-                        parameters.get(Parameter.FEED_EVENTS) == UNLIMITED_EVENTS && position > eventsRequestedAt;
-                truth.onGap(position, !hasEvents || areKept ? reachable : List.of());
+                onPosition(feed.position(), sources);
+                boolean areKept = parameters.get(Parameter.FEED_EVENTS) == UNLIMITED_EVENTS
+                        && truth.followed().hasEventsAt(position());
+                truth.onGap(position(), !hasEvents || areKept ? reachable : List.of());
                 simulation.tell(() -> "a reader is told: " + gap.getMessage());
-                position = gap.firstIndex();
-                events = 0;
-                feed.seek(position);
-            } catch (LogChangedException | CursorLostException mistaken) {
-                truth.require(false, "fails: " + mistaken.getMessage());
+                progress = Progress.at(gap.firstIndex());
+                feed.seek(position());
+            } catch (LogChangedException changed) {
+                onPosition(feed.position(), sources);
+                truth.onLogChanged(progress, sources, String.valueOf(changed.getMessage()));
                 close();
             } catch (FeedException refused) {
-                // The first cursor and the first request for events need all members, and a node that was removed
-                // stops.
-                truth.require(
-                        position == CommandFeed.END
-                                || (hasEvents && eventsRequestedAtOpening == Long.MAX_VALUE)
-                                || String.valueOf(refused.getMessage()).contains("has stopped"),
-                        "fails: " + refused.getMessage());
+                truth.require(mayFail(refused, sources), "fails: " + refused.getMessage());
                 close();
             }
         }
 
-        private void onCommand(Command command, CommandFeed feed) {
-            truth.onDelivered(position, command);
-            passTo(command.index() + 1);
-            onHandled(feed);
+        /** The first cursor and the first request for events need all members, and a node that was removed stops. */
+        private boolean mayFail(FeedException refused, Sources sources) {
+            return !(refused instanceof CursorLostException)
+                    && (position() == CommandFeed.END
+                            || (hasEvents && truth.mayBeFirstRequest(sources, openedNs))
+                            || String.valueOf(refused.getMessage()).contains("has stopped"));
         }
 
-        private void onEvent(SimEvent event, CommandFeed feed) {
-            Position before = new Position(position, events);
-            eventTruth.onDelivered(before, event);
-            position = event.index();
-            events = before.after(event).events();
-            onHandled(feed);
-        }
-
-        private void onHandled(CommandFeed feed) {
+        private void onHandled(Progress reached, CommandFeed feed) {
+            progress = reached;
+            Stored now = new Stored(feed.checkpoint(), reached);
             truth.require(
-                    feed.position() == position && feed.checkpoint().events() == events,
+                    feed.position() == position()
+                            && now.checkpoint.events() == reached.position().events(),
                     "shows its handler another position than the next");
-            stored = stored == null ? feed.checkpoint() : stored;
+            stored = stored == null ? now : stored;
+            furthest = furthest == null || furthest.checkpoint.index() < position() ? now : furthest;
         }
 
-        private void passTo(long index) {
-            if (hasEvents && position != CommandFeed.END) {
-                eventTruth.onPassed(new Position(position, events), index);
+        private void onPosition(long reached, Sources sources) {
+            if (reached == position()) {
+                return;
             }
-            events = index == position ? events : 0;
-            position = index;
-        }
-
-        private void onPosition(long reached) {
-            if (position != CommandFeed.END) {
-                truth.require(reached >= position, "goes back from index " + position + " to " + reached);
-                truth.onPassed(position, reached);
-            } else if (hasCursor && reached != CommandFeed.END) {
-                truth.onResumed(reached, confirmedAtOpening);
-                commitAsFormerOwner();
+            if (position() != CommandFeed.END) {
+                progress = truth.onPassed(progress, sources, reached, hasEvents);
+                return;
+            }
+            progress = Progress.at(reached);
+            if (hasCursor) {
+                truth.onResumed(sources, openedNs, reached);
+                commitAsFormerOwner(sources.soleReplier());
                 if (parameters.get(Parameter.FEED) == UNLIMITED_LAG) {
-                    truth.onCursorHolds();
+                    truth.onCursorHolds(sources);
                 }
             }
-            passTo(reached);
         }
 
-        private void commitAsFormerOwner() {
+        /** It may still own the cursor of another history than the one in which this reader has taken over. */
+        private void commitAsFormerOwner(@Nullable SimHistory takenOver) {
             if (owner != null) {
-                var unused =
-                        owner.commit(owner.position()).thenRun(unlessRecovered(() -> hasFormerOwnerCommitted = true));
+                long index = owner.feed().position();
+                if (mayFork) {
+                    truth.onCommitAsked(index);
+                }
+                commit(
+                        owner,
+                        index,
+                        sources -> hasFormerOwnerCommitted |=
+                                takenOver != null && takenOver.equals(sources.soleReplier()));
             }
-            owner = open == null ? null : open.feed();
+            owner = open;
         }
 
         private void commitSometimes() {
-            if (hasCursor && open != null && position != CommandFeed.END && chance.below(40) == 0) {
-                long index = position;
+            if (hasCursor && open != null && position() != CommandFeed.END && chance.below(40) == 0) {
+                long index = position();
                 truth.onCommitAsked(index);
-                var unused = open.feed()
-                        .commit(index)
-                        .thenRun(unlessRecovered(() -> confirmed = Math.max(confirmed, index)));
+                commit(open, index, sources -> truth.onCommitted(sources, index));
             }
+        }
+
+        private void commit(SimFeed reading, long index, Consumer<Sources> onSuccess) {
+            long askedNs = simulation.nowNs();
+            var unused = reading.feed().commit(index).thenRun(() -> onSuccess.accept(reading.sourcesSince(askedNs)));
         }
 
         void close() {

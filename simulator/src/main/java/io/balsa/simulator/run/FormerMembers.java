@@ -46,8 +46,8 @@ final class FormerMembers implements NodeObserver {
         }
     }
 
-    @Override
-    public void onRecovery(long sharedIndex) {
+    /** A recovery has given up the machines that are apart. */
+    void onReplaced() {
         for (Node node : simulation.nodes()) {
             leftAtNs.put(node.id(), node.isApart() ? simulation.nowNs() : NOT_YET);
         }

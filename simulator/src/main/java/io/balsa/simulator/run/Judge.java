@@ -11,15 +11,16 @@ import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
+import io.balsa.simulator.check.HistoryRecord;
+import io.balsa.simulator.check.HistoryRecords;
 import io.balsa.simulator.check.OperatorRecord;
+import io.balsa.simulator.check.PerHistory;
 import io.balsa.simulator.history.History;
 import io.balsa.simulator.history.Linearizability;
 import io.balsa.simulator.history.Oracle;
 import io.balsa.simulator.history.RegisterModel;
 import io.balsa.simulator.history.Verdict;
 import io.balsa.simulator.trace.Judgements;
-import java.util.ArrayList;
-import java.util.List;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -32,38 +33,33 @@ final class Judge implements StepObserver, NodeObserver {
     private static final long MOST_STEPS = 200_000;
 
     private final Simulation simulation;
-    private final OperatorRecord record;
+    private final HistoryRecords histories;
     private final Jury jury;
     private final int maxLength;
-    private final Oracle oracle;
+    private final PerHistory<JudgedCalls> judged;
     private final Judgements.Count answers;
-    private final History history = new History();
     private final Long2ObjectHashMap<Call> open = new Long2ObjectHashMap<>();
-    /** By what they write. */
-    private final Long2ObjectHashMap<Call> writes = new Long2ObjectHashMap<>();
-
-    /** The attempts that have an answer in the history. */
-    private final List<Answered> answered = new ArrayList<>();
-
     private long lastSerial;
-    /** Up to here some node applied every command. */
-    private long applied;
-
-    private record Answered(Call call, Operation operation, int number) {}
 
     Judge(OperatorRecord record, Jury jury) {
         this.simulation = record.simulation();
-        this.record = record;
+        this.histories = record.histories();
         this.jury = jury;
         this.answers = simulation.judgements.of(Jury.ORACLE);
         this.maxLength = simulation.options().node().limits().maxCommandLength();
-        this.oracle = new Oracle(anomaly -> {
-            if (jury.includes(Jury.ORACLE)) {
-                throw impossible(anomaly.kind().name(), anomaly.toString());
-            }
-        });
+        this.judged = new PerHistory<>(
+                histories,
+                history -> new JudgedCalls(history, anomaly -> {
+                    if (jury.includes(Jury.ORACLE)) {
+                        throw impossible(anomaly.kind().name(), anomaly + in(history));
+                    }
+                }));
         simulation.observe((StepObserver) this);
         simulation.observe((NodeObserver) this);
+    }
+
+    private String in(HistoryRecord history) {
+        return histories.hasForked() ? ", in " + history : "";
     }
 
     private HistoryException impossible(String what, String text) {
@@ -82,98 +78,34 @@ final class Judge implements StepObserver, NodeObserver {
     /** A first attempt. A compare-and-set expects what was written last, by anybody, as far as clients can tell. */
     Call begin(SimClient client, Call.Wish wish) {
         long expected = wish.kind() == Call.Kind.COMPARE_AND_SET ? lastSerial : Call.ANYTHING;
-        Oracle.Write write = null;
-        if (!wish.kind().isRead()) {
-            write = oracle.write(number(client), wish.key());
-            lastSerial = write.serial();
-        }
-        Call call = new Call(client, wish, write, expected);
-        if (write != null) {
-            writes.put(write.serial(), call);
-        }
+        Call call = new Call(client, wish, wish.kind().isRead() ? 0 : ++lastSerial, expected);
         attempt(call);
         return call;
     }
 
     /** One more attempt, perhaps through another node, of a call that was refused. */
     Call again(Call call) {
-        Oracle.Write write = call.write();
-        if (write != null) {
-            write.again();
-        }
         attempt(call);
         return call;
     }
 
     private void attempt(Call call) {
-        int client = number(call.client());
-        int key = call.wish().key();
-        Oracle.Read read = call.wish().kind().isRead() ? oracle.read(client, key, Oracle.Promise.LINEARIZABLE) : null;
-        Operation operation = call.attempt(read);
-        call.number(history.invoke(client, "register" + key, call.inWords(), operation.invokedNs()));
+        Operation operation = call.attempt();
+        judged.tellAll(calls -> calls.onAttempt(call, operation));
         open.put(operation.id(), call);
     }
 
-    private static int number(SimClient client) {
-        return (int) client.id();
+    @Override
+    public boolean watchesAllHistories() {
+        return true;
     }
 
     @Override
     public void onApply(Node node, Command command) {
-        long serial = Registers.written(command);
-        if (serial != 0) {
-            oracle.applied(serial, command.index());
-        }
-        if (command.index() > applied) {
-            applied = command.index();
-            place(command);
-        }
-    }
-
-    /** What is left is the surviving history. A call whose answer is not of that history stays in it as unknown. */
-    @Override
-    public void onRecovery(long sharedIndex) {
-        applied = Math.min(applied, sharedIndex);
-        oracle.forgetAfter(sharedIndex);
-        history.forgetPlacesAfter(placeBehind(sharedIndex));
-        for (Answered attempt : answered) {
-            Outcome outcome = attempt.operation.outcome();
-            if (outcome instanceof Outcome.Applied lost && lost.index() > sharedIndex) {
-                forget(attempt);
-            } else if (outcome instanceof Outcome.NotAppended && record.mayRevive(attempt.operation)) {
-                forget(attempt);
-            }
-        }
-        for (Call call : open.values()) {
-            if (call.read() != null) {
-                call.read(oracle.read(number(call.client()), call.wish().key(), Oracle.Promise.LINEARIZABLE));
-            }
-        }
-    }
-
-    /** The oracle takes a compare-and-set that has failed for refused. */
-    private void forget(Answered attempt) {
-        history.forget(attempt.number);
-        if (attempt.call.write() instanceof Oracle.Write write) {
-            write.revive();
-        }
-    }
-
-    private void place(Command command) {
-        Call call = writes.get(Registers.writtenIfExpected(command));
-        if (call != null) {
-            history.place(call.number(), placeOf(command.index()));
-        }
-    }
-
-    /** Of a command in the history. */
-    private static long placeOf(long index) {
-        return 2 * index;
-    }
-
-    /** A query sees the last command that its answer reflects. */
-    private static long placeBehind(long index) {
-        return placeOf(index) + 1;
+        long index = command.index();
+        long written = Registers.written(command);
+        long writtenIfExpected = Registers.writtenIfExpected(command);
+        judged.tell(node.history(), index, calls -> calls.onApply(index, written, writtenIfExpected));
     }
 
     @Override
@@ -181,8 +113,7 @@ final class Judge implements StepObserver, NodeObserver {
         for (int i = 0; i < step.ended().size(); i++) {
             Operation operation = step.ended().get(i);
             Call call = open.remove(operation.id());
-            if (call != null && record.isOwn(operation)) {
-                answered.add(new Answered(call, operation, call.number()));
+            if (call != null) {
                 end(operation, call);
             }
         }
@@ -194,18 +125,17 @@ final class Judge implements StepObserver, NodeObserver {
     }
 
     private void end(Operation operation, Call call) {
-        requireRefusedIfTooLong(operation, call);
-        if (operation.outcome() instanceof Outcome.Applied applied) {
-            answers.judge();
-            complete(call, applied, operation.endedNs());
-        } else if (operation.outcome() instanceof Outcome.NotAppended) {
-            history.refuse(call.number(), operation.endedNs());
-            Oracle.Write write = call.write();
-            if (write != null) {
-                answers.judge();
-                write.refused();
-            }
+        if (operation.nodeId() == 0 || !simulation.node(operation.nodeId()).isApart()) {
+            requireRefusedIfTooLong(operation, call);
         }
+        if (operation.isApplied() || (!operation.isUnknown() && call.serial() != 0)) {
+            answers.judge();
+        }
+        judged.tellAll(calls -> {
+            if (histories.holdsIn(calls.history, operation)) {
+                calls.onEnded(operation);
+            }
+        });
     }
 
     /** By a node that is up, or by the client: one that is down does not look at it. */
@@ -222,41 +152,31 @@ final class Judge implements StepObserver, NodeObserver {
         }
     }
 
-    private void complete(Call call, Outcome.Applied applied, long nowNs) {
-        // Only plain writes have long results, and what they return does not matter.
-        boolean isLeftOut = applied.isResultTooLong() && call.wish().kind() == Call.Kind.WRITE;
-        long value = isLeftOut ? 0 : Registers.value(applied.result());
-        Oracle.Read read = call.read();
-        Oracle.Write write = call.write();
-        if (read != null) {
-            read.returned(value, Registers.index(applied.result()));
-        } else if (write != null && call.expects(value)) {
-            write.acknowledged(applied.index());
-        } else if (write != null) {
-            write.refused();
-        }
-        boolean isQuery = call.wish().kind() == Call.Kind.READ;
-        history.place(call.number(), isQuery ? placeBehind(applied.index()) : placeOf(applied.index()));
-        history.complete(call.number(), call.answer(value), nowNs);
-    }
-
     /** All that clients asked so far, and what they were told. */
     History history() {
-        return history;
+        return judged.of(histories.followed().id).operations;
     }
 
-    /** Judges the whole history. @return false when that took more steps than it may, which is no verdict */
+    /** Judges all calls, for each history. @return false when that took more steps than it may, which is no verdict */
     boolean atEnd() {
         if (!jury.includes(Jury.LINEARIZABILITY)) {
             return true;
         }
-        Verdict verdict = new Linearizability(MOST_STEPS, () -> false).check(new RegisterModel(), history);
-        if (applied > 0) {
+        boolean isDecided = true;
+        for (JudgedCalls calls : judged.all()) {
+            isDecided &= isLinearizable(calls);
+        }
+        return isDecided;
+    }
+
+    private boolean isLinearizable(JudgedCalls calls) {
+        Verdict verdict = new Linearizability(MOST_STEPS, () -> false).check(new RegisterModel(), calls.operations);
+        if (calls.hasApplied()) {
             boolean isDecided = verdict instanceof Verdict.Linearizable || verdict instanceof Verdict.Violated;
             simulation.judgements.of(Jury.LINEARIZABILITY).judgeUnless(!isDecided);
         }
         if (verdict instanceof Verdict.Violated violated) {
-            throw impossible("not linearizable", violated.toString());
+            throw impossible("not linearizable", violated + in(calls.history));
         }
         return verdict instanceof Verdict.Linearizable;
     }

@@ -169,7 +169,7 @@ final class Liveness {
         within(
                 WRITE_WITHIN * electionNs + REMOTE_NS,
                 Demand.EVERY_GAP_TOLD,
-                () -> simulation.hearing.isEveryGapTold(electorate::has));
+                () -> simulation.hearing.hearers(electorate::has).allMatch(stage.record()::knowsNewestMessage));
         for (Node node : up()) {
             callThrough(simulation.client(node.id()), 0);
         }

@@ -4,6 +4,8 @@ import io.balsa.internal.membership.HistoryId;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.OneHistoryServes;
+import io.balsa.simulator.machine.Chance;
+import io.balsa.simulator.machine.SimHistory;
 import io.balsa.simulator.operator.Replacement;
 import io.balsa.simulator.plan.Parameter;
 import io.balsa.simulator.plan.Sites;
@@ -46,8 +48,14 @@ final class OlderHistory {
         } else {
             pass(STOPS_WITHIN);
         }
+        List<SimHistory> rivals = machines.nodes().stream()
+                .map(Node::history)
+                .filter(SimHistory::isRival)
+                .toList();
         stage.undoMistake();
         machines.nodes().stream().filter(Node::isApart).forEach(node -> stage.retire(node.id()));
+        Chance chance = new Chance(machines.seed()).branch("undo");
+        rivals.forEach(rival -> machines.restarts.restartUsersOf(rival, chance));
     }
 
     private void awaitStop(Replacement replacement) {
@@ -56,6 +64,7 @@ final class OlderHistory {
         }
         Node newer = announcer(replacement);
         List<Node> reached = replacement.known().stream()
+                .filter(node -> !node.history().isRival())
                 .filter(node -> newer != null && node.isUp() && node.lastIndex() > 0 && haveOneOrigin(node, newer))
                 .toList();
         pass(STOPS_WITHIN);

@@ -44,14 +44,16 @@ final class Workload {
         replays = jury.includes(ReplayTruth.NAME) ? ReplayTruth.watch(simulation) : null;
         judge = new Judge(record, jury);
         former = new FormerMembers(simulation);
+        record.afterReplacement(former::onReplaced);
         load = new Load(simulation, judge, parameters, new Chance(seed).branch(LOAD));
-        load.begin(plan.actions().stream().noneMatch(timed -> timed.action() instanceof SiteAction));
+        boolean mayFork = plan.actions().stream().anyMatch(timed -> timed.action() instanceof SiteAction);
+        load.begin(!mayFork);
         Bursts bursts = new Bursts(simulation, judge, plan, new Chance(seed).branch(BURSTS));
         load.include(bursts.clients());
         // All groups of a host switch to TLS together.
         CertificateChanges.schedule(simulation, parameters, new Chance(plan.seed()).branch(CERTIFICATES));
-        readers = new FeedReaders(simulation, parameters, jury, new Chance(seed).branch(FEED));
-        churn = new ClientChurn(simulation, plan, new Chance(seed).branch(CHURN));
+        readers = new FeedReaders(record, parameters, jury, new Chance(seed).branch(FEED), mayFork);
+        churn = new ClientChurn(record, plan, new Chance(seed).branch(CHURN));
         steady = new SteadyLoad(simulation, judge, plan, jury);
         stage = new Stage(record, parameters, sites);
         stage.onClientAction(action -> switch (action) {

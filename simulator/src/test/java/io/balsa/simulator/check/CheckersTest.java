@@ -141,7 +141,7 @@ class CheckersTest {
         turn(one, RoleName.LEADER, 1, 1);
         cluster.appended(two, entry(1, 2, "b"), 10);
         turn(two, RoleName.LEADER, 2, 1);
-        requireViolation("CommittedStays", () -> new CommittedStays(cluster).onTurn(two));
+        requireViolation("CommittedStays", () -> new CommittedStays(cluster, cluster.followed()).onTurn(two));
     }
 
     @Test
@@ -189,7 +189,7 @@ class CheckersTest {
         cluster.appended(one, entry(1, 1, "a"), 10);
         cluster.appended(one, entry(2, 1, "a"), 20);
         turn(one, RoleName.LEADER, 1, 2);
-        requireViolation("ExactlyOnce", () -> new ExactlyOnce(cluster).onTurn(one));
+        requireViolation("ExactlyOnce", () -> new ExactlyOnce(cluster, cluster.followed()).onTurn(one));
     }
 
     @Test
@@ -306,7 +306,7 @@ class CheckersTest {
             simulation.leader();
             simulation.advance(Duration.ofSeconds(1));
             Operation query = simulation.await(simulation.client(one.id()).query(Registers.read(1)));
-            long index = SurvivingHistory.indexOf(query);
+            long index = HistoryRecord.indexOf(query);
             one.stepped(1);
             assertThatCode(() -> checker.onEnded(query)).doesNotThrowAnyException();
             assertThat(checker.count.exempted()).isEqualTo(1);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** The nodes are real. The test decides which of their turns the checker sees, and in which of them a vote is answered. */
 class RemovedStayOutTest {
     private final ClusterView cluster = new ClusterView(() -> "scripted");
-    private final RemovedStayOut checker = new RemovedStayOut(cluster);
+    private final RemovedStayOut checker = new RemovedStayOut(cluster, cluster.followed());
 
     @Test
     void aMemberMayAnswerARemovedOneInTheTurnInWhichItLearnsOfTheRemoval() {

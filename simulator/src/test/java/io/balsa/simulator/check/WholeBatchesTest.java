@@ -101,7 +101,7 @@ class WholeBatchesTest {
 
     @Test
     void aBatchThatIsAppliedAgainAtOtherIndexesIsSeen() {
-        ExactlyOnce once = new ExactlyOnce(cluster);
+        ExactlyOnce once = new ExactlyOnce(cluster, cluster.followed());
         EntryFrame again = batch(4, "a", "", "ccc");
         append(again);
         apply(once, batch, 1, 2, 3);
@@ -120,6 +120,9 @@ class WholeBatchesTest {
                 command.next();
             }
             told.onApply(node, command);
+            if (told instanceof HistoryChecker ofHistory) {
+                ofHistory.onCommand(node, HistoryChecker.AppliedCommand.of(command));
+            }
         }
     }
 
