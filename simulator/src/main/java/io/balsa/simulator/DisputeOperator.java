@@ -6,6 +6,9 @@ import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.wire.Decision;
 import io.balsa.simulator.machine.Incarnation;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +86,7 @@ public final class DisputeOperator {
         named.add(node.id());
     }
 
-    /** From now on, names the leader if a dispute keeps a member from catching up, as docs/divergence.md advises. */
+    /** From now on, acts if a dispute keeps a member from catching up, as docs/divergence.md advises. */
     void watch() {
         watch(0);
     }
@@ -95,9 +98,37 @@ public final class DisputeOperator {
                 .orElse(null);
         int looks = leader == null || isRunning() ? 0 : earlierLooks + 1;
         if (leader != null && looks >= LOOKS_BEFORE_NAMING) {
-            resolve(leader, () -> {});
+            intervene(leader, looks == LOOKS_BEFORE_NAMING);
         }
         simulation.in(RETRY, () -> watch(looks));
+    }
+
+    /** Names a right state if it can. The checker {@code DisputedLogKept} makes sure that it is not the engine's fault if it cannot. */
+    private void intervene(Node leader, boolean isFirstAttempt) {
+        List<Node> current = Stream.concat(Stream.of(leader), simulation.nodes().stream())
+                .filter(node -> node.isUp() && node.leaderId() == leader.id() && !Divergences.isFenced(node))
+                .filter(node -> node.appliedIndex() >= leader.firstIndex() - 1 && !isStranded(node, leader))
+                .toList();
+        Optional<Node> right =
+                current.stream().filter(Divergences::hasRightState).findFirst();
+        Optional<Node> withEntries = current.stream()
+                .filter(node -> !node.equals(leader)
+                        && simulation.nodes().stream()
+                                .anyMatch(member -> isStranded(member, leader)
+                                        && Divergences.hasRightState(member)
+                                        && node.firstIndex() <= member.commitIndex()))
+                .findFirst();
+        if (right.isPresent()) {
+            if (Divergences.hasDiverged(leader)) {
+                simulation.judgements.reach("the operator overrules a wrong leader");
+            }
+            resolve(right.get(), () -> {});
+        } else if (withEntries.isPresent() && isFirstAttempt) {
+            leader.transferLeadership(withEntries.get().id(), RETRY);
+        } else {
+            simulation.judgements.reach("no member with the right state can be named");
+            resolve(leader, () -> {});
+        }
     }
 
     private static boolean isStranded(Node member, Node leader) {

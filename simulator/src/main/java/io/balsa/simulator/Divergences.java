@@ -111,6 +111,12 @@ public final class Divergences {
         return process != null && process.loop().divergence().isIndependent();
     }
 
+    /** Whether it reports an undecided difference with that member. */
+    public static boolean isOpponent(Node node, int member) {
+        Incarnation process = node.host().process();
+        return process != null && process.loop().divergence().isOpponent(member);
+    }
+
     /** In any of its runs, also by a snapshot. */
     public static boolean wasMadeToDiverge(Node node) {
         return node.host().wasMadeToDiverge;

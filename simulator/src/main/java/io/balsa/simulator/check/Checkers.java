@@ -54,6 +54,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             SnapshotsEnd::new,
             KeptLogsBounded::new,
             DivergedFenced::new,
+            DisputedLogKept::new,
             ChosenStateStays::new,
             StateRecovery::new,
             WithinLimits::new,
