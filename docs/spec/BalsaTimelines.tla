@@ -19,25 +19,31 @@ Jump == 2
 Clock == 10 * Len(histories)
 Ids == 1..Len(histories)
 
-Init == histories = <<[parent |-> 0, kind |-> "bootstrap", origin |-> 1, forks |-> <<>>, term |-> 1]>>
+Init == histories = <<[parent |-> 0, kind |-> "bootstrap", wasAbsent |-> FALSE, origin |-> 1, forks |-> <<>>, term |-> 1]>>
 
 \* One election may have followed the last entry of a survivor, and the clock or the tokens give the first term.
-Recover(p, kind, isAlone, elections) ==
+\* A survivor that was absent has the fork of its history, and no entry from a leader of it.
+Recover(p, kind, isAlone, elections, wasAbsent) ==
     LET old == histories[p]
         name == Len(histories) + 1
-        fork == [name |-> name, lastTerm |-> old.term,
+        kept == IF wasAbsent /\ Mutant = "unfollowed fork dropped" THEN SubSeq(old.forks, 1, Len(old.forks) - 1) ELSE old.forks
+        fork == [name |-> name, lastTerm |-> IF wasAbsent THEN old.forks[Len(old.forks)].lastTerm ELSE old.term,
                  firstTerm |-> IF isAlone THEN Clock ELSE old.term + elections + Jump,
                  replaces |-> kind = "replace"]
     IN histories' = Append(histories,
-           [parent |-> p, kind |-> kind,
+           [parent |-> p, kind |-> kind, wasAbsent |-> wasAbsent,
             origin |-> IF kind = "drill" THEN name ELSE old.origin,
-            forks |-> IF kind = "earlier release" THEN old.forks ELSE Append(old.forks, fork),
+            forks |-> IF kind = "earlier release" THEN old.forks ELSE Append(kept, fork),
             term |-> Clock])
 
 Next ==
     /\ Len(histories) < MaxHistories
-    /\ \E p \in Ids, kind \in {"replace", "unconfirmed", "drill", "earlier release"}, isAlone \in BOOLEAN, elections \in 0..1 :
-           Recover(p, kind, isAlone, elections)
+    /\ \E p \in Ids, kind \in {"replace", "unconfirmed", "drill", "earlier release"}, isAlone, wasAbsent \in BOOLEAN, elections \in 0..1 :
+           /\ wasAbsent => kind = "replace" /\ histories[p].kind = "replace"
+           \* An absent survivor cannot tell whether a release without forks has recovered the others since. It would stop them.
+           /\ \A h \in Ids : histories[h].parent = p =>
+                  ~(wasAbsent /\ histories[h].kind = "earlier release") /\ ~(histories[h].wasAbsent /\ kind = "earlier release")
+           /\ Recover(p, kind, isAlone, elections, wasAbsent)
 
 View(h, forks, elections) == [origin |-> histories[h].origin, forks |-> forks, term |-> histories[h].term + elections]
 Informed(h) == {View(h, histories[h].forks, e) : e \in 0..1}
@@ -48,9 +54,11 @@ After(v, name) == {i \in 1..Len(v.forks) : name = IF i = 1 THEN 0 ELSE v.forks[i
 IsJump(earlier, later) == later >= earlier + Jump
 ByTerms(a, b) == IF IsJump(a, b) THEN "older" ELSE IF IsJump(b, a) THEN "newer" ELSE "same"
 
+HasFollowed(a, next) == IF a.forks = <<>> THEN TRUE ELSE next.lastTerm >= a.forks[Len(a.forks)].firstTerm
+
 WithDescendant(a, next, term) ==
     IF Mutant = "forks alone decide" THEN "older"
-    ELSE IF a.term < next.firstTerm THEN IF IsJump(next.lastTerm, a.term) THEN "unrelated" ELSE "older"
+    ELSE IF a.term < next.firstTerm THEN IF HasFollowed(a, next) /\ IsJump(next.lastTerm, a.term) THEN "unrelated" ELSE "older"
     ELSE IF ByTerms(a.term, term) = "same" THEN "same" ELSE "unrelated"
 
 Reverse(order) == IF order = "older" THEN "newer" ELSE IF order = "newer" THEN "older" ELSE order

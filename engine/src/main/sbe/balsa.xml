@@ -13,7 +13,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.balsa.codec"
                    id="8112"
-                   version="17"
+                   version="18"
                    semanticVersion="1.0"
                    description="Balsa Raft protocol"
                    byteOrder="littleEndian">
@@ -332,6 +332,7 @@
 
     <sbe:message name="Replies" id="11">
         <field name="leaderId" id="1" type="int32" description="Leader as the sender knows it; 0 when unknown"/>
+        <field name="lastTerm" id="50" type="int64" sinceVersion="18" description="Of the newest entry that these results reflect, whereas the term of a query is its node's; 0: not known. Absent if the frame would be too long with it"/>
         <group name="reply" id="2" dimensionType="groupSizeEncoding">
             <field name="correlationId" id="3" type="int64"/>
             <field name="index" id="4" type="int64" description="Log index of the first command that this answers; of a query the index it saw. With the reason OUT_OF_ORDER the number that the leader expects, or 0"/>
@@ -375,6 +376,7 @@
             <field name="kind" id="9" type="MemberKind"/>
             <data name="address" id="10" type="varAsciiEncoding"/>
         </group>
+        <data name="lineage" id="50" type="varDataEncoding" sinceVersion="18" description="io.balsa.internal.membership.Lineage: name, last index, last term and first term of each fork as int64, and a CRC-32C"/>
     </sbe:message>
 
     <sbe:message name="Goodbye" id="14" description="The sender closes this link in good order">
@@ -391,6 +393,7 @@
         <field name="session" id="1" type="int64"/>
         <field name="newest" id="2" type="int64" description="Number of the newest message to the session that the sender knows of; -1: the session ended; -2, from version 15: it was evicted"/>
         <field name="appliedIndex" id="7" type="int64" sinceVersion="14" description="Every message after `newest` has a higher index; 0: not reported"/>
+        <field name="lastTerm" id="50" type="int64" sinceVersion="18" description="Of the entry of the last message; 0: not known"/>
         <group name="message" id="3" dimensionType="groupSizeEncoding">
             <field name="number" id="4" type="int64" description="Within the session, from 1; those between two that arrive were missed"/>
             <field name="index" id="5" type="int64" description="Of the entry that was applied"/>
@@ -654,7 +657,7 @@
         <field name="index" id="3" type="int64" description="Of a batch: that of its first command"/>
         <field name="term" id="4" type="int64"/>
         <field name="clusterTimeMs" id="5" type="int64" description="Leader's clock, never falling along the log; the bits from 50 on are the era of `io.balsa.spi.TimeStamps`"/>
-        <field name="session" id="6" type="int64"/>
+        <field name="session" id="6" type="int64" description="Of the no-op that opens a term, from version 18: random, and names the history after a recovery or a restore"/>
         <field name="sequence" id="7" type="int64" description="By `entryType`. ONCE: the command's `io.balsa.spi.CommandNumber`. COMMAND: the sequence that its sender gave it. A batch: that of its first command. CONFIGURATION at index 1: the founders' version. CLUSTER_VERSION: the raised version. CLOCK_STEP: the milliseconds by which sessions age. SESSION, from version 16: the milliseconds that the leader has counted since its last such entry. NO_OP, unless 0: the schema version of an older member that the leader has heard"/>
         <field name="payloadLength" id="8" type="int32"/>
         <field name="entryType" id="9" type="EntryType"/>

@@ -17,7 +17,6 @@ import io.balsa.internal.client.remote.Client;
 import io.balsa.internal.client.remote.ClientHandle;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.client.remote.SeenLog;
-import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.Libraries;
@@ -169,7 +168,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
      * @param lastTerm of that entry, or 0
      */
     public record LostResults(long seenIndex, long lastIndex, long lastTerm) {
-        /** The term at {@link #seenIndex}. */
+        /** The highest term that a lost result can have. */
         private static final OutcomeTable<Long> SEEN_TERMS = new OutcomeTable<>();
 
         /** @hidden Internal, not part of the API. */
@@ -191,7 +190,7 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
          */
         public boolean includes(Outcome.Position result) {
             Long seenTerm = SEEN_TERMS.get(this);
-            boolean isLater = seenTerm != null && Timeline.compareLive(result.term(), seenTerm) == Timeline.Order.NEWER;
+            boolean isLater = seenTerm != null && result.term() > seenTerm;
             return !isLater && (result.index() > lastIndex || result.term() > lastTerm);
         }
     }
@@ -366,7 +365,8 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
         /**
          * Continues the session of an earlier process, whose commands end with {@link Reason#FENCED} from then on. Both need a
          * {@link #sessionTimeout}, and with TLS the same name. If the session has ended, the client opens a new one and calls
-         * {@link MessageListener#onMissed}; {@link RaftClient#session} says which it has.
+         * {@link MessageListener#onMissed}; {@link RaftClient#session} says which it has. It also calls that if the cluster was
+         * recovered after {@code lastMessage}.
          *
          * @param lastMessage number of the last message that the earlier process handled, or 0; delivery continues after it
          */

@@ -30,7 +30,8 @@ public interface MessageListener {
     /**
      * Receives the next message with its number. The client always calls this method; by default it calls the one without a number.
      *
-     * @param number counts the messages of the session, from 1. Store it to resume the session after that message
+     * @param number counts the messages of the session, from 1. A recovery advances it by a large step, which is reported as a gap. Store it to
+     *     resume the session after that message
      */
     default void onMessage(long number, long index, DirectBuffer message, int offset, int length) {
         onMessage(index, message, offset, length);

@@ -9,6 +9,7 @@ import io.balsa.internal.membership.Ancestry;
 import io.balsa.internal.membership.Configurations;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.Quorum;
+import io.balsa.internal.membership.TermGaps;
 import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.wire.MessageCheck;
 import io.balsa.spi.SnapshotHead;
@@ -262,7 +263,7 @@ final class Contacts {
         if (state.log.lastIndex() == 0 || state.mayLeave != null) {
             return false;
         }
-        boolean isNewer = Timeline.compareLive(message.term(), state.term()) == Timeline.Order.NEWER;
+        boolean isNewer = TermGaps.separatesLive(state.term(), message.term());
         return (isNamed && state.term() < message.firstTerm()) || (isNewer && !isLongWithoutLeader());
     }
 
@@ -278,7 +279,7 @@ final class Contacts {
     private boolean isBeforeUnnamedRecovery(int from, long term) {
         long present = state.configurations.index();
         long ownTerm = state.log.termAt(Math.clamp(present, state.log.firstIndex() - 1, state.log.lastIndex()));
-        boolean isOlder = Timeline.compareLive(term, ownTerm) == Timeline.Order.OLDER;
+        boolean isOlder = TermGaps.separatesLive(term, ownTerm);
         return state.membership().find(from) == null && isOlder;
     }
 

@@ -93,8 +93,11 @@ final class Leader extends Role {
         EntryType type = state.log.openingType();
         // The stamp of a truncated reset is stale: deadlines would move back to it, and pass with the next entry.
         long timeMs = type == EntryType.TIME_ERA ? state.majorityTimeMs.getAsLong() : state.log.clusterTimeMs();
+        // After a recovery or a restore, this random number names the history (Rule 83).
+        state.log.origin(state.drawName(), 0, timeMs);
+        long index = state.log.append(type, state.term(), nothing, 0, 0);
         state.log.origin(0, 0, timeMs);
-        return state.log.append(type, state.term(), nothing, 0, 0);
+        return index;
     }
 
     /**

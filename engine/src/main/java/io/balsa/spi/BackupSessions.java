@@ -44,7 +44,7 @@ public final class BackupSessions {
     /** As {@link #MANAGED}, with the time that the leaders have counted, and each session has its last activity and its logged silence. */
     public static final long LEADER_EXPIRY = -19;
 
-    /** The cluster's version follows, with its length as an {@code int} before it, and then the sessions. It comes after the feed. */
+    /** The cluster's version and the forks follow, with their length as an {@code int} before them, and then the sessions. It comes after the feed. */
     public static final long VERSION = -20;
 
     /** The marks that say which rules the sessions follow, oldest first. */
@@ -94,14 +94,18 @@ public final class BackupSessions {
     }
 
     /** Unchanged for version 0, so that earlier releases can read it. */
-    public static byte[] withVersion(int version, byte[] sessions) {
+    public static byte[] withVersion(int version, byte[] forks, byte[] sessions) {
         if (version == 0) {
             return sessions;
         }
-        ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + 2 * Integer.BYTES + sessions.length)
+        ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + 2 * Integer.BYTES + forks.length + sessions.length)
                 .order(ByteOrder.LITTLE_ENDIAN);
         mark(bytes, VERSION);
-        return bytes.putInt(Integer.BYTES).putInt(version).put(sessions).array();
+        return bytes.putInt(Integer.BYTES + forks.length)
+                .putInt(version)
+                .put(forks)
+                .put(sessions)
+                .array();
     }
 
     /** 0 if there is none. */
@@ -109,6 +113,14 @@ public final class BackupSessions {
         return hasMark(sessions, VERSION)
                 ? ByteBuffer.wrap(sessions).order(ByteOrder.LITTLE_ENDIAN).getInt(MARK_LENGTH + Integer.BYTES)
                 : 0;
+    }
+
+    /** Empty if there are none. */
+    public static byte[] forksIn(byte[] sessions) {
+        byte[] versioned = withoutFeed(without(SCHEMAS, sessions));
+        return hasMark(versioned, VERSION)
+                ? Arrays.copyOfRange(versioned, MARK_LENGTH + 2 * Integer.BYTES, sectionEnd(versioned))
+                : new byte[0];
     }
 
     private static int sectionEnd(byte[] sessions) {
@@ -138,7 +150,8 @@ public final class BackupSessions {
             return afterRestore(withoutFeed(sessions));
         }
         if (hasMark(sessions, VERSION)) {
-            return withVersion(versionIn(sessions), afterRestore(without(VERSION, sessions)));
+            // Without the forks, because the restored log gets a root of its own.
+            return withVersion(versionIn(sessions), new byte[0], afterRestore(without(VERSION, sessions)));
         }
         if (positionOfRules(sessions) < 0) {
             return hasMark(sessions, EVICTED) ? sessions : new byte[0];

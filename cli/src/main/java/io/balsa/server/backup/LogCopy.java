@@ -9,7 +9,8 @@ import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.membership.HistoryId;
-import io.balsa.internal.membership.Timeline;
+import io.balsa.internal.membership.Lineage;
+import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.journal.backup.GroupWriter;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
@@ -249,7 +250,7 @@ final class LogCopy implements AutoCloseable {
             } else if (HistoryId.differ(writer.next().history(), done.history())) {
                 throw otherLog();
             } else if (copy.head().index() > lastIndex()) {
-                crossGap(copy, done.history());
+                crossGap(copy, done.history(), done.lineage());
             } else if (done.isDisputed()) {
                 // Retention would drop the log, which is right, for a state that may be wrong.
                 return true;
@@ -277,19 +278,18 @@ final class LogCopy implements AutoCloseable {
         }
     }
 
-    /** No member can compare the copy's last entry any more, but the terms show a recovery or a restore since then. */
-    static boolean mayFollow(Checkpoint next, SnapshotHead head) {
+    /** No member can compare the copy's last entry any more, but the snapshot's forks show whether it has survived. */
+    static boolean mayFollow(Checkpoint next, SnapshotHead head, Lineage lineage) {
         return head.term() >= next.term()
                 && head.clusterTimeMs() >= next.timeMs()
-                && Timeline.of(next.history(), next.term()).compare(Timeline.of(next.history(), head.term()))
-                        == Timeline.Order.SAME;
+                && lineage.keeps(next.index() - 1, next.term(), new Entry(head.term(), head.index()));
     }
 
-    private void crossGap(GroupWriter.Copy copy, long history) throws IOException {
+    private void crossGap(GroupWriter.Copy copy, long history, Lineage lineage) throws IOException {
         SnapshotHead head = copy.head();
         Checkpoint next = writer.next();
         if (next.index() > 1) {
-            if (!mayFollow(next, head)) {
+            if (!mayFollow(next, head, lineage)) {
                 throw otherLog();
             }
             context.warnings()

@@ -137,6 +137,8 @@ final class Retention {
         return (hasExpired || writer.bytes() > settings.maxBytes())
                 && !download.isDisputed()
                 && !HistoryId.differ(next.history(), download.history())
-                && (head.index() < next.index() ? group.holds(head) : LogCopy.mayFollow(next, head));
+                && (head.index() < next.index()
+                        ? group.holds(head)
+                        : LogCopy.mayFollow(next, head, download.lineage()));
     }
 }

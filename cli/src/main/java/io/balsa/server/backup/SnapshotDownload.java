@@ -4,6 +4,8 @@ import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.internal.client.feed.LogFeed;
+import io.balsa.internal.membership.Lineage;
+import io.balsa.internal.statemachine.AppliedForks;
 import io.balsa.journal.backup.GroupWriter;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -26,6 +28,7 @@ final class SnapshotDownload implements Runnable, AutoCloseable {
     // Written before isDone.
     private GroupWriter.@Nullable Copy copy;
     private long history;
+    private Lineage lineage = Lineage.NONE;
     private boolean isOffered;
     private boolean isDisputed;
     private String failure = "";
@@ -71,6 +74,7 @@ final class SnapshotDownload implements Runnable, AutoCloseable {
         }
         isOffered = true;
         copy = destination.copy(head, content);
+        lineage = AppliedForks.in(content.sessions()).lineage();
     }
 
     private synchronized void finish() {
@@ -97,6 +101,11 @@ final class SnapshotDownload implements Runnable, AutoCloseable {
     /** Of the log that the copy is from. */
     long history() {
         return history;
+    }
+
+    /** The forks that lead to the copy. */
+    Lineage lineage() {
+        return lineage;
     }
 
     /** Whether the member had a snapshot that was wanted. */

@@ -60,7 +60,7 @@ public final class OwnMessages {
         follow(own, 0);
     }
 
-    /** @param heardBefore by an earlier process of that session; negative when the session that this one was to resume is gone */
+    /** @param heardBefore by an earlier process of that session; its complement if a gap follows, as when the session to resume is gone */
     public void follow(long own, long heardBefore) {
         if (taker == null) {
             return;
@@ -69,7 +69,7 @@ public final class OwnMessages {
             isGapOwed |= session != 0 || heardBefore < 0;
             former = session == 0 ? former : session;
             session = own;
-            heard = Math.max(0, heardBefore);
+            heard = heardBefore < 0 ? ~heardBefore : heardBefore;
             endsInGap = false;
         }
         tellGap(taker);

@@ -177,7 +177,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         return nowNs;
     }
 
-    /** Messages to the present session that an earlier process received; negative when the session to resume is gone. */
+    /** Messages to the present session that an earlier process received; the complement if a gap follows, so -1 when the session to resume is gone. */
     public long heardBefore() {
         return kept == null ? 0 : kept.heardBefore;
     }
@@ -329,7 +329,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
     }
 
     /** Another cluster took the place of the known one, and may have given the ids of this process's sessions to others. */
-    void onClusterLost() {
+    private void onClusterLost() {
         calls.delivery().drain();
         firstOfCluster = calls.numbers().next();
         if (isOpen()) {
@@ -798,7 +798,9 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             } else if (change == SessionChange.BEGIN) {
                 onBegun(takeOpened(index, result, offset, length), level);
             } else if (reply.holder() == index && resumed != null) {
-                heardBefore = Math.min(wanted.lastMessage(), reply.messages());
+                // A number that this cluster never gave is from another history.
+                boolean isForeign = wanted.lastMessage() > reply.messages() && wanted.lastMessage() != Long.MAX_VALUE;
+                heardBefore = isForeign ? ~reply.messages() : Math.min(wanted.lastMessage(), reply.messages());
                 onKept(index, resumed, level);
             } else {
                 replaced = reply.holder();
@@ -808,7 +810,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
 
         private void onBegun(long opened, OrderLevel level) {
             if (opened != 0) {
-                heardBefore = Math.min(heardBefore, 0);
+                heardBefore = heardBefore == -1 ? -1 : 0;
                 onKept(opened, new SessionCalls.Name(opened, calls.check()), level);
             }
         }

@@ -579,12 +579,6 @@ public final class Sender {
         }
     }
 
-    /** Another cluster took the place of the one that was asked so far: it may have given the name of this process's session to another. */
-    public void loseCluster() {
-        onRecovery();
-        session.onClusterLost();
-    }
-
     /**
      * The cluster goes on from another log, which may apply entries that the lost one had replaced or refused. The session cannot recognize or
      * settle a command that has lost its number since, so both are given up.

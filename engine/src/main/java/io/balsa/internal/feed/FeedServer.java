@@ -365,7 +365,7 @@ final class FeedServer {
 
     private void serveCommands(Reader reader, FeedFetch fetch) {
         if (FeedPositions.isOfOtherLog(
-                raft, appliedIndex, fetch.previousIndex, fetch.previousTerm, fetch.knownHistory)) {
+                raft, feed.service, appliedIndex, fetch.previousIndex, fetch.previousTerm, fetch.knownHistory)) {
             answer(reader, FeedStatus.OTHER_LOG);
         } else if (hasLostCursor(fetch)) {
             answer(reader, FeedStatus.CURSOR_LOST);

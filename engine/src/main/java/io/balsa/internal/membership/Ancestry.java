@@ -73,19 +73,28 @@ public record Ancestry(List<Fork> forks, List<Member> lost, long timeMs) {
         return Notes.write(lines());
     }
 
-    /** Without the recoveries that a node or a log in that term has not entered: they were interrupted, or no leader followed them. */
+    /** Without the recoveries that a node in that term has not entered, because they were interrupted. */
     Ancestry upTo(long term) {
         List<Fork> entered =
                 forks.stream().takeWhile(fork -> fork.firstTerm() <= term).toList();
         return entered.size() == forks.size() ? this : new Ancestry(entered, List.of(), 0);
     }
 
-    /** After one more recovery, which gives up these members. */
-    Ancestry with(Fork fork, List<Member> givenUp, long nowMs) {
+    /**
+     * After one more recovery. An earlier one that this log has not followed stays, because its other survivors may have served, and must stop
+     * now. But an unconfirmed attempt goes, or it would keep the confirmed one from stopping the original.
+     *
+     * @param log of this survivor, whose other members are given up
+     */
+    Ancestry with(Fork fork, Survivors survivors, SurvivingLog log, long nowMs) {
+        Stream<Fork> kept = forks.stream()
+                .filter(one -> one.replacesParent()
+                        || one.firstTerm() <= log.survivor().last().term());
         Stream<Member> earlier = replacesParent() && fork.replacesParent() ? lost.stream() : Stream.empty();
         return new Ancestry(
-                Stream.concat(forks.stream(), Stream.of(fork)).toList(),
-                Stream.concat(givenUp.stream(), earlier)
+                Stream.concat(kept, Stream.of(fork)).toList(),
+                Stream.concat(log.knownAddresses().stream(), earlier)
+                        .filter(member -> !survivors.includes(member))
                         .map(member -> new Member(member.id(), member.address(), Member.DEFAULT_PRIORITY))
                         .distinct()
                         .toList(),

@@ -112,12 +112,11 @@ public final class OfflineLog {
         Survivor.Entry last = survivors.best().last();
         boolean replaces = intent == Intent.REPLACE;
         var fork = new Timeline.Fork(Math.max(1, name), last.index(), last.term(), firstTerm, replaces);
-        List<Member> lost = log.knownAddresses().stream()
-                .filter(member -> !survivors.includes(member))
-                .toList();
+        // Not the same recovery, if this call repeats it.
         Ancestry before = Ancestry.of(journal.note(Ancestry.NOTE))
-                .upTo(log.survivor().last().term());
-        journal.keepNote(Ancestry.NOTE, before.with(fork, lost, wall.time()).note());
+                .upTo(Math.min(log.survivor().term(), firstTerm - 1));
+        journal.keepNote(
+                Ancestry.NOTE, before.with(fork, survivors, log, wall.time()).note());
         journal.awaitNotes();
     }
 

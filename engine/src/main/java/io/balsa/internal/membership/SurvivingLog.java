@@ -121,9 +121,13 @@ public final class SurvivingLog {
         return configurations.membership();
     }
 
-    /** Its members at their addresses by the file, and again if the log has others. */
+    /** Its members at their addresses by the file, and again if the log has others. Also the other survivors of a recovery that it has not followed. */
     public List<Member> knownAddresses() {
-        return Stream.concat(members().all().stream(), logged().all().stream())
+        Stream<Member> recovered = held.configurations().stream()
+                .filter(entry -> entry.index() > last.index() && termAt(held, entry.index()) > last.term())
+                .flatMap(entry -> MembershipCodec.decode(new UnsafeBuffer(entry.payload()), 0).all().stream())
+                .filter(member -> member.id() != self.id());
+        return Stream.concat(Stream.concat(members().all().stream(), logged().all().stream()), recovered)
                 .map(member -> new Member(member.id(), member.address(), Member.DEFAULT_PRIORITY))
                 .distinct()
                 .toList();

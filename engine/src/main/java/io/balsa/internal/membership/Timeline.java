@@ -1,7 +1,6 @@
 package io.balsa.internal.membership;
 
 import io.balsa.spi.Plausible;
-import io.balsa.spi.RestoredTerms;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -9,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of a history, and the comparison of two (Rule 83). A bootstrap, a restore or a drill gives a log its origin. Each recovery keeps
- * that, and adds a fork. Releases before 0.7.0 recorded no forks, and neither do checkpoints and backups, so their terms stand in for them: a
- * recovery raises the term by more than elections explain.
+ * that, and adds a fork. Members go by this, and clients by the {@link Lineage}. Releases before 0.7.0 recorded no forks, so {@link TermGaps} stand in for them.
  *
  * @param origin a {@link HistoryId}
  * @param forks  oldest first, so the parent of each is the one before it
@@ -102,27 +100,21 @@ public record Timeline(long origin, List<Fork> forks, long term) {
     /** The forks say that this is the parent. Its term shows whether it has a later fork that it does not know of. */
     private Order compareWithDescendant(Fork next, long descendantTerm) {
         if (term < next.firstTerm()) {
-            return RestoredTerms.isJump(next.lastTerm(), term) ? Order.UNRELATED : Order.OLDER;
+            // A survivor that never followed a leader of this history has no entry to compare the term with.
+            boolean hasFollowed =
+                    forks.isEmpty() || next.lastTerm() >= forks.getLast().firstTerm();
+            return hasFollowed && TermGaps.separates(next.lastTerm(), term) ? Order.UNRELATED : Order.OLDER;
         }
         // A member that has not learned the name of its history yet, or one of a recovery by an earlier release.
         boolean isNear = byTerms(term, descendantTerm) == Order.SAME;
         return isNear ? Order.SAME : Order.UNRELATED;
     }
 
-    /**
-     * As {@link #compare} without forks, for a client or member that follows the cluster and so misses few elections. It also tells apart two
-     * recoveries of the same data. A term of 0 is not known. Allocates nothing.
-     */
-    public static Order compareLive(long term, long otherTerm) {
-        return orderOf(RestoredTerms.isBetween(term, otherTerm), RestoredTerms.isBetween(otherTerm, term));
-    }
-
     private static Order byTerms(long term, long otherTerm) {
-        return orderOf(RestoredTerms.isJump(term, otherTerm), RestoredTerms.isJump(otherTerm, term));
-    }
-
-    private static Order orderOf(boolean isOlder, boolean isNewer) {
-        return isOlder ? Order.OLDER : isNewer ? Order.NEWER : Order.SAME;
+        if (TermGaps.separates(term, otherTerm)) {
+            return Order.OLDER;
+        }
+        return TermGaps.separates(otherTerm, term) ? Order.NEWER : Order.SAME;
     }
 
     /** Whether the members of this history must stop for the other: every recovery between the two is known, and was meant to replace it. */
@@ -132,7 +124,7 @@ public record Timeline(long origin, List<Fork> forks, long term) {
                 && HistoryId.isNamed(origin)
                 && HistoryId.isNamed(other.origin)
                 && compare(other) == Order.OLDER
-                && !RestoredTerms.isJump(term, next.lastTerm())
+                && !TermGaps.separates(term, next.lastTerm())
                 && other.forks.stream().dropWhile(fork -> !fork.equals(next)).allMatch(Fork::replacesParent);
     }
 
@@ -146,6 +138,14 @@ public record Timeline(long origin, List<Fork> forks, long term) {
             parent = fork.name();
         }
         return null;
+    }
+
+    /** The recovery that decided how much of the log before that fork is kept: a later one, if the log had no entry from a leader in between. */
+    public Fork deciding(Fork fork) {
+        return forks.stream()
+                .filter(later -> later.lastTerm() < fork.firstTerm())
+                .toList()
+                .getLast();
     }
 
     /** Of the last recovery; 0 if none is recorded. */
@@ -164,7 +164,7 @@ public record Timeline(long origin, List<Fork> forks, long term) {
         String drill = HistoryId.isDrill(origin) ? "a drill, " : "";
         if (forks.isEmpty()) {
             return text()
-                    + (RestoredTerms.isJump(0, term)
+                    + (TermGaps.separates(0, term)
                             ? " (" + drill + "restored, or recovered before 0.7.0; now in term " + term + ")"
                             : "");
         }

@@ -11,15 +11,16 @@ import io.balsa.codec.SurvivingEntryEncoder;
 import io.balsa.codec.WelcomeEncoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.LoopPart;
-import io.balsa.internal.membership.Timeline;
+import io.balsa.internal.membership.Lineage;
+import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
+import io.balsa.spi.Plausible;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.LongConsumer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,10 @@ public final class Clients implements LoopPart {
     /** Up to so many clients are scanned, which saves each of a host's groups a queue. */
     private static final int FEW = 16;
 
-    private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
+    /** In place of the map until a client says hello, because most groups of a host have none. It stays empty. */
+    private static final Long2ObjectHashMap<Client> NONE = new Long2ObjectHashMap<>();
+
+    private Long2ObjectHashMap<Client> clients = NONE;
     // By link as well, but kept behind a goodbye: frames may come once more until the link is gone.
     private @Nullable Long2ObjectHashMap<DuplicateFilter> seen;
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
@@ -44,6 +48,11 @@ public final class Clients implements LoopPart {
     private int toldLeader;
     private long toldTerm;
     private int toldBatchLength;
+    private Lineage lineage = Lineage.NONE;
+
+    /** Null until a welcome needs it. */
+    private byte @Nullable [] encodedLineage;
+
     private int owed;
     private long triedNs;
     /** The clients that are owed a welcome; null until there have been more than {@link #FEW} clients. */
@@ -126,6 +135,7 @@ public final class Clients implements LoopPart {
                 return false;
             }
             client = new Client(link);
+            clients = clients.isEmpty() ? new Long2ObjectHashMap<>() : clients;
             clients.put(link, client);
             if (owedQueue == null && clients.size() > FEW) {
                 owedQueue = new ArrayDeque<>(
@@ -154,23 +164,14 @@ public final class Clients implements LoopPart {
     /** Rule 82. The client repeats its question until it has an answer. */
     private void reportSurvivingEntry(long link, ClientHelloDecoder hello, long committedByTerm) {
         Raft raft = context.raft();
-        long purged = raft.firstIndex() - 1;
-        long index = raft.lastIndexWithTermAtMost(hello.seenTerm(), hello.seenIndex());
+        Entry kept = Plausible.isCount(hello.seenTerm()) && Plausible.isCount(hello.seenIndex())
+                ? OwnHistory.lastKept(raft, service, new Entry(hello.seenTerm(), hello.seenIndex()), committedByTerm)
+                : null;
         raft.envelope()
                 .write(frame, Requester.NONE, SurvivingEntryEncoder.TEMPLATE_ID, SurvivingEntryEncoder.BLOCK_LENGTH);
         SurvivingEntryEncoder reply =
                 new SurvivingEntryEncoder().wrap(frame, Envelope.LENGTH).nonce(hello.nonce());
-        if (index >= purged) {
-            reply.index(index).term(raft.termAt(index));
-        } else if (hello.seenIndex() < purged
-                && hello.seenTerm() > 0
-                && committedByTerm <= raft.termAt(purged)
-                && Timeline.compareLive(hello.seenTerm(), raft.termAt(purged)) == Timeline.Order.SAME) {
-            // A leader from before the recovery wrote that entry, so its log had all that was committed by its term.
-            reply.index(hello.seenIndex()).term(hello.seenTerm());
-        } else {
-            reply.index(0).term(0);
-        }
+        reply.index(kept == null ? 0 : kept.index()).term(kept == null ? 0 : kept.term());
         context.transport().reply(link, frame, 0, reply.limit());
     }
 
@@ -197,17 +198,20 @@ public final class Clients implements LoopPart {
      * Answers the hellos, as soon as there is a way back to who said them, and tells every client of a new leader, so that none
      * has to ask until there is one.
      */
-    public void sayWelcome() {
+    public void sayWelcome(long appliedIndex) {
+        Lineage present = OwnHistory.toAnnounce(context.raft(), service, appliedIndex);
+        if (!present.equals(lineage)) {
+            encodedLineage = null;
+            oweAll();
+        }
+        lineage = present;
         int leader = leaderToName();
         long term = context.raft().term();
         if (leader != 0 && (leader != toldLeader || term != toldTerm || maxBatchLength() != toldBatchLength)) {
             toldBatchLength = maxBatchLength();
             toldLeader = leader;
             toldTerm = term;
-            if (!clients.isEmpty()) {
-                clients.values().forEach(this::owe);
-            }
-            triedNs = context.clock().nowNs() - RETRY_NS;
+            oweAll();
         }
         if (reportedMembers != null) {
             reportChanges(leader);
@@ -216,6 +220,13 @@ public final class Clients implements LoopPart {
             triedNs = context.clock().nowNs();
             sayWelcomeToOwed();
         }
+    }
+
+    private void oweAll() {
+        if (!clients.isEmpty()) {
+            clients.values().forEach(this::owe);
+        }
+        triedNs = context.clock().nowNs() - RETRY_NS;
     }
 
     private void reportChanges(int leader) {
@@ -313,8 +324,7 @@ public final class Clients implements LoopPart {
 
     /** Tells every client that this node closes. */
     public void sayGoodbyeToAll() {
-        LongConsumer farewell = link -> sayGoodbye(link, 0);
-        clients.keySet().forEach(farewell::accept);
+        clients.forEachLong((link, _) -> sayGoodbye(link, 0));
     }
 
     /** For whoever, but for the nonce. */
@@ -338,6 +348,8 @@ public final class Clients implements LoopPart {
                     .kind(kindOf(membership, member))
                     .address(member.address());
         }
+        encodedLineage = encodedLineage == null ? lineage.encode() : encodedLineage;
+        welcome.putLineage(encodedLineage, 0, encodedLineage.length);
     }
 
     private void sayGoodbye(long link, long nonce) {

@@ -92,14 +92,15 @@ final class CursorRequests {
         boolean opens = request.change() == CursorChange.OPEN;
         if (request.claim() == null) {
             // For this verdict, a client of 0.2.0 asks whether the position is from before a restore.
-            boolean isAmbiguous = opens && FeedPositions.checkIndex(raft, request.index(), cursor) == Verdict.AMBIGUOUS;
+            boolean isAmbiguous =
+                    opens && FeedPositions.checkIndex(raft, service, request.index(), cursor) == Verdict.AMBIGUOUS;
             return isAmbiguous ? Verdict.BEYOND_LOG : null;
         }
         Checkpoint at = request.claim().checkpoint();
         if (at != null && at.term() != 0) {
-            return FeedPositions.checkCheckpoint(raft, service.reachedIndex(), at);
+            return FeedPositions.checkCheckpoint(raft, service, at);
         }
-        return at != null && opens ? FeedPositions.checkIndex(raft, at.index(), cursor) : null;
+        return at != null && opens ? FeedPositions.checkIndex(raft, service, at.index(), cursor) : null;
     }
 
     private boolean hasAppliedEarlierTerms() {

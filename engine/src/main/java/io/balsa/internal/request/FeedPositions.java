@@ -4,8 +4,8 @@ import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.core.Raft;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.OfflineLog;
-import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.statemachine.Cursors.Cursor;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.TimeStamps;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the position of a feed reader with this node's log (Rule 43). A recovery reuses the indexes of the entries that it lost, and two
- * restores of one backup begin at the same index with the same history id. Both raise the term by a million or more. Loop thread.
+ * restores of one backup begin at the same index with the same history id. Where the log is compacted, its forks decide. Loop thread.
  */
 public final class FeedPositions {
     private FeedPositions() {}
@@ -23,10 +23,14 @@ public final class FeedPositions {
      *
      * @param term of that entry; 0 if it is not known, and likewise {@code history}
      */
-    public static boolean isOfOtherLog(Raft raft, long appliedIndex, long index, long term, long history) {
+    public static boolean isOfOtherLog(
+            Raft raft, Service service, long appliedIndex, long index, long term, long history) {
         long own = raft.envelope().history().id();
         if (HistoryId.isCommitted(own) && HistoryId.isCommitted(history) && HistoryId.differ(own, history)) {
             return true;
+        }
+        if (index < raft.firstIndex() - 1) {
+            return OwnHistory.beforeLog(raft, service).lacks(index, term, OwnHistory.purged(raft));
         }
         long known = Math.min(index, Math.min(appliedIndex, raft.lastIndex()));
         if (term == 0 || known < raft.firstIndex() - 1) {
@@ -41,13 +45,15 @@ public final class FeedPositions {
     }
 
     /** On the leader: why a cursor must not be set to a checkpoint; null if it may be. */
-    static @Nullable Verdict checkCheckpoint(Raft raft, long appliedIndex, Checkpoint at) {
+    static @Nullable Verdict checkCheckpoint(Raft raft, Service service, Checkpoint at) {
+        long appliedIndex = service.reachedIndex();
         long previous = at.index() - 1;
-        if (isOfOtherLog(raft, appliedIndex, previous, at.term(), at.history())) {
+        if (isOfOtherLog(raft, service, appliedIndex, previous, at.term(), at.history())) {
             return Verdict.OTHER_LOG;
         }
         if (previous < raft.firstIndex() - 1) {
-            return isOlder(at.term(), raft, previous) ? Verdict.UNCONFIRMED : null;
+            boolean isKept = OwnHistory.beforeLog(raft, service).keeps(previous, at.term(), OwnHistory.purged(raft));
+            return isKept ? null : Verdict.UNCONFIRMED;
         }
         // If the entry is not in memory, the reader's first fetch compares the time.
         EntryFrame entry = new EntryFrame();
@@ -59,7 +65,7 @@ public final class FeedPositions {
      * On the leader: why a cursor must not be opened at a plain index; null if it may be. An index beyond a recovery or restore is taken for one
      * of this log only if the cursor shows that its reader has been there.
      */
-    static @Nullable Verdict checkIndex(Raft raft, long index, @Nullable Cursor cursor) {
+    static @Nullable Verdict checkIndex(Raft raft, Service service, long index, @Nullable Cursor cursor) {
         if (raft.firstIndex() - index > OfflineLog.MOST_ENTRIES_AFTER_BACKUP / 2) {
             // The index is from before a restore. No member has it, so the reader is certain to meet a gap.
             return null;
@@ -68,16 +74,10 @@ public final class FeedPositions {
         if (cursor != null && (seenTerm == 0 || cursor.index() >= raft.firstIndex())) {
             seenTerm = Math.max(seenTerm, termNear(raft, cursor.index() - 1));
         }
-        if (index <= 1 || !isOlder(seenTerm, raft, index - 1)) {
+        if (index <= 1 || !service.forks().lineage().hasForkBetween(seenTerm, termNear(raft, index - 1))) {
             return null;
         }
         return index < raft.firstIndex() ? Verdict.UNCONFIRMED : Verdict.AMBIGUOUS;
-    }
-
-    /** Whether an entry of that term belongs to an older history than the log has at that index. */
-    private static boolean isOlder(long term, Raft raft, long index) {
-        long origin = raft.envelope().history().id();
-        return Timeline.of(origin, term).compare(Timeline.of(origin, termNear(raft, index))) == Timeline.Order.OLDER;
     }
 
     private static long termNear(Raft raft, long index) {

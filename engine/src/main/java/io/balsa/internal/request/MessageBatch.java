@@ -35,11 +35,13 @@ final class MessageBatch {
     private ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessagesEncoder messages = new MessagesEncoder();
 
+    private final LoopContext context;
     private final ReplyChannel channel;
 
     private MessageEncoder message;
     private long newest;
     private long appliedIndex;
+    private long lastIndex;
     private long heard;
     private int count;
     private boolean isDue;
@@ -48,6 +50,7 @@ final class MessageBatch {
     MessageBatch(long session, long clientLink, LoopContext context, int queueBytes) {
         this.session = session;
         this.clientLink = clientLink;
+        this.context = context;
         this.channel = new ReplyChannel(context, Requester.CLIENT, clientLink, queueBytes);
         this.message = messages.wrap(frame, Envelope.LENGTH).messageCount(0);
     }
@@ -105,6 +108,7 @@ final class MessageBatch {
             message = messages.wrap(frame, Envelope.LENGTH).messageCount(MAX_MESSAGES);
         }
         count++;
+        lastIndex = next.index();
         message.next()
                 .number(next.number())
                 .index(next.index())
@@ -153,7 +157,10 @@ final class MessageBatch {
         }
         count = 0;
         isDue = false;
-        messages.session(session).newest(newest).appliedIndex(appliedIndex);
+        messages.session(session)
+                .newest(newest)
+                .appliedIndex(appliedIndex)
+                .lastTerm(OwnHistory.termOf(context.raft(), lastIndex));
         channel.envelope(frame, MessagesEncoder.TEMPLATE_ID, MessagesEncoder.BLOCK_LENGTH);
         channel.send(frame, messages.limit());
     }

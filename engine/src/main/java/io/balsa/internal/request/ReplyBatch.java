@@ -43,6 +43,10 @@ public final class ReplyBatch {
 
     private ReplyEncoder reply = replies.wrap(frame, Envelope.LENGTH).replyCount(0);
     private int count;
+
+    /** The highest index of a result in the frame. */
+    private long lastIndex;
+
     private boolean isListed;
     private boolean isClosed;
 
@@ -52,22 +56,23 @@ public final class ReplyBatch {
                 context, kind, source, context.limits().backlogs().maxReplyBacklogBytes());
     }
 
-    /** Bytes of a frame that holds one reply with a payload of that length. */
+    /** Least bytes of a frame that holds one reply with a payload of that length. */
     public static int frameLength(int payloadLength) {
-        return FRAME_OVERHEAD + REPLY_OVERHEAD + payloadLength;
+        return FRAME_OVERHEAD + REPLY_OVERHEAD + payloadLength - RepliesEncoder.lastTermEncodingLength();
     }
 
     /** One reply for all of these results, or several where they are longer than a usual frame. */
     void applied(long correlationId, ResultBlock results) {
         rest.firstOf(results, Integer.MAX_VALUE, Integer.MAX_VALUE);
         for (; rest.count() > 0; rest.skip(part.count())) {
-            part.firstOf(rest, Integer.MAX_VALUE, channel.usualFrameLength() - frameLength(0));
+            part.firstOf(rest, Integer.MAX_VALUE, channel.usualFrameLength() - FRAME_OVERHEAD - REPLY_OVERHEAD);
             begin(correlationId, part.length())
                     .index(part.index())
                     .term(part.term())
                     .status(part.count() == 1 ? ReplyStatus.APPLIED : ReplyStatus.RESULTS)
                     .reason((short) (part.isContinuation() ? 1 : 0))
                     .putPayload(part.buffer(), part.offset(), part.length());
+            lastIndex = Math.max(lastIndex, part.index());
         }
         if (frame.capacity() > ClientMemory.SMALL_BUFFER && !channel.mayKeepEncoder(frame.capacity())) {
             seal();
@@ -172,24 +177,35 @@ public final class ReplyBatch {
         }
         count = 0;
         reply.resetCountToIndex();
-        replies.leaderId(context.leaderId());
-        channel.envelope(frame, RepliesEncoder.TEMPLATE_ID, RepliesEncoder.BLOCK_LENGTH);
+        replies.leaderId(context.leaderId()).lastTerm(OwnHistory.termOf(context.raft(), lastIndex));
+        lastIndex = 0;
+        int blockLength = replies.limit() > channel.maxFrameLength() ? dropLastTerm() : RepliesEncoder.BLOCK_LENGTH;
+        channel.envelope(frame, RepliesEncoder.TEMPLATE_ID, blockLength);
         // A result from before the limits were lowered may be longer than any frame.
         if (replies.limit() > channel.maxFrameLength()) {
             context.counters().add(Counter.REPLIES_DROPPED, 1);
             return false;
         }
         if (!channel.send(frame, replies.limit())) {
-            context.counters().add(Counter.REPLIES_DROPPED, rememberLost());
+            context.counters().add(Counter.REPLIES_DROPPED, rememberLost(blockLength));
             return false;
         }
         return true;
     }
 
+    /** Limits that fit exactly in earlier releases leave no room for that field beside the longest result. @return the new length of the block */
+    private int dropLastTerm() {
+        int group = Envelope.LENGTH + RepliesEncoder.BLOCK_LENGTH;
+        int saved = RepliesEncoder.lastTermEncodingLength();
+        frame.putBytes(group - saved, frame.byteArray(), group, replies.limit() - group);
+        replies.limit(replies.limit() - saved);
+        return RepliesEncoder.lastTermEncodingOffset();
+    }
+
     /** Remembers the requests of the frame, as many as one receiver can have open. @return how many replies the frame held */
-    private int rememberLost() {
-        RepliesDecoder dropped = new RepliesDecoder()
-                .wrap(frame, Envelope.LENGTH, RepliesDecoder.BLOCK_LENGTH, MessageHeaderEncoder.SCHEMA_VERSION);
+    private int rememberLost(int blockLength) {
+        RepliesDecoder dropped =
+                new RepliesDecoder().wrap(frame, Envelope.LENGTH, blockLength, MessageHeaderEncoder.SCHEMA_VERSION);
         int held = 0;
         for (ReplyDecoder each = dropped.reply(); each.hasNext(); held++) {
             each.next();

@@ -119,6 +119,13 @@ public final class SessionMessages implements Outbox, LoopPart {
         haveSessionsChanged = true;
     }
 
+    /** The survivor's uncommitted entries may have sent other messages under numbers that a client has heard, so the gap must come first. */
+    @Override
+    public void onRecovered() {
+        history = null;
+        onSessionsChanged();
+    }
+
     /** A client says hello. The block of an earlier release has fewer fields. */
     public void onHello(long link, ClientHelloDecoder hello, int blockLength, int version) {
         long session = blockLength >= ClientHelloDecoder.orderedEncodingOffset() ? hello.session() : 0;

@@ -194,13 +194,14 @@ final class HistoryNotices {
     }
 
     private void stopFor(Announcement notice, Timeline own) {
-        Timeline.Fork fork = Objects.requireNonNull(notice.timeline().forkAfter(own.name()));
+        Timeline theirs = notice.timeline();
+        Timeline.Fork fork = theirs.deciding(Objects.requireNonNull(theirs.forkAfter(own.name())));
         stop = new StopNote(
                 "node " + raft.envelope().nodeId() + " of cluster "
                         + raft.envelope().clusterName()
                         + " has stopped, because a recovery has replaced its history " + own.text() + ": node "
                         + notice.author().id() + " at " + notice.author().address() + " serves "
-                        + notice.timeline().text() + ". That has the log up to index " + fork.lastIndex() + " of term "
+                        + theirs.text() + ". That has the log up to index " + fork.lastIndex() + " of term "
                         + fork.lastTerm() + ", and the log here ends at index " + raft.lastIndex()
                         + ". The data directory is kept: balsa replay reads the lost commands from it. To bring this"
                         + " machine back, move the directory away, and add it under a new id. If the recovery was a"

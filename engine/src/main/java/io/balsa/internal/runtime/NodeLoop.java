@@ -247,7 +247,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     }
 
     private void flushReplies() {
-        parts.clients.sayWelcome();
+        parts.clients.sayWelcome(parts.applier.appliedIndex());
         parts.messages.accompany(parts.answers);
         parts.answers.flush();
         parts.messages.flush();

@@ -33,4 +33,9 @@ public interface Outbox {
 
     /** Sessions ended, or are those of a snapshot: what was sent to them may have passed by. */
     void onSessionsChanged();
+
+    /** A recovery has advanced the message numbers of all sessions. */
+    default void onRecovered() {
+        onSessionsChanged();
+    }
 }

@@ -41,6 +41,7 @@ public final class Service {
     private Timers timers = new Timers();
     private Sessions sessions = new Sessions();
     private FeedState feed = new FeedState();
+    private AppliedForks forks = new AppliedForks();
 
     /** First index of the last entry that has begun. */
     private long reachedIndex;
@@ -412,6 +413,21 @@ public final class Service {
             // A leader of 0.4.0 or 0.5.0 has heard an older member.
             assumedVersion = (int) Math.min(assumedVersion, entry.sequence());
         }
+        long messageStep = clusterVersion >= Features.LINEAGE ? forks.onEntry(entry) : 0;
+        if (messageStep > 0) {
+            skipMessages(messageStep);
+        }
+    }
+
+    /** Rule 82: a client may have heard messages that the recovery has lost, so their numbers are not used again. */
+    private void skipMessages(long step) {
+        sessions.allOpen().forEach(session -> session.messages(session.messages() + step));
+        effects.outbox.onRecovered();
+    }
+
+    /** A restore replaces them. */
+    public AppliedForks forks() {
+        return forks;
     }
 
     /** An earlier release passes this entry, so it switches nothing on. Releases before 0.4.0 did not record their older members. */
@@ -630,7 +646,7 @@ public final class Service {
         if (state == null) {
             return null;
         }
-        byte[] versioned = BackupSessions.withVersion(clusterVersion, sessions.toBytes());
+        byte[] versioned = BackupSessions.withVersion(clusterVersion, forks.toBytes(), sessions.toBytes());
         return new ServiceSnapshot(state, schemas.before(feed.before(versioned)), timers.toBytes());
     }
 
@@ -677,6 +693,7 @@ public final class Service {
         int restoredVersion = UnknownEntryException.checkVersion(BackupSessions.versionIn(versioned));
         Sessions restoredSessions = Sessions.of(BackupSessions.without(BackupSessions.VERSION, versioned));
         FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(kept, restoredSessions.callers);
+        AppliedForks restoredForks = AppliedForks.in(versioned);
         Timers restoredTimers = Timers.of(content.timers());
         if (restoredSessions == null || restoredFeed == null || restoredTimers == null) {
             throw new IOException("the snapshot has sessions or timers that this release cannot read");
@@ -690,6 +707,7 @@ public final class Service {
             assumedVersion = 0;
             sessions = restoredSessions;
             feed = restoredFeed;
+            forks = restoredForks;
             timers = restoredTimers;
             effects.outbox.onSessionsChanged();
         };

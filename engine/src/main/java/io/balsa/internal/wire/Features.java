@@ -127,5 +127,8 @@ public final class Features {
     /** An entry can record that all members have agreed to batches. */
     public static final int BATCH_AGREEMENT = 17;
 
+    /** The state records the forks of its log, a welcome names them, and a recovery advances the numbers of messages. */
+    public static final int LINEAGE = 18;
+
     private Features() {}
 }

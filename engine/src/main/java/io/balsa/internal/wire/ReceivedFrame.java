@@ -295,7 +295,7 @@ public final class ReceivedFrame {
             case ReadIndexRequestDecoder.TEMPLATE_ID -> ReadIndexRequestDecoder.BLOCK_LENGTH;
             case ReadIndexReplyDecoder.TEMPLATE_ID -> ReadIndexReplyDecoder.BLOCK_LENGTH;
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.BLOCK_LENGTH;
-            case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.BLOCK_LENGTH;
+            case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.lastTermEncodingOffset();
             case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.decisionIdEncodingOffset();
             case SnapshotRequestDecoder.TEMPLATE_ID -> SnapshotRequestDecoder.BLOCK_LENGTH;
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
@@ -337,10 +337,13 @@ public final class ReceivedFrame {
     /** As {@link #ofMember}, for what a node says to a client. */
     private static int toClient(int templateId, int version) {
         return switch (templateId) {
-            case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.BLOCK_LENGTH;
+            case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.lastTermEncodingOffset();
             case WelcomeDecoder.TEMPLATE_ID -> inVersion(version, templateId, WelcomeDecoder.BLOCK_LENGTH);
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.reasonEncodingOffset();
-            case MessagesDecoder.TEMPLATE_ID -> MessagesDecoder.appliedIndexEncodingOffset();
+            case MessagesDecoder.TEMPLATE_ID ->
+                version < MessagesDecoder.lastTermSinceVersion()
+                        ? MessagesDecoder.appliedIndexEncodingOffset()
+                        : MessagesDecoder.BLOCK_LENGTH;
             case SurvivingEntryDecoder.TEMPLATE_ID -> SurvivingEntryDecoder.BLOCK_LENGTH;
             case FeedPageDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedPageDecoder.BLOCK_LENGTH);
             default -> NOT_SPOKEN;
@@ -372,7 +375,10 @@ public final class ReceivedFrame {
                         offset,
                         end);
             case RepliesDecoder.TEMPLATE_ID -> groupFits(ReplyDecoder.sbeBlockLength(), frame, offset, end);
-            case WelcomeDecoder.TEMPLATE_ID -> groupFits(MemberDecoder.sbeBlockLength(), frame, offset, end);
+            case WelcomeDecoder.TEMPLATE_ID -> {
+                int lineage = afterGroup(MemberDecoder.sbeBlockLength(), frame, offset, end);
+                yield lineage >= 0 && (version() < Features.LINEAGE || afterData(frame, lineage, end) >= 0);
+            }
             case MessagesDecoder.TEMPLATE_ID -> groupFits(MessageDecoder.sbeBlockLength(), frame, offset, end);
             default -> true;
         };
@@ -380,25 +386,29 @@ public final class ReceivedFrame {
 
     /** Whether a group of blocks, each with one length-prefixed piece of data behind it, lies between offset and end. */
     private static boolean groupFits(int knownBlockLength, DirectBuffer frame, int offset, int end) {
+        return afterGroup(knownBlockLength, frame, offset, end) >= 0;
+    }
+
+    private static int afterGroup(int knownBlockLength, DirectBuffer frame, int offset, int end) {
         if (end - offset < RequestDecoder.HEADER_SIZE) {
-            return false;
+            return -1;
         }
         int blockLength = frame.getShort(offset, ByteOrder.LITTLE_ENDIAN) & 0xffff;
         int count = frame.getShort(offset + 2, ByteOrder.LITTLE_ENDIAN) & 0xffff;
         if (count > 0 && blockLength < knownBlockLength) {
-            return false;
+            return -1;
         }
         int position = offset + RequestDecoder.HEADER_SIZE;
         for (int i = 0; i < count; i++) {
             if (end - position < blockLength) {
-                return false;
+                return -1;
             }
             position = afterData(frame, position + blockLength, end);
             if (position < 0) {
-                return false;
+                return -1;
             }
         }
-        return true;
+        return position;
     }
 
     private static int afterData(DirectBuffer frame, int offset, int end) {

@@ -15,10 +15,14 @@ public final class Heard implements MessageTaker {
     public final List<Long> indexes = new ArrayList<>();
     public boolean hasRoom = true;
 
+    /** What a client would resume with. */
+    public long lastMessage;
+
     @Override
     public boolean message(SessionMessage message) {
         if (hasRoom) {
             numbers.add(message.buffer().getLong(message.offset(), ByteOrder.LITTLE_ENDIAN));
+            lastMessage = message.number();
             indexes.add(message.index());
         }
         return hasRoom;

@@ -149,6 +149,26 @@ class FeedResumeTest {
         assertThat(read(local().tail("z", refused.checkpoint()), 1)).containsExactly(131L);
     }
 
+    @Test
+    void theForksJudgeACheckpointOnceTheLogIsCompacted() throws IOException {
+        add(1, 1);
+        Checkpoint survived = after(1, local().tail(1)).checkpoint();
+        stopNode1();
+        add(2, 3);
+        Checkpoint lost = after(3, local().tail(1)).checkpoint();
+        cluster.recover(1);
+        for (int i = 0; i < 3; i++) {
+            add(101, 105);
+            snapshotAll();
+        }
+        restartAll();
+
+        assertLogChanged(remote().tail(lost));
+        assertLogChanged(local().tail("lost", lost));
+        assertThatThrownBy(() -> read(remote().tail("kept", survived), 1)).isInstanceOf(GapException.class);
+        assertThat(cursors()).containsOnlyKeys("kept");
+    }
+
     /** Two runs from copies of the same data directories have the same history id and the same terms. */
     @Test
     void theTimeTellsLogsWithEqualTermsApartInMemoryAndInTheJournal() {

@@ -156,7 +156,7 @@ class LostResultsTest {
         assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(2);
         assertThat(client.session()).isEqualTo(session);
         assertThat(client.losses).isEmpty();
-        assertThat(client.heard.numbers).doesNotContain(Heard.MISSED);
+        assertThat(client.heard.numbers).as("the step in the numbers").containsOnlyOnce(Heard.MISSED);
     }
 
     @Test
@@ -224,7 +224,7 @@ class LostResultsTest {
         cluster.pass(3_000);
 
         assertThat(reader.read(Freshness.since(1)).isApplied()).isFalse();
-        assertThat(client.heard.numbers).isEmpty();
+        assertThat(client.heard.numbers).containsExactly(Heard.MISSED);
         nodes.start(survivor);
         nodes.network.isolate(survivor);
         assertThat(client.submit(Adder.add(2)).asLong()).isEqualTo(4);
@@ -317,5 +317,129 @@ class LostResultsTest {
         assertThat(client.losses).containsExactly(new RaftClient.LostResults(lost.index(), 0, 0));
         assertThat(client.losses.getFirst().includes(lost)).isTrue();
         assertThat(client.losses.getFirst().includes(later)).isFalse();
+    }
+
+    /** The client of 0.7.0 needs no change for it. */
+    @ParameterizedTest
+    @ValueSource(ints = {17, 18})
+    void aGatewayThatResumesAfterLostMessagesIsToldAndGetsAllNewOnes(int clientVersion) throws IOException {
+        cluster.clientVersion = clientVersion;
+        Remote before = cluster.keptAlive();
+        Name session = before.session();
+        before.submit(Adder.addAndTell(1, session.id(), 5));
+        int survivor = stopSurvivor();
+        before.submit(Adder.addAndTell(10, session.id(), 5));
+        cluster.pass(50);
+        before.crash();
+        nodes.recover(survivor);
+        cluster.await(nodes.leader().submit(Adder.addAndTell(100, session.id(), 8)));
+
+        Remote after = cluster.resume(session, before.heard.lastMessage);
+        assertThat(after.session()).isEqualTo(session);
+        cluster.pass(100);
+
+        assertThat(after.heard.numbers).hasSize(9).startsWith(Heard.MISSED).containsOnlyOnce(Heard.MISSED);
+    }
+
+    /** Also restarts the nodes, so that only a snapshot has the forks. */
+    private void compact() {
+        long lastIndex = nodes.leader().loop.raft().lastIndex();
+        for (int i = 0; i < 3; i++) {
+            cluster.await(nodes.leader().add(0));
+            cluster.snapshotAll();
+        }
+        cluster.restartAll();
+        assertThat(nodes.leader().loop.raft().firstIndex()).isGreaterThan(lastIndex + 1);
+    }
+
+    @Test
+    void manyElectionsAreNoRecovery() {
+        Remote client = cluster.client();
+        long term = ((Outcome.Applied) client.submit(Adder.add(1))).term();
+        Name session = client.session();
+        client.isPaused = true;
+        while (nodes.leader().loop.raft().term() < term + 650) {
+            cluster.await(nodes.leader().cluster.transfer(nodes.follower().id, Duration.ofSeconds(5)));
+            client.transport.poll((frame, offset, length) -> {}, 100);
+        }
+        compact();
+        client.isPaused = false;
+
+        assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(2);
+        assertThat(client.losses).isEmpty();
+        assertThat(client.session()).isEqualTo(session);
+    }
+
+    @Test
+    void noticesAreExactAfterTheLogIsCompactedBeyondTheRecovery() throws IOException {
+        Remote lucky = cluster.client();
+        Remote unlucky = cluster.client();
+        lucky.submit(Adder.add(1));
+        var kept = (Outcome.Applied) unlucky.submit(Adder.add(1));
+        int survivor = stopSurvivor();
+        var lost = (Outcome.Applied) unlucky.submit(Adder.add(10));
+        lucky.isPaused = true;
+        unlucky.isPaused = true;
+
+        nodes.recover(survivor);
+        compact();
+        lucky.isPaused = false;
+        unlucky.isPaused = false;
+
+        assertThat(lucky.submit(Adder.add(1)).asLong()).isEqualTo(3);
+        assertThat(unlucky.submit(Adder.add(1)).asLong()).isEqualTo(4);
+        assertThat(lucky.losses).isEmpty();
+        assertThat(unlucky.losses).containsExactly(new RaftClient.LostResults(lost.index(), kept.index(), kept.term()));
+    }
+
+    @Test
+    void aReadFromALaterTermThanItsEntryIsNoLoss() throws IOException {
+        var written = (Outcome.Applied) cluster.client().submit(Adder.add(1));
+        cluster.pass(100);
+        Node survivor = nodes.follower();
+        Node leader = nodes.leader();
+        var unused = leader.cluster.transfer(6 - leader.id - survivor.id, Duration.ofSeconds(5));
+        cluster.until(
+                "the next term",
+                () -> survivor.loop.raft().term() > written.term()
+                        && survivor.loop.raft().leaderId() != 0);
+        nodes.nodes.values().stream()
+                .filter(node -> node.id != survivor.id)
+                .toList()
+                .forEach(nodes::kill);
+        Remote reader = cluster.reader(survivor);
+        var read = (Outcome.Applied) reader.read(Freshness.since(1));
+        assertThat(read.index()).isEqualTo(written.index());
+        assertThat(read.term()).isGreaterThan(written.term());
+
+        nodes.recover(survivor.id);
+
+        assertThat(reader.submit(Adder.add(1)).asLong()).isEqualTo(2);
+        assertThat(reader.losses).isEmpty();
+    }
+
+    /** The cluster's version stays that of 0.7.0, whose members would not advance the numbers of messages. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClusterThatRecordsNoForksIsJudgedByItsTerms(boolean answersAsEarlier) throws IOException {
+        nodes.aroundTransports = answersAsEarlier ? EarlierRelease.answering(17) : EarlierRelease.speaking(17);
+        nodes.beginAnewWith(17);
+        Remote lucky = cluster.keptAlive();
+        Remote unlucky = cluster.client();
+        lucky.submit(Adder.add(1));
+        var kept = (Outcome.Applied) unlucky.submit(Adder.add(1));
+        int survivor = stopSurvivor();
+        var lost = (Outcome.Applied) unlucky.submit(Adder.add(10));
+
+        nodes.recover(survivor);
+
+        assertThat(lucky.submit(Adder.add(1)).asLong()).isEqualTo(3);
+        var later = (Outcome.Applied) unlucky.submit(Adder.add(1));
+        assertThat(lucky.losses).isEmpty();
+        assertThat(lucky.heard.numbers).doesNotContain(Heard.MISSED);
+        assertThat(unlucky.losses).hasSize(1);
+        assertThat(List.of(kept, lost, later))
+                .filteredOn(unlucky.losses.getFirst()::includes)
+                .containsExactly(lost);
     }
 }

@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
+import io.balsa.config.LimitsConfig;
+import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.remote.ClientLoop;
+import io.balsa.internal.request.ReplyBatch;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.node.StateMachineException;
 import io.balsa.spi.JournalException;
+import io.balsa.testing.MemoryNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +37,25 @@ class NodeLimitsTest {
 
         assertThat(cluster.outcome(bad)).isEqualTo(new Outcome.NotAppended(Reason.FAILED));
         assertThat(cluster.outcome(node.add(1)).asLong()).isEqualTo(1);
+    }
+
+    @Test
+    void theLongestResultThatTheFramesAllowReachesAClient() {
+        int length = MemoryNetwork.MAX_FRAME_LENGTH - ReplyBatch.frameLength(0);
+        var limits = LimitsConfig.builder().maxResultLength(length).maxReplyBacklogBytes(2 * length).build();
+        TurnedCluster cluster = new TurnedCluster(1, TestConfigs.raft(), limits);
+        cluster.leader().adder.queryPadding = length - Long.BYTES;
+        PendingCalls calls = new PendingCalls(limits, cluster.clock::nowNs, 1, CallEvents.logged());
+        ClientLoop client = cluster.client(calls);
+
+        var answer = calls.forms().call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0);
+        cluster.until("the answer", () -> {
+            client.turn();
+            calls.completions().drain();
+            return answer.isDone();
+        });
+
+        assertThat(answer.join().asBytes().length).isEqualTo(length);
     }
 
     @Test

@@ -35,6 +35,9 @@ final class SessionCluster {
     /** The wire version of the clients that start from now on. */
     int clientVersion = MessageHeaderEncoder.SCHEMA_VERSION;
 
+    /** Their session timeout. */
+    long sessionMs = SESSION_MS;
+
     private final List<Remote> running = new ArrayList<>();
     private int processes;
 
@@ -133,15 +136,19 @@ final class SessionCluster {
     }
 
     Remote client() {
-        return new Remote(null, 1, false);
+        return client(1);
+    }
+
+    Remote client(int firstNode) {
+        return new Remote(null, firstNode, false);
     }
 
     Remote keptAlive() {
-        return new Remote(new SessionTerms(SESSION_MS, null, 0), 1, false);
+        return new Remote(new SessionTerms(sessionMs, null, 0), 1, false);
     }
 
     Remote resume(SessionCalls.Name session, long lastMessage) {
-        return new Remote(new SessionTerms(SESSION_MS, session, lastMessage), 1, false);
+        return new Remote(new SessionTerms(sessionMs, session, lastMessage), 1, false);
     }
 
     Remote reader(Node first) {

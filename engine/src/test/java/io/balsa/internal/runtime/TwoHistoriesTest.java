@@ -7,8 +7,11 @@ import io.balsa.api.Freshness;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
+import io.balsa.api.Outcome;
 import io.balsa.config.SecurityConfig;
 import io.balsa.internal.client.CallForms;
+import io.balsa.internal.client.Heard;
+import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.Intent;
 import io.balsa.internal.membership.OfflineLog;
@@ -395,6 +398,118 @@ class TwoHistoriesTest {
         cluster.pass(LONG_MS);
         assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(4);
         assertThat(client.losses).isEmpty();
+    }
+
+    private Remote clientOf(int id, int commands, long number) {
+        Remote client = cluster.client(id);
+        for (int i = 0; i < commands; i++) {
+            assertThat(client.submit(Adder.add(number)).isApplied()).isTrue();
+        }
+        return client;
+    }
+
+    private void recoverTwins(long msApart) throws IOException {
+        stop(FIRST_SITE);
+        recoverAlone(1, Intent.REPLACE);
+        wallMs += msApart - 60_000;
+        recoverAlone(2, Intent.REPLACE);
+        start(1, 2);
+        cluster.pass(LONG_MS);
+    }
+
+    /** Both clients have the same session id, and without a distance also the same terms. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 10, 3_000, 60_000})
+    void aClientThatMovesToATwinRecoveryIsToldAndGetsANewSession(long msApart) throws IOException {
+        recoverTwins(msApart);
+        Remote moving = clientOf(1, 2, 10);
+        var lost = (Outcome.Applied) moving.submit(Adder.add(10));
+        clientOf(2, 4, 100);
+
+        stop(1);
+        cluster.pass(LONG_MS);
+
+        assertThat(moving.submit(Adder.add(10)).asLong()).isEqualTo(411);
+        assertThat(moving.losses).singleElement().matches(notice -> notice.includes(lost) && notice.lastTerm() == 1);
+    }
+
+    @Test
+    void aClientRefusesTheEarlierOfTwinRecoveries() throws IOException {
+        recoverTwins(3_000);
+        clientOf(1, 4, 100);
+        Remote reader = cluster.reader(node(2));
+        assertThat(reader.read(Freshness.since(1)).asLong()).isOne();
+
+        stop(2);
+        cluster.pass(LONG_MS);
+
+        assertThat(reader.read(Freshness.since(1)).isApplied()).isFalse();
+        start(2);
+        assertThat(reader.submit(Adder.add(1)).asLong()).isEqualTo(2);
+        assertThat(reader.losses).isEmpty();
+    }
+
+    /** One of the two has the higher numbers. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aSessionThatIsResumedOnATwinRecoveryHasAGap(int first) throws IOException {
+        cluster.sessionMs = 60_000;
+        Remote original = cluster.keptAlive();
+        SessionCalls.Name session = original.session();
+        cluster.pass(100);
+        original.crash();
+        recoverTwins(0);
+        stop(3 - first);
+        Remote before = cluster.resume(session, 0);
+        before.submit(Adder.addAndTell(10, session.id(), 3));
+        cluster.pass(100);
+        before.crash();
+        stop(first);
+        cluster.await(start(3 - first).getFirst().submit(Adder.addAndTell(100, session.id(), 5)));
+
+        Remote after = cluster.resume(session, before.heard.lastMessage);
+        after.submit(Adder.addAndTell(1_000, session.id(), 1));
+        cluster.pass(100);
+
+        assertThat(after.session()).isEqualTo(session);
+        assertThat(after.heard.numbers).startsWith(Heard.MISSED).endsWith(1_101L);
+    }
+
+    @Test
+    void theRecoveryOfAnAbsentSurvivorStopsTheOthersAndReportsExactlyWhatIsLost() throws IOException {
+        addLearners(4, 5, 6);
+        Remote client = cluster.client();
+        var kept = (Outcome.Applied) client.submit(Adder.add(1));
+        cluster.pass(100);
+        stop(6);
+        var lost = (Outcome.Applied) client.submit(Adder.add(10));
+        cluster.pass(100);
+        stop(1, 2, 3, 4, 5);
+        promote(4, 5, 6);
+        start(4, 5);
+        assertThat(client.submit(Adder.add(100)).asLong()).isEqualTo(112);
+        stop(4, 5);
+
+        recoverAlone(6, Intent.REPLACE);
+        start(6);
+        cluster.until("the notice", () -> !client.losses.isEmpty());
+        List<Node> old = start(1, 2, 3, 4, 5);
+
+        awaitStopOf(old);
+        old.forEach(node -> assertThat(node.removal).hasMessageContaining("up to index " + kept.index() + " "));
+        assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(3);
+        assertThat(client.losses).singleElement().matches(notice -> notice.includes(lost) && !notice.includes(kept));
+    }
+
+    @Test
+    void anUnconfirmedAttemptDoesNotKeepAForcedRecoveryFromStoppingTheOriginal() throws IOException {
+        stop(3);
+        recoverAlone(3, Intent.UNCONFIRMED);
+        recoverAlone(3, Intent.REPLACE);
+        start(3);
+
+        awaitStopOf(List.of(node(1), node(2)));
+        assertServes(3);
     }
 
     /** Another thread writes the log, so only the timeout ends the wait for a line that never comes. */

@@ -67,11 +67,6 @@ public abstract class CurrentLink implements ClientTransport {
         }
     }
 
-    /** Right after {@link #connect}: whether the link was up already. */
-    public final boolean isReused() {
-        return link != null && link.isUp();
-    }
-
     /** How long a link may take to come up once the node has answered. @param limitNs of the back-off */
     public final long handshakeTimeoutNs(long limitNs) {
         return withBackoff(links().times.connectNs * LinkTimes.HANDSHAKE_FACTOR, limitNs);

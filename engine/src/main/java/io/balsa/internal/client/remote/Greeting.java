@@ -6,6 +6,7 @@ import io.balsa.codec.ElsewhereEncoder;
 import io.balsa.codec.GoodbyeEncoder;
 import io.balsa.internal.client.OrderedDelivery;
 import io.balsa.internal.client.OwnMessages;
+import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.ClientTransport;
@@ -20,7 +21,6 @@ final class Greeting {
 
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[Envelope.LENGTH + HELLO_BLOCK_LENGTH]);
     private final ClientHelloEncoder hello = new ClientHelloEncoder();
-    private final GoodbyeEncoder goodbye = new GoodbyeEncoder();
     private final Envelope envelope;
     private final long clientId;
     private final OwnMessages messages;
@@ -29,7 +29,9 @@ final class Greeting {
     private long firstNonce;
     private long nonce;
     private boolean isSubscribed;
-    private boolean withholdsSession;
+
+    /** Whether the node has named the history that this client follows. */
+    private boolean isAccepted;
 
     // A node of an earlier release does not say when messages are complete. But it sends them in the turn of their
     // results, and so before it
@@ -58,12 +60,12 @@ final class Greeting {
 
     /** If not, messages may still arrive from an earlier connection over the same link. */
     boolean wantsMessages() {
-        return !seen.isInDoubt() && !withholdsSession;
+        return isAccepted && !seen.isInDoubt();
     }
 
     /** Whether a log that has survived up to that entry is certain to have every result and message number that this client knows. */
     boolean isCoveredBy(long index, long term) {
-        return index > 0 && seen.endsAt(index, term) && !messages.endsInGap();
+        return index > 0 && seen.endsAt(index, term) && (seen.isOfAncestor() || !messages.endsInGap());
     }
 
     /** Whether the last hello asked the node to report changes. */
@@ -77,8 +79,8 @@ final class Greeting {
         return ordered != null && ordered.knownIndex() != barrierIndex ? ordered.knownIndex() : 0;
     }
 
-    void onWelcome(long echoed, int version) {
-        withholdsSession = false;
+    void onWelcome(long echoed, int version, boolean isOfOwnHistory) {
+        isAccepted = isOfOwnHistory;
         needsBarriers = version < Features.ORDERED_DELIVERY && toldSession != 0;
         if (barrierNonce != 0 && echoed >= barrierNonce) {
             barrierNonce = 0;
@@ -91,12 +93,12 @@ final class Greeting {
     /**
      * A connection begins: what is said on it is told from everything said before.
      *
-     * @param waitsForWelcome whether to name the session only after the welcome. A node from before a recovery must not be asked for messages, which
-     *     can overtake its welcome. And a node that still knows this client from an earlier connection over the link must forget which messages it
-     *     has sent, because the client has dropped them meanwhile
+     * <p>The session is named only after the welcome. In another history its id may be another client's, and messages can overtake the welcome.
+     * And a node that still knows this client from an earlier connection over the link must forget which messages it has sent, because the client
+     * has dropped them meanwhile.
      */
-    void begin(boolean waitsForWelcome) {
-        withholdsSession = waitsForWelcome;
+    void begin() {
+        isAccepted = false;
         firstNonce = nonce + 1;
         needsBarriers = false;
         barrierNonce = 0;
@@ -105,14 +107,15 @@ final class Greeting {
 
     /** @return false when there was no room */
     boolean sayHello(ClientTransport transport) {
+        Entry asked = isAccepted && seen.isInDoubt() ? seen.question() : null;
         envelope.write(frame, 0, ClientHelloEncoder.TEMPLATE_ID, HELLO_BLOCK_LENGTH);
         hello.wrap(frame, Envelope.LENGTH)
                 .clientId(clientId)
                 .nonce(nonce + 1)
                 .session(session())
-                .seenIndex(seen.isInDoubt() ? seen.index() : 0)
-                .seenTerm(seen.isInDoubt() ? seen.term() : 0)
-                .seenInTerm(seen.isInDoubt() ? seen.inTerm() : 0)
+                .seenIndex(asked == null ? 0 : asked.index())
+                .seenTerm(asked == null ? 0 : asked.term())
+                .seenInTerm(asked == null ? 0 : seen.inTerm())
                 .heard(messages.heard())
                 .subscribes(transport.monitorsLink() ? BooleanType.TRUE : BooleanType.FALSE)
                 .ordered(messages.ordered() == null ? BooleanType.FALSE : BooleanType.TRUE);
@@ -140,7 +143,7 @@ final class Greeting {
     /** Best effort: a node that does not hear it notices that the connection is gone. */
     void sayGoodbye(ClientTransport transport) {
         envelope.write(frame, 0, GoodbyeEncoder.TEMPLATE_ID, GoodbyeEncoder.BLOCK_LENGTH);
-        goodbye.wrap(frame, Envelope.LENGTH).nonce(nonce).voters(0).reason(0);
+        new GoodbyeEncoder().wrap(frame, Envelope.LENGTH).nonce(nonce).voters(0).reason(0);
         transport.send(frame, 0, Envelope.LENGTH + GoodbyeEncoder.BLOCK_LENGTH);
     }
 

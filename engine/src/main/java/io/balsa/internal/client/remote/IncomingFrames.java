@@ -15,6 +15,7 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.client.StoppedReplicas;
+import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReceivedFrame.Speaker;
@@ -33,8 +34,8 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     private final ReceivedFrame received = new ReceivedFrame();
     private final RepliesDecoder replies = new RepliesDecoder();
     private final WelcomeDecoder welcome = new WelcomeDecoder();
+    private final WelcomeLineage lineages = new WelcomeLineage();
     private final MessagesDecoder messages = new MessagesDecoder();
-    private final GoodbyeDecoder goodbye = new GoodbyeDecoder();
     private final StoppedReplicas stopped = new StoppedReplicas();
     private final SessionMessage message = new SessionMessage();
     private final Envelope envelope;
@@ -119,11 +120,18 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
 
     private boolean take(DirectBuffer frame, int length) {
         int body = received.bodyOffset();
+        boolean needsWelcome =
+                received.template() != WelcomeDecoder.TEMPLATE_ID && received.template() != GoodbyeDecoder.TEMPLATE_ID;
+        if (needsWelcome && !connection.admits(received.senderIncarnation(), nowNs)) {
+            return true;
+        }
         switch (received.template()) {
             case RepliesDecoder.TEMPLATE_ID -> {
                 replies.wrap(frame, body, received.blockLength(), received.version());
                 connection.onReplies(replies.leaderId(), nowNs);
                 wasServed = true;
+                connection.history.onFrame(
+                        received.blockLength() < RepliesDecoder.BLOCK_LENGTH ? 0 : replies.lastTerm());
                 sender.onReplies(replies, connection);
             }
             case WelcomeDecoder.TEMPLATE_ID -> {
@@ -165,6 +173,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         if (received.blockLength() < GoodbyeDecoder.BLOCK_LENGTH) {
             return;
         }
+        GoodbyeDecoder goodbye = new GoodbyeDecoder();
         goodbye.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
         isGroupDeleted |= goodbye.reason() == Reason.GROUP_DELETED.code();
         if (goodbye.reason() == Reason.GROUP_STOPPED.code()) {
@@ -183,7 +192,9 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     }
 
     private boolean onWelcome(DirectBuffer frame, int members, int membersLength) {
-        if (welcome.nodeId() != received.sender()
+        Lineage lineage = lineages.read(welcome);
+        if (lineage == null
+                || welcome.nodeId() != received.sender()
                 || !connection.isEcho(welcome.nonce())
                 || welcome.leaderId() < 0
                 || welcome.electionTimeoutNs() <= 0) {
@@ -192,19 +203,10 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         if (connection.refusesDrill(received.sender(), received.history(), nowNs)) {
             return true;
         }
-        int leaderId = welcome.leaderId();
-        connection.history.onFirstTerm(welcome.firstTerm());
-        long term = welcome.term();
-        long electionNs = welcome.electionTimeoutNs();
-        int maxBatchLength = welcome.maxBatchLength();
         addresses.learn(welcome, frame, members, membersLength);
-        connection.version(received.version(), maxBatchLength);
+        connection.version(received.version(), welcome.maxBatchLength());
         connection.onIncarnation(received.senderIncarnation());
-        if (!connection.history.accepts(received.history(), leaderId)) {
-            term = 0;
-        }
-        connection.onWelcome(received.sender(), leaderId, term, electionNs, nowNs);
-        connection.greeting.onWelcome(welcome.nonce(), received.version());
+        connection.onWelcome(welcome, received.history(), lineage, nowNs);
         if (connection.isAtLeader()) {
             addresses.forgetFormer();
             stopped.clear();
@@ -217,7 +219,8 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     /** At once, so that the messages of one turn need not all fit into the queue. */
     private void deliverInOrder(long of) {
         if (ownMessages.ordered() instanceof OrderedDelivery ordered) {
-            if (received.blockLength() >= MessagesDecoder.BLOCK_LENGTH && Plausible.isCount(messages.appliedIndex())) {
+            if (received.blockLength() >= MessagesDecoder.lastTermEncodingOffset()
+                    && Plausible.isCount(messages.appliedIndex())) {
                 ownMessages.onComplete(of, messages.appliedIndex());
             }
             ordered.deliver(nowNs);
@@ -227,6 +230,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     /** Messages of the state machine. @return false when a number is impossible; the rest of the frame is then ignored */
     private boolean onMessages(DirectBuffer frame) {
         messages.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+        connection.history.onFrame(messages.lastTerm());
         long of = messages.session();
         long newest = messages.newest();
         for (MessageDecoder next : messages.message()) {

@@ -1,18 +1,21 @@
 package io.balsa.internal.client.remote;
 
+import io.balsa.codec.WelcomeDecoder;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.membership.HistoryId;
-import io.balsa.internal.membership.Timeline;
+import io.balsa.internal.membership.Lineage;
+import io.balsa.internal.membership.TermGaps;
 import io.balsa.internal.wire.Features;
-import io.balsa.spi.RestoredTerms;
+import io.balsa.spi.Plausible;
 
-/** What a client knows of its cluster's history. It notices a recovery or a restore, and refuses the nodes of a replaced history. Loop thread. */
+/** What a client knows of its cluster's history. It follows a later history, and refuses an earlier one (Rule 83). Loop thread. */
 final class KnownHistory {
     private final LeaderSearch search;
     private final Greeting greeting;
+    private final SeenLog seen;
     private final Sender requests;
     private final OwnSession session;
 
@@ -22,7 +25,8 @@ final class KnownHistory {
     /** As the last welcome reported it. */
     private long nodeTerm;
 
-    private long firstTerm;
+    /** Of the newest entry in the frame that is being read; at most 0 if the node does not say. */
+    private long frameTerm;
 
     private final RefusedHistories refusals = new RefusedHistories();
     private boolean isOfOtherHistory;
@@ -30,16 +34,12 @@ final class KnownHistory {
     KnownHistory(LeaderSearch search, Greeting greeting, Sender requests, OwnSession session) {
         this.search = search;
         this.greeting = greeting;
+        this.seen = greeting.seen;
         this.requests = requests;
         this.session = session;
     }
 
-    /** Whether the cluster was ever recovered or restored. */
-    boolean wasRecovered() {
-        return RestoredTerms.isJump(0, search.term());
-    }
-
-    /** Whether the last welcome came from another history, which has no leader. */
+    /** Whether the last welcome came from a node that may have another history, which cannot be followed yet. */
     boolean isNodeOfOther() {
         return isOfOtherHistory;
     }
@@ -58,95 +58,108 @@ final class KnownHistory {
     }
 
     /**
-     * Before {@link #onWelcome}: the history of the node's log. Another one that has a leader belongs to a cluster that took the place of the
-     * known one, with sessions and terms of its own.
+     * Compares the history of a node with the known one, and passes its welcome on to the search.
      *
-     * @return false for a node of another history without a leader: its term says nothing about the known cluster
+     * @return false for a node of an earlier history, whose state and messages may be those of lost entries
      */
-    boolean accepts(long reported, int leaderId) {
-        isOfOtherHistory = false;
+    boolean onWelcome(WelcomeDecoder welcome, long origin, Lineage lineage) {
+        isOfOtherHistory = !followOrigin(origin, welcome.leaderId())
+                || (lineage.isPending() && seen.lineage().isNamed());
+        boolean areNamed = lineage.isNamed() && seen.lineage().isNamed();
+        if (isOfOtherHistory || !(areNamed ? followByName(lineage) : followByTerms(welcome, lineage))) {
+            search.arrived(welcome.nodeId(), 0, 0, welcome.electionTimeoutNs());
+            if (!isOfOtherHistory && welcome.leaderId() != 0) {
+                refusals.onOlderHistory(welcome.nodeId(), welcome.term(), search.term());
+            }
+            return isOfOtherHistory;
+        }
+        nodeTerm = welcome.term();
+        long term = lineage.isNamed() || welcome.leaderId() != 0
+                ? nodeTerm
+                : TermGaps.reachedWithoutLeader(nodeTerm, Math.max(search.term(), welcome.firstTerm()));
+        search.arrived(welcome.nodeId(), welcome.leaderId(), term, welcome.electionTimeoutNs());
+        if (seen.isInDoubt() && (seen.question().index() == 0 || welcome.actingVersion() < Features.SURVIVING_ENTRY)) {
+            endDoubt(0, 0);
+        }
+        return true;
+    }
+
+    /**
+     * Another origin that has a leader belongs to a cluster that took the place of the known one, with sessions and terms of its own.
+     *
+     * @return false for a node of another origin without a leader
+     */
+    private boolean followOrigin(long reported, int leaderId) {
         if (!HistoryId.isNamed(reported) || !HistoryId.isSound(reported)) {
             return true;
         }
-        boolean isOther = differsFrom(reported);
         if (leaderId == 0) {
-            isOfOtherHistory = isOther;
-            return !isOther;
+            return !differsFrom(reported);
         }
-        if (isOther) {
-            requests.loseCluster();
-            greeting.seen.continueFrom(0, 0);
+        if (differsFrom(reported)) {
+            changeTo(Lineage.NONE);
+            endDoubt(0, 0);
             search.forgetTerm();
         }
         history = reported;
         return true;
     }
 
-    /**
-     * Passes a welcome on to the search, with the term that the cluster is certain to have reached.
-     *
-     * @return false for a node from before a recovery, whose state and messages may be those of lost entries
-     */
-    boolean onWelcome(int nodeId, int leaderId, long term, long electionNs, int version) {
-        noticeRecovery(term, leaderId);
-        search.arrived(nodeId, leaderId, reachedByCluster(term, leaderId), electionNs);
-        if (isOlder(term)) {
-            if (leaderId != 0) {
-                refusals.onOlderHistory(nodeId, term, search.term());
-            }
+    private boolean followByName(Lineage lineage) {
+        if (lineage.firstTerm() < seen.lineage().firstTerm()) {
             return false;
         }
-        if (greeting.seen.index() == 0 || version < Features.SURVIVING_ENTRY) {
-            endDoubt(0, 0);
+        if (!lineage.equals(seen.lineage())) {
+            changeTo(lineage);
+            search.forgetTerm();
+        }
+        seen.follow(lineage);
+        return true;
+    }
+
+    /** For a client that is new, and for a cluster whose version records no forks. */
+    private boolean followByTerms(WelcomeDecoder welcome, Lineage lineage) {
+        long term = welcome.term();
+        // One welcome with a term that cannot be must not make all later ones old.
+        if (TermGaps.separatesLive(term, search.term()) && Plausible.isTerm(search.term(), term)) {
+            return false;
+        }
+        boolean isRepeated = welcome.leaderId() == 0 && term == nodeTerm;
+        if (TermGaps.separatesLive(search.term(), term) && Plausible.isTerm(term, search.term()) && !isRepeated) {
+            changeTo(Lineage.NONE);
+        }
+        if (lineage.isNamed()) {
+            seen.follow(lineage);
         }
         return true;
     }
 
-    /** Before {@link #onWelcome}: the first term of the node's history; at most 0 if it reports none. */
-    void onFirstTerm(long reported) {
-        firstTerm = reported;
+    private void changeTo(Lineage lineage) {
+        requests.onRecovery();
+        seen.doubt(lineage, search.term());
     }
 
-    private void noticeRecovery(long term, int leaderId) {
-        boolean isRepeated = leaderId == 0 && term == nodeTerm;
-        nodeTerm = term;
-        if (search.isNewCluster(term) && !isRepeated) {
-            requests.onRecovery();
-            greeting.seen.doubt();
-        }
-    }
-
-    /**
-     * Each recovered or restored node begins in a term from its own clock, and the others may elect a leader in a lower one. So without a leader,
-     * only the first term of the history is certain.
-     */
-    private long reachedByCluster(long term, int leaderId) {
-        return leaderId == 0 && RestoredTerms.isJump(0, term)
-                ? Math.min(term, Math.max(search.term(), firstTerm))
-                : term;
-    }
-
-    private boolean isOlder(long term) {
-        return Timeline.compareLive(term, search.term()) == Timeline.Order.OLDER;
-    }
-
-    /** The log has survived up to that entry. */
+    /** The log has survived up to that entry. An index beyond the question answers an earlier one. */
     void endDoubt(long index, long term) {
-        if (greeting.seen.isInDoubt()) {
+        if (seen.isInDoubt() && index <= seen.question().index()) {
             session.onRecovered(greeting.isCoveredBy(index, term));
-            greeting.seen.continueFrom(index, term);
+            seen.continueFrom(index, term);
         }
+    }
+
+    /** Before the results or messages of a frame. */
+    void onFrame(long lastTerm) {
+        frameTerm = lastTerm;
     }
 
     /** The client has received a message of that entry. */
     void onMessage(long index) {
-        greeting.seen.add(index, Math.max(search.term(), nodeTerm), nodeTerm);
+        seen.add(index, frameTerm > 0 ? frameTerm : Math.max(search.term(), nodeTerm), nodeTerm);
     }
 
-    /** A node of the cluster before a recovery may still answer stale reads, which say nothing about the present log. */
     void onResult(Request request, long index, long term) {
-        if (SessionCalls.revealsState(request) && !(request.isRead() && isOlder(term))) {
-            greeting.seen.add(index, term, nodeTerm);
+        if (SessionCalls.revealsState(request)) {
+            seen.add(index, frameTerm > 0 ? Math.min(frameTerm, term) : term, Math.max(term, nodeTerm));
         }
     }
 }

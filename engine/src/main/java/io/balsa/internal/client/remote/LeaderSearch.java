@@ -1,6 +1,5 @@
 package io.balsa.internal.client.remote;
 
-import io.balsa.internal.membership.Timeline;
 import io.balsa.spi.Plausible;
 import java.util.Collection;
 import java.util.HashMap;
@@ -205,11 +204,6 @@ final class LeaderSearch {
     private long ageNs(String address, long nowNs) {
         Avoided known = avoided.get(address);
         return known == null ? Long.MAX_VALUE : nowNs - known.sinceNs;
-    }
-
-    /** Whether a node in that term belongs to a cluster that took the place of the one known so far. */
-    boolean isNewCluster(long term) {
-        return Plausible.isTerm(term, this.term) && Timeline.compareLive(term, this.term) == Timeline.Order.NEWER;
     }
 
     /** Another cluster answers from now on, whose terms may be lower. */

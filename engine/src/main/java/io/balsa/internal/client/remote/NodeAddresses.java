@@ -27,11 +27,11 @@ final class NodeAddresses {
     private final Int2ObjectHashMap<String> byId = new Int2ObjectHashMap<>();
     private final UnsafeBuffer learnedFrom = new UnsafeBuffer(0, 0);
     /** The nodes that have answered at configured addresses, which may be spelled in another way than the members report them. */
-    private final Map<String, Integer> answeredBy = new HashMap<>();
+    private final Map<String, Integer> answeredBy = HashMap.newHashMap(3);
 
     // In the order in which to try them. No report changes the order within either, so each address gets its turn.
     private final SequencedSet<String> members;
-    private final SequencedSet<String> fallbacks = new LinkedHashSet<>();
+    private final SequencedSet<String> fallbacks = LinkedHashSet.newLinkedHashSet(3);
 
     private List<String> reported = List.of();
     private Set<String> reportedLearners = Collections.emptySet();

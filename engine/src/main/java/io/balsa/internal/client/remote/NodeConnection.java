@@ -1,10 +1,12 @@
 package io.balsa.internal.client.remote;
 
 import io.balsa.api.Reason;
+import io.balsa.codec.WelcomeDecoder;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.link.CurrentLink;
+import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.wire.Features;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -282,6 +284,17 @@ final class NodeConnection implements Sender.Listener {
         return state == State.GREETING || (state == State.OPEN && search.nodeId() == sender);
     }
 
+    /**
+     * Whether that incarnation of the node has named its history on this connection. If the frame of a restarted node overtakes its welcome, the
+     * client connects anew, so that the dropped messages are sent again.
+     */
+    boolean admits(long sender, long nowNs) {
+        if (state == State.OPEN && sender > incarnation) {
+            lose(nowNs);
+        }
+        return state == State.OPEN && sender == incarnation;
+    }
+
     /** Whether that answers a hello said on this connection. */
     boolean isEcho(long nonce) {
         return greeting.isEcho(nonce);
@@ -308,7 +321,7 @@ final class NodeConnection implements Sender.Listener {
     }
 
     /** The node answered a hello of this connection. */
-    void onWelcome(int nodeId, int leaderId, long term, long electionNs, long nowNs) {
+    void onWelcome(WelcomeDecoder welcome, long origin, Lineage lineage, long nowNs) {
         heardNs = nowNs;
         if (state == State.GREETING) {
             state = State.OPEN;
@@ -317,14 +330,15 @@ final class NodeConnection implements Sender.Listener {
         isWelcomed = true;
         isHelloAnswered = true;
         unreached.onWelcome();
-        if (!history.onWelcome(nodeId, leaderId, term, electionNs, version)) {
+        if (!history.onWelcome(welcome, origin, lineage)) {
             lose(nowNs);
             return;
         }
+        greeting.onWelcome(welcome.nonce(), version, !history.isNodeOfOther());
         isUnsure = greeting.seen.isInDoubt();
         asksAgain = isUnsure;
         if (search.isAtLeader()) {
-            transport.onLeaderAnswered(term);
+            transport.onLeaderAnswered(welcome.term());
             search.end();
             detours = 0;
         } else if (staysWithFollower()) {
@@ -397,7 +411,7 @@ final class NodeConnection implements Sender.Listener {
 
     private int connect(String address, long nowNs) {
         transport.connect(address);
-        greeting.begin(history.wasRecovered() || transport.isReused());
+        greeting.begin();
         state = State.CONNECTING;
         sinceNs = nowNs;
         uselessTries = 0;

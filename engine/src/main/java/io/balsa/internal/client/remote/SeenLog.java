@@ -1,6 +1,9 @@
 package io.balsa.internal.client.remote;
 
+import io.balsa.internal.membership.Lineage;
+import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.spi.CarrierSafeLogger;
+import io.balsa.spi.Plausible;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +21,15 @@ public final class SeenLog {
 
     private boolean isInDoubt;
 
-    /** Receives the values of a {@code RaftClient.LostResults}. */
+    /** The history that has the entry. */
+    private Lineage seenIn = Lineage.NONE;
+
+    private Lineage present = Lineage.NONE;
+
+    /** The highest term that a result from before the recovery can have. */
+    private long formerTerm;
+
+    /** Receives the values of a {@code RaftClient.LostResults}. No lost result has a term above {@code seenTerm}. */
     @FunctionalInterface
     public interface Listener {
         void onLost(long seenIndex, long seenTerm, long lastIndex, long lastTerm);
@@ -28,29 +39,48 @@ public final class SeenLog {
         this.listener = listener;
     }
 
-    /** A query or a message comes with the term of its node, which can be above that of its entry. */
+    /** An earlier release reports a query or a message with the node's term, which can be above that of its entry. */
     void add(long seenIndex, long seenTerm, long nodeTerm) {
-        if (!isInDoubt && (seenIndex > index || (seenIndex == index && seenTerm < term))) {
+        if (!isInDoubt
+                && Plausible.isCount(seenIndex)
+                && Plausible.isCount(seenTerm)
+                && (seenIndex > index || (seenIndex == index && seenTerm < term))) {
             index = seenIndex;
             term = seenTerm;
             inTerm = Math.max(seenTerm, nodeTerm);
         }
     }
 
-    long index() {
-        return index;
+    /** The history of the cluster that the client uses now. */
+    Lineage lineage() {
+        return present;
     }
 
-    long term() {
-        return term;
+    void follow(Lineage lineage) {
+        present = lineage;
+        seenIn = isInDoubt ? seenIn : lineage;
+    }
+
+    /** The entry to ask the leader for. After two separate recoveries, equal indexes and terms prove nothing beyond the point where they part. */
+    Entry question() {
+        Entry shared = seenIn.lastSharedWith(present);
+        return shared != null && shared.index() < index ? shared : new Entry(term, index);
     }
 
     long inTerm() {
         return inTerm;
     }
 
-    void doubt() {
+    /** Whether the present history is known to descend from that of the entry, and so continues above all its message numbers. */
+    boolean isOfAncestor() {
+        return seenIn.isNamed() && present.isNamed() && seenIn.lastSharedWith(present) == null;
+    }
+
+    /** The cluster goes on with another history. @param knownTerm the highest of the one before */
+    void doubt(Lineage next, long knownTerm) {
+        formerTerm = isInDoubt ? formerTerm : Math.max(inTerm, knownTerm);
         isInDoubt = true;
+        follow(next);
     }
 
     boolean isInDoubt() {
@@ -67,6 +97,7 @@ public final class SeenLog {
             report(lastIndex, lastTerm);
         }
         isInDoubt = false;
+        seenIn = present;
         index = lastIndex;
         term = lastTerm;
     }
@@ -81,7 +112,7 @@ public final class SeenLog {
                         + lost);
         try {
             if (listener != null) {
-                listener.onLost(index, term, lastIndex, lastTerm);
+                listener.onLost(index, Math.max(formerTerm, present.firstTerm() - 1), lastIndex, lastTerm);
             }
         } catch (RuntimeException | AssertionError e) {
             LOG.log(System.Logger.Level.WARNING, "the listener for lost results has failed", e);
