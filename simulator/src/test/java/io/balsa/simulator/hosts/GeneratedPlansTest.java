@@ -67,7 +67,7 @@ class GeneratedPlansTest {
         assertThat(result.failure()).isNull();
         assertThat(result.tally().judgements().situations())
                 .contains("a recovery loses committed entries", "a client loses a result");
-        assertThat(result.tally().judgements().of("Linearizability").judged()).isOne();
+        assertThat(result.tally().judgements().of("Linearizability").judged()).isEqualTo(2);
     }
 
     @Test
