@@ -7,8 +7,8 @@
     - A frame on the wire starts with `messageHeader`, which also is the envelope: what does not fit the receiver is
       dropped after reading these 48 bytes and nothing else.
     - A field `history` is the `io.balsa.internal.membership.HistoryId` of the sender's log. `Envelope.write` fills it.
-    - Two int32 may follow the block of `VoteReply` and `AppendReply`: the sender's longest command, and its longest entry while it
-      waits at a longer one. The highest int32 means no limit. See `io.balsa.internal.wire.ReportedLimits`.
+    - Up to three int32 may follow the block of `VoteReply` and `AppendReply`: the sender's longest command, its election timeout in ms,
+      and its longest entry while it waits at a longer one. The highest int32 means no limit. See `io.balsa.internal.wire.ReportedLimits`.
     - `entry` and the templates 30 to 39 carry no messageHeader: `entry` is framed by its own length, and the journal's
       records by the store that holds them.
 -->
@@ -544,7 +544,7 @@
     <sbe:message name="HostHeartbeat" id="28" sinceVersion="6" description="Stands in for the heartbeats of all sleeping groups; serves liveness only">
         <field name="givenUp" id="1" type="int32" description="A group whose replica has ended or is blocked on the sender; 0 for none. Extra heartbeats name each at once, and the regular ones all in turn"/>
         <field name="fit" id="2" type="uint8" description="0 while the sender closes or its journal is stalled: it should not lead"/>
-        <field name="hearsReceiver" id="3" type="uint8" description="0 when the sender has had no heartbeat from the receiver for an election timeout"/>
+        <field name="hearsReceiver" id="3" type="uint8" description="0 when the sender has had no heartbeat from the receiver for an election timeout. Otherwise 16 * log2 of that timeout in ms, rounded up, or 1 if it is not reported"/>
         <field name="busy" id="4" type="uint8" sinceVersion="11" description="1 while load on the sender or on this link delays the frames of groups: the heartbeat then stands in for awake groups too"/>
         <field name="zone" id="5" type="int64" sinceVersion="11" description="A hash of balsa.host.zone; 0 for none"/>
         <field name="refusesReplicas" id="80" type="uint8" sinceVersion="14" description="1 once a replica has failed while it joined the sender: no more should move there"/>

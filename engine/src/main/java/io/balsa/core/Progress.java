@@ -5,6 +5,7 @@ import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.ApplyState;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.wire.ReportedLimits;
+import io.balsa.internal.wire.ReportedTimeout;
 import io.balsa.spi.Journal;
 
 /**
@@ -23,6 +24,9 @@ import io.balsa.spi.Journal;
  * <p>A conflict leads to PROBE or SNAPSHOT, an acceptance to REPLICATE.
  */
 final class Progress {
+    /** Half of the election timeouts for which a member's host excuses a silent leader (Rule 64). */
+    private static final int COVERED_TIMEOUTS = 10;
+
     final int id;
     /** Of becoming leader; -1 when it does not vote. */
     int priority;
@@ -41,6 +45,8 @@ final class Progress {
 
     /** As {@link ReportedLimits#maxEntryLength}, by its last reply in this leadership. */
     int maxEntryLength = ReportedLimits.NONE;
+    /** As its last reply said. Outlives a leadership. */
+    int electionTimeoutMs = ReportedLimits.NONE;
 
     /** The last {@code nextIndex} whose entry was too long for the member or for the transport; 0 once another has left. */
     long tooLongIndex;
@@ -320,7 +326,11 @@ final class Progress {
     }
 
     long heartbeatDueNs(RaftConfig config) {
-        return sentAtNs + (isCoveredByHost ? config.electionTimeoutNs() : config.heartbeatIntervalNs());
+        if (isCoveredByHost) {
+            long excusedNs = COVERED_TIMEOUTS * ReportedTimeout.NS_PER_MS * electionTimeoutMs;
+            return sentAtNs + Math.min(config.electionTimeoutNs(), excusedNs);
+        }
+        return sentAtNs + ReportedTimeout.heartbeatIntervalNs(config.heartbeatIntervalNs(), electionTimeoutMs);
     }
 
     /** Whether a reply is to an append before the latest rewind: such a reply moves nothing. */

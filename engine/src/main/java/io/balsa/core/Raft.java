@@ -201,6 +201,7 @@ public final class Raft implements RaftView {
         boolean sound = MessageCheck.isSound(reply, state.term());
         Progress peer = role == roles.leader ? roles.leader.progress().find(from) : null;
         if (sound && peer != null && reply.term() == state.term()) {
+            peer.electionTimeoutMs = ReportedLimits.electionTimeoutMs(reply.buffer(), reply.limit(), limit);
             peer.maxEntryLength = ReportedLimits.maxEntryLength(reply.buffer(), reply.limit(), limit);
             onCommandLimit(from, reply.buffer(), reply.limit(), limit);
         }

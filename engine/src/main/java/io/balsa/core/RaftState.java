@@ -154,6 +154,7 @@ final class RaftState {
         foundingBatches = new FoundingBatches(setup.journal(), config, lives);
         own = OwnIncarnation.of(nodeId, setup.journal(), setup.names());
         outbox = new Outbox(setup.transport(), new Envelope(setup.identity(), own, lives, history));
+        outbox.reportElectionTimeout(config.electionTimeoutNs());
         reportJournal();
         syncs = new SyncTime(config.heartbeatIntervalNs(), config.electionTimeoutNs());
         penalty = new Penalty(config, Penalty.LOST_LEAD_DELAYS);

@@ -42,6 +42,7 @@ public final class Outbox {
     private LongSupplier penaltyNs = () -> 0;
     private long heardMembers;
     private int maxCommandLength = ReportedLimits.NONE;
+    private int electionTimeoutMs = ReportedLimits.NONE;
     private int maxEntryLength = ReportedLimits.NONE;
 
     public Outbox(Transport transport, Envelope envelope) {
@@ -88,6 +89,11 @@ public final class Outbox {
     /** What replies say from now on; see {@link ReportedLimits#maxEntryLength}. */
     public void reportEntryLimit(int length) {
         maxEntryLength = length;
+    }
+
+    /** What replies say from now on; see {@link ReportedLimits#electionTimeoutMs}. */
+    public void reportElectionTimeout(long timeoutNs) {
+        electionTimeoutMs = ReportedTimeout.toMs(timeoutNs);
     }
 
     /** Most bytes of entries that fit one append. */
@@ -198,8 +204,9 @@ public final class Outbox {
 
     private boolean sendWithLimits(int peer, int templateId, int blockLength) {
         envelope.write(frame, peer, templateId, blockLength);
-        ReportedLimits.put(frame, Envelope.LENGTH + blockLength, maxCommandLength, maxEntryLength);
-        return transport.send(peer, frame, 0, Envelope.LENGTH + blockLength + ReportedLimits.LENGTH);
+        int length = ReportedLimits.put(
+                frame, Envelope.LENGTH + blockLength, maxCommandLength, electionTimeoutMs, maxEntryLength);
+        return transport.send(peer, frame, 0, length);
     }
 
     private boolean send(int peer, int templateId, int blockLength) {

@@ -111,6 +111,41 @@ class MixedLimitsTest {
         cluster.until("readiness", this::areAllReady);
     }
 
+    @Test
+    void aLeaderWithALongIntervalKeepsFollowersWithAShortTimeout() {
+        cluster.raft = TestConfigs.raft().toBuilder()
+                .heartbeatIntervalNs(Duration.ofSeconds(1).toNanos())
+                .electionTimeoutNs(Duration.ofSeconds(10).toNanos())
+                .build();
+        Node slow = restart(cluster.follower(), LOW);
+        cluster.openSession(slow);
+        var unused = slow.cluster.transfer(slow.id, Duration.ofSeconds(5));
+        cluster.until("the transfer", slow::isLeader);
+        assertKeepsFollowers(slow);
+
+        for (var timing : List.of(cluster.raft, TestConfigs.raft())) {
+            cluster.raft = timing;
+            for (Node follower : followers(slow)) {
+                restart(follower, LOW);
+                assertKeepsFollowers(slow);
+            }
+        }
+    }
+
+    private void assertKeepsFollowers(Node leader) {
+        cluster.until(
+                "all follow",
+                () -> areAllReady()
+                        && followers(leader).stream()
+                                .allMatch(node -> node.loop.raft().leaderId() == leader.id));
+        for (int ms = 0; ms < 2_500; ms += 50) {
+            cluster.turns(50);
+            assertThat(followers(leader)).allMatch(node -> node.loop.raft().leaderId() == leader.id);
+            assertThat(areAllReady()).isTrue();
+        }
+        assertThat(submit(leader, LOW).isApplied()).isTrue();
+    }
+
     private int commitLongCommandWithoutAFollower() {
         restartAll(HIGH);
         Node absent = cluster.follower();

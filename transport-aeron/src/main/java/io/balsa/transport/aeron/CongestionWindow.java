@@ -102,7 +102,7 @@ final class CongestionWindow implements CongestionControl {
         // Aeron sends a status message after a quarter of the window. Of a small one, the rest may not hold the
         // sender's next datagram.
         int present = window;
-        boolean mayBlockSender = present < maxWindow && present < 2 * mtu && consumed > advertised;
+        boolean mayBlockSender = present < 2 * mtu && consumed > advertised;
         return CongestionControl.packOutcome(present, isStatusOverdue(nowNs, advertised, highest) || mayBlockSender);
     }
 

@@ -266,7 +266,7 @@ abstract class FrameAssembler implements FragmentHandler {
     }
 
     /**
-     * An altered frame header can block a stream for good while Aeron's heartbeats keep it open. Members send a record at least twice in each
+     * An altered frame header can block a stream for good while Aeron's heartbeats keep it open. Members send a record at least once in the shortest
      * liveness timeout, so silence reveals that. Clients have their own timeouts.
      */
     private boolean isStalled(long nowNs) {

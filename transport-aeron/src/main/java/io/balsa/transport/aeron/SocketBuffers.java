@@ -15,12 +15,14 @@ import java.util.function.IntPredicate;
  *
  * @param receiveBuffer SO_RCVBUF to ask for, in bytes
  * @param sendBuffer    SO_SNDBUF to ask for, in bytes
- * @param receiveWindow most bytes one sender may have under way: half the receive buffer at most, and one datagram at least
+ * @param receiveWindow most bytes one sender may have under way: half the receive buffer at most, and any sender's datagram at least
  * @param loopbackMtu   longest datagram to the loopback interface, in bytes
  */
 record SocketBuffers(int receiveBuffer, int sendBuffer, int receiveWindow, int loopbackMtu) {
     /** Senders that may fill the buffer at the same time: the two other members of the usual three. */
     private static final int SENDERS = 2;
+    /** Holds the longest datagram that a sender can configure. Aeron refuses a stream whose datagrams exceed the window. */
+    private static final int MIN_WINDOW = 64 * 1024;
 
     static SocketBuffers probe(AeronConfig.UdpConfig wanted, ErrorLog log) {
         try (DatagramChannel channel = DatagramChannel.open()) {
@@ -33,10 +35,15 @@ record SocketBuffers(int receiveBuffer, int sendBuffer, int receiveWindow, int l
                         + " to send, less than balsa.transport.udp asks for: raise net.core.rmem_max and"
                         + " net.core.wmem_max, or ask for less");
             }
+            int leastWindow = Math.max(wanted.longestMtu(), Math.min(MIN_WINDOW, receive));
+            if (wanted.receiveWindow() < leastWindow) {
+                log.info("balsa.transport.udp.receive-window is raised to " + leastWindow
+                        + " bytes, to hold a datagram of any sender");
+            }
             return new SocketBuffers(
                     receive,
                     send,
-                    Math.max(wanted.longestMtu(), Math.min(wanted.receiveWindow(), receive / SENDERS)),
+                    Math.max(leastWindow, Math.min(wanted.receiveWindow(), receive / SENDERS)),
                     loopbackMtu(wanted, length -> loopbackTakes(channel, length), log));
         } catch (IOException e) {
             throw new TransportException("cannot open a UDP socket: " + e.getMessage(), e);

@@ -21,6 +21,8 @@ final class Uplink {
     private static final long SILENCE_NS = 250_000_000;
     /** Aeron's linger for a closed publication, and a few of the driver's timers. */
     private static final long LINGER_NS = 700_000_000;
+    /** The receiver waits for two of its own liveness timeouts, which may be the shortest. */
+    private static final long MAX_PING_INTERVAL_NS = AeronConfig.LinkConfig.SHORTEST_LIVENESS_NS;
 
     /**
      * Both ends of a link between members.
@@ -278,7 +280,7 @@ final class Uplink {
             tls.end(end);
         }
         // The receiver ends a stream on which no record arrives; see FrameAssembler.isStalled.
-        if (nowNs - pingedAtNs >= security.config.links().livenessNs() / 2) {
+        if (nowNs - pingedAtNs >= Math.min(security.config.links().livenessNs() / 2, MAX_PING_INTERVAL_NS)) {
             pingedAtNs = nowNs;
             outbound.signal(tls, TlsSession.PING);
         }

@@ -16,6 +16,8 @@ import io.balsa.internal.peer.PortWatch;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.ReportedLimits;
+import io.balsa.internal.wire.ReportedTimeout;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import java.util.ArrayList;
@@ -63,6 +65,7 @@ final class HostLinks implements Quiescence.Hosts {
     private final Listener listener;
     private final HostLoad load;
     private final long zone;
+    private final short reportedTimeout;
     private long nowNs;
     private long leapsNs;
     private int namedGroup;
@@ -113,6 +116,8 @@ final class HostLinks implements Quiescence.Hosts {
         long zone;
         long syncNs;
         int version;
+        short reportedTimeout;
+        int electionTimeoutMs = ReportedLimits.NONE;
         /** How many groups of {@code givenUp} were announced to it. */
         int announced;
 
@@ -134,12 +139,21 @@ final class HostLinks implements Quiescence.Hosts {
             this.excusedAtNs = heardAtNs;
             this.progressAtNs = heardAtNs;
         }
+
+        /** Decodes only a change, because {@code StrictMath.pow} may allocate. */
+        void onReportedTimeout(short reported) {
+            if (reported != reportedTimeout) {
+                reportedTimeout = reported;
+                electionTimeoutMs = ReportedTimeout.fromByte(reported);
+            }
+        }
     }
 
     HostLinks(HostSetup setup, NodeIdentity identity, HostLoad load, long nowNs, Listener listener) {
         this.envelope = new Envelope(identity, setup.incarnation());
         this.transport = setup.transport();
         this.config = setup.config().raft();
+        this.reportedTimeout = ReportedTimeout.toByte(ReportedTimeout.toMs(config.electionTimeoutNs()));
         this.load = load;
         String zoneName = setup.config().section(HostConfig.class).placement().zone();
         this.zone = zoneName.isEmpty()
@@ -238,6 +252,7 @@ final class HostLinks implements Quiescence.Hosts {
             // Its leaders step down without a word, because they hear no majority.
             return true;
         }
+        peer.onReportedTimeout(received.hearsReceiver());
         boolean saysFit = received.fit() != 0;
         peer.startedAtNs = peer.incarnation == header.senderIncarnation() ? peer.startedAtNs : nowNs;
         peer.heardAtNs = nowNs;
@@ -324,7 +339,7 @@ final class HostLinks implements Quiescence.Hosts {
             isFit = isFitNow;
             listener.onHostChanged(self());
         }
-        if (hasChanged || nowNs - sentAtNs >= config.heartbeatIntervalNs()) {
+        if (hasChanged || nowNs - sentAtNs >= heartbeatIntervalNs()) {
             scheduleHeartbeats();
         }
         announceGivenUp();
@@ -347,6 +362,15 @@ final class HostLinks implements Quiescence.Hosts {
                 listener.onHostChanged(peer.id);
             }
         }
+    }
+
+    /** The configured interval, or a shorter one while another host's election timeout needs it (Rule 88). */
+    long heartbeatIntervalNs() {
+        int shortestMs = ReportedLimits.NONE;
+        for (int i = 0; i < peers.size(); i++) {
+            shortestMs = Math.min(shortestMs, peers.get(i).electionTimeoutMs);
+        }
+        return ReportedTimeout.heartbeatIntervalNs(config.heartbeatIntervalNs(), shortestMs);
     }
 
     private void watchPort(Peer peer) {
@@ -424,7 +448,7 @@ final class HostLinks implements Quiescence.Hosts {
                 .wrap(frame, Envelope.LENGTH)
                 .fit((short) (isFit ? 1 : 0))
                 .givenUp(groupId)
-                .hearsReceiver((short) (isHeard ? 1 : 0))
+                .hearsReceiver(isHeard ? reportedTimeout : 0)
                 .busy((short) (isDelayed(peer) ? 1 : 0))
                 .refusesReplicas((short) (refusesReplicas ? 1 : 0))
                 .holdsUpgrade((short) (holdsUpgrade ? 1 : 0))

@@ -472,7 +472,7 @@ public final class Replica extends RunQueue.Item {
             tickNs = 0;
             shard.queue.add(this);
         } else {
-            long longestNs = shard.groupConfig.heartbeatIntervalNs() / TICKS_PER_HEARTBEAT;
+            long longestNs = shard.hosts.heartbeatIntervalNs() / TICKS_PER_HEARTBEAT;
             tickNs = work > 0 && !running.isIdle()
                     ? FIRST_TICK_NS
                     : Math.clamp(4 * tickNs, Math.min(FIRST_TICK_NS, longestNs), longestNs);
