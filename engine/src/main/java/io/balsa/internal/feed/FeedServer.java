@@ -364,8 +364,8 @@ final class FeedServer {
     }
 
     private void serveCommands(Reader reader, FeedFetch fetch) {
-        if (FeedPositions.isOfOtherLog(
-                raft, feed.service, appliedIndex, fetch.previousIndex, fetch.previousTerm, fetch.knownHistory)) {
+        if (FeedPositions.isOfOtherOrigin(raft, fetch.knownHistory)
+                || FeedPositions.isLost(raft, feed.service, appliedIndex, fetch.previousIndex, fetch.previousTerm)) {
             answer(reader, FeedStatus.OTHER_LOG);
         } else if (hasLostCursor(fetch)) {
             answer(reader, FeedStatus.CURSOR_LOST);

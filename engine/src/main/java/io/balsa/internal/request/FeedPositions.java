@@ -18,17 +18,18 @@ import org.jspecify.annotations.Nullable;
 public final class FeedPositions {
     private FeedPositions() {}
 
+    /** Whether the reader's log began with another bootstrap or backup. {@code history}: its id, or 0 if that is not known. */
+    public static boolean isOfOtherOrigin(Raft raft, long history) {
+        long own = raft.envelope().history().id();
+        return HistoryId.isCommitted(own) && HistoryId.isCommitted(history) && HistoryId.differ(own, history);
+    }
+
     /**
      * Whether the log certainly lacks the committed entry that a reader has seen last. False where this node cannot know.
      *
-     * @param term of that entry; 0 if it is not known, and likewise {@code history}
+     * @param term of that entry; 0 if it is not known
      */
-    public static boolean isOfOtherLog(
-            Raft raft, Service service, long appliedIndex, long index, long term, long history) {
-        long own = raft.envelope().history().id();
-        if (HistoryId.isCommitted(own) && HistoryId.isCommitted(history) && HistoryId.differ(own, history)) {
-            return true;
-        }
+    public static boolean isLost(Raft raft, Service service, long appliedIndex, long index, long term) {
         if (index < raft.firstIndex() - 1) {
             return OwnHistory.beforeLog(raft, service).lacks(index, term, OwnHistory.purged(raft));
         }
@@ -48,7 +49,7 @@ public final class FeedPositions {
     static @Nullable Verdict checkCheckpoint(Raft raft, Service service, Checkpoint at) {
         long appliedIndex = service.reachedIndex();
         long previous = at.index() - 1;
-        if (isOfOtherLog(raft, service, appliedIndex, previous, at.term(), at.history())) {
+        if (isOfOtherOrigin(raft, at.history()) || isLost(raft, service, appliedIndex, previous, at.term())) {
             return Verdict.OTHER_LOG;
         }
         if (previous < raft.firstIndex() - 1) {

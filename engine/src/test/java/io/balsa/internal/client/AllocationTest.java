@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.codec.ClientHelloDecoder;
+import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.NodeFrames.Reply;
@@ -27,7 +28,7 @@ class AllocationTest {
     /** A leader that answers every request at once, out of one buffer. */
     private static final class Echo extends SilentClientTransport {
         private static final int FIRST_CORRELATION = Envelope.LENGTH + 4;
-        private static final int REPLY_CORRELATION = Envelope.LENGTH + 4 + 4;
+        private static final int REPLY_CORRELATION = Envelope.LENGTH + RepliesEncoder.BLOCK_LENGTH + 4;
 
         private final NodeFrames node = new NodeFrames(1);
         private final UnsafeBuffer reply =

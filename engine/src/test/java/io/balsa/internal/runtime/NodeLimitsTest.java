@@ -42,7 +42,10 @@ class NodeLimitsTest {
     @Test
     void theLongestResultThatTheFramesAllowReachesAClient() {
         int length = MemoryNetwork.MAX_FRAME_LENGTH - ReplyBatch.frameLength(0);
-        var limits = LimitsConfig.builder().maxResultLength(length).maxReplyBacklogBytes(2 * length).build();
+        var limits = LimitsConfig.builder()
+                .maxResultLength(length)
+                .maxReplyBacklogBytes(2 * length)
+                .build();
         TurnedCluster cluster = new TurnedCluster(1, TestConfigs.raft(), limits);
         cluster.leader().adder.queryPadding = length - Long.BYTES;
         PendingCalls calls = new PendingCalls(limits, cluster.clock::nowNs, 1, CallEvents.logged());
