@@ -80,6 +80,20 @@ look() {
     done
 }
 
+# Prints the ids of the learners that the node on a machine knows, if it runs.
+learners() {
+    on "$1" "$balsa status --config $config --output json" 2>/dev/null |
+        sed -n 's/.*"learners":\[\([^]]*\)\].*/\1/p' | tr '{' '\n' | sed -n 's/.*"id":\([0-9][0-9]*\).*/\1/p'
+}
+
+require_named() {
+    for learner in $1; do
+        if ! has "$ids" "$learner" && [ -z "$partial" ]; then
+            fail "node $learner is a learner too, and may have more log. Name its machine, or add --partial if it is lost."
+        fi
+    done
+}
+
 # The exit code of status is 1 while any member needs attention, as the lost ones do.
 show_status() {
     on "$witness" "$balsa status --config $config" || true
@@ -105,6 +119,21 @@ fi
 if [ "$leader" != 0 ] && [ -z "$force" ]; then
     fail "node $leader leads, so the cluster is not lost. If it is at the first site, balsa member switch loses nothing."
 fi
+
+echo "== Checking the machines"
+ids=''
+for machine in $machines; do
+    id=$(on "$machine" "$balsa config show --config $config" | sed -n 's/^balsa\.node\.id .* "*\([0-9][0-9]*\)"* *$/\1/p')
+    [ -n "$id" ] || fail "the node's id could not be read on $machine."
+    has "$ids" "$id" && fail "node $id is named twice, the second time as $machine."
+    ids="$ids $id"
+done
+if [ -n "$witness" ] && [ -z "$partial" ]; then
+    # A learner that lags may not know all the others.
+    for machine in $machines; do
+        require_named "$(learners "$machine")"
+    done
+fi
 if [ -z "$yes" ]; then
     echo "nothing was changed; make sure that the first site stays down, and add --yes to promote"
     exit 0
@@ -117,20 +146,16 @@ for machine in $machines; do
 done
 
 echo "== Reading their logs"
-ids='' tokens='' known=''
+tokens=''
 for machine in $machines; do
     recover "$machine" ""
     id=$(field id "$answer")
     token=$(field token "$answer")
     [ -n "$token" ] || fail "balsa recover has printed no token on $machine."
-    has "$ids" "$id" && fail "node $id is named twice, the second time as $machine."
-    ids="$ids $id" tokens="$tokens '$token'" known="$known $(field otherLearners "$answer")"
+    tokens="$tokens '$token'"
+    # The log of a learner that was not running may name further ones.
+    require_named "$(field otherLearners "$answer")"
     echo "$machine: the log of node $id ends at index $(field lastIndex "$answer") of term $(field lastTerm "$answer")"
-done
-for id in $known; do
-    if ! has "$ids" "$id" && [ -z "$partial" ]; then
-        fail "node $id is a learner too, and may have more log. Name its machine, or add --partial if it is lost."
-    fi
 done
 
 echo "== Promoting"

@@ -47,8 +47,11 @@ class PromotionScriptTest {
                 *"systemctl stop balsa") echo "stop $1" >> calls ;;
                 *"systemctl start balsa") echo "start $1" >> calls ;;
                 *status*json)
-                    if grep -q start calls; then echo "{\\"leader\\":${ELECTED:-4}}"; else echo "{\\"leader\\":${LEADER:-0}}"; fi
+                    if grep -q start calls; then leads=${ELECTED:-4}; else leads=${LEADER:-0}; fi
+                    [ "$1" = "${KNOWS_MORE:-}" ] && more=',{"id":16,"lastIndex":7}' || more=''
+                    echo '{"leader":'$leads',"members":[{"id":1}],"learners":[{"id":4,"lastIndex":7},{"id":5}'$more'],"histories":[]}'
                     return 1 ;;
+                *"config show"*) echo "balsa.node.id  node.conf:3  $1" ;;
                 *status*) echo "at most the last 2.000 s"; return 1 ;;
                 *"--yes --survivors  '[::1]/4'"*)
                     echo "promote $1" >> calls
@@ -73,11 +76,13 @@ class PromotionScriptTest {
             cluster.node(2).terminate(PATIENCE);
             increment(cluster, "2", List.of(3));
 
-            assertThat(promote(cluster, 1)).contains("node 1 leads, so the cluster is not lost");
+            assertThat(promote(cluster, 1, 2, 3)).contains("node 1 leads, so the cluster is not lost");
             assertThat(cluster.node(3).isRunning()).isTrue();
             cluster.node(1).kill();
 
-            assertThat(promote(cluster, 0))
+            assertThat(promote(cluster, 1, "--force", 3)).contains("node 2 is a learner too");
+            assertThat(cluster.node(3).isRunning()).isTrue();
+            assertThat(promote(cluster, 0, 2, 3))
                     .contains("at most the last")
                     .containsPattern("the history \\w+/\\w+ continues the log of node 3 after index \\d")
                     .containsPattern("promoted: node [23] leads");
@@ -112,11 +117,11 @@ class PromotionScriptTest {
         }
     }
 
-    private String promote(LocalCluster cluster, int exitCode) {
+    private String promote(LocalCluster cluster, int exitCode, Object... arguments) {
         String balsa = JavaCommand.of(Main.class.getName(), TestNodes.FLAGS, List.of()).stream()
                 .map(word -> "'" + word + "'")
                 .collect(Collectors.joining(" "));
-        try (Program script = script(LOCAL, "--yes", 2, 3)
+        try (Program script = script(LOCAL, "--yes", arguments)
                 .env("BALSA_REMOTE", "here")
                 .env("BALSA_COMMAND", balsa)
                 .env("BALSA_CONFIG", "'" + cluster.folder() + "'/node$id.conf")
@@ -162,9 +167,16 @@ class PromotionScriptTest {
 
     @Test
     void aLearnerIsLeftOutOnlyOnPurpose() throws IOException {
-        assertThat(model("--yes", 4).run(1)).contains("node 5 is a learner too");
+        assertThat(model("--yes", 4).run(1)).contains("node 5 is a learner too", "Nothing was changed");
+        assertThat(calls()).isEmpty();
+        assertThat(model(4).run(1)).contains("node 5 is a learner too");
+        assertThat(model("--yes", 4, 5).env("KNOWS_MORE", 5).run(1)).contains("node 16 is a learner too");
+        assertThat(calls()).isEmpty();
+        // Learners that do not run are known only from their logs.
+        assertThat(model("--yes", 4).env("FAILS", "*status*").run(1)).contains("node 5 is a learner too");
         assertThat(calls()).isEqualTo("stop 4");
         assertThat(model("--yes", 4, 4).run(1)).contains("node 4 is named twice");
+        assertThat(calls()).isEmpty();
         model("--yes", "--partial", 4).run(0);
         assertThat(calls()).isEqualTo("stop 4,promote 4,start 4");
     }
