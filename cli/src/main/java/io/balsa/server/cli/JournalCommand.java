@@ -1,8 +1,10 @@
 package io.balsa.server.cli;
 
 import io.balsa.internal.host.journal.OfflineReplay;
+import io.balsa.internal.membership.StopNote;
 import io.balsa.journal.JournalDump;
 import io.balsa.server.console.StillBusy;
+import io.balsa.server.survey.StoredHistory;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
 import java.io.PrintWriter;
@@ -50,7 +52,7 @@ final class JournalCommand {
         PrintWriter out = spec.commandLine().getOut();
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "reading the journal")) {
             Groups groups = new Groups();
-            boolean isSound = JournalDump.print(directory, records, out, groups);
+            boolean isSound = JournalDump.print(directory, records, out, groups) && !reportsStop(directory, out);
             if (records) {
                 TypedDump.print(directory, groups.replay, out);
             }
@@ -60,6 +62,15 @@ final class JournalCommand {
         } finally {
             out.flush();
         }
+    }
+
+    /** Not part of the journal's own verdict, because a stopped member can still be recovered and replayed. */
+    private static boolean reportsStop(Path directory, PrintWriter out) {
+        StopNote stop = StoredHistory.read(directory).stop();
+        if (stop.isStopped()) {
+            out.println("STOPPED: " + stop.reason());
+        }
+        return stop.isStopped();
     }
 
     static final class Groups implements JournalDump.GroupLogs {

@@ -2,9 +2,13 @@ package io.balsa.server.doctor;
 
 import io.balsa.api.Member;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.membership.HistoryId;
+import io.balsa.journal.JournalConfig;
 import io.balsa.server.client.ClientTls;
 import io.balsa.server.survey.RedisSettings;
+import io.balsa.server.survey.StoredHistory;
 import io.balsa.spi.ClientTransport;
+import io.balsa.spi.JournalException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -43,6 +47,7 @@ public final class Doctor {
         Sockets sockets = new Sockets(config, node.hasProcess());
         List<Supplier<Finding>> checks = new ArrayList<>(List.of(
                 node::look,
+                this::history,
                 new SharedMemory(config, node.hasProcess())::look,
                 disk::space,
                 disk::syncs,
@@ -62,6 +67,26 @@ public final class Doctor {
                 () -> Processors.ofThisMachine().look(),
                 () -> Clock.look(node.clocks(), node.clusterTimeAheadMs())));
         checks.forEach(check -> findings.accept(check.get()));
+    }
+
+    private Finding history() {
+        String what = "history";
+        try {
+            StoredHistory stored =
+                    StoredHistory.read(config.section(JournalConfig.class).directory());
+            if (stored.stop().isStopped()) {
+                return Finding.fail(
+                        what,
+                        "replaced by a recovery, so this member does not start",
+                        stored.stop().reason());
+            }
+            if (!HistoryId.isNamed(stored.origin())) {
+                return Finding.ok(what, "none found in the data directory");
+            }
+            return Finding.ok(what, HistoryId.isDrill(stored.origin()) ? "a drill" : "not stopped by a recovery");
+        } catch (JournalException damage) {
+            return Finding.fail(what, String.valueOf(damage.getMessage()), "run balsa journal verify");
+        }
     }
 
     /** A host and an embedded node have only their Raft port. It is asked only if it is taken, because silence takes long. */

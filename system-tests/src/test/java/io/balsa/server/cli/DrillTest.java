@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.server.cluster.FreePorts;
+import io.balsa.server.host.RunningHost;
 import io.balsa.server.node.RunningNode;
 import io.balsa.server.survey.NodeInfo;
 import io.balsa.server.survey.RaftPorts;
@@ -30,6 +31,8 @@ class DrillTest {
     private static final String VOTER = "voter";
     private static final String LEARNER = "learner";
     private static final String COPY = "copy";
+    private static final String HOST = "host";
+    private static final String HOST_COPY = "host-copy";
 
     private final List<Integer> ports = FreePorts.udp(3);
     private final List<RunningNode> running = new ArrayList<>();
@@ -104,10 +107,51 @@ class DrillTest {
                         .startsWith("two histories: ")
                         .containsPattern("older history \\w+: nodes \\[1]"));
         stopAll();
+        assertReportedAsStopped(VOTER);
         assertThat(run(0, VOTER, "recover", "--resume")).contains("has replaced its history", "add --yes");
         assertThat(run(0, VOTER, "recover", "--resume", "--yes")).contains("node 1 may start again");
+        assertThat(Operator.run("journal", "verify", folder.resolve(VOTER).toString())).doesNotContain("STOPPED");
         start(VOTER);
         awaitStatus(0, VOTER);
+    }
+
+    @Test
+    void aStoppedHostIsReported() throws IOException {
+        copyAHost();
+        run(0, HOST_COPY, "recover", "--force", "--yes");
+
+        try (RunningHost old = startHost(HOST);
+                RunningHost recovered = startHost(HOST_COPY)) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(run(0, HOST, "recover", "--resume")).contains("has replaced its history"));
+        }
+
+        assertReportedAsStopped(HOST);
+    }
+
+    private void assertReportedAsStopped(String name) {
+        StringWriter out = new StringWriter();
+        assertThat(Operator.execute(out, "journal", "verify", folder.resolve(name).toString())).isOne();
+        assertThat(out.toString()).contains("STOPPED: ", "has replaced its history");
+        assertThat(run(1, name, "doctor")).containsPattern("FAIL +history").contains("recover --resume");
+    }
+
+    /** Two stopped hosts take the place of the nodes. The copy's file is that of the second, with another directory and address. */
+    private void copyAHost() throws IOException {
+        stopAll();
+        writeFile(HOST, 1, ports.get(0), 1, ports.get(0));
+        writeFile(HOST_COPY, 2, ports.get(1), 1, ports.get(0));
+        try (RunningHost first = startHost(HOST);
+                RunningHost second = startHost(HOST_COPY)) {
+            run(0, HOST, "host", "add", "--learner", "2=127.0.0.1:" + ports.get(1));
+            run(0, HOST, "group", "create", "--type", "kv", "--hosts", "1,2", "orders");
+            await().atMost(PATIENCE).untilAsserted(() -> run(0, HOST_COPY, "snapshot", "--group", "orders"));
+        }
+        writeFile(HOST_COPY, 2, ports.get(2), 1, ports.get(0));
+    }
+
+    private RunningHost startHost(String name) throws IOException {
+        return RunningHost.start(StoppedNode.of(file(name)).config());
     }
 
     @Test
