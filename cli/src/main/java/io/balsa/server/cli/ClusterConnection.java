@@ -59,14 +59,14 @@ final class ClusterConnection implements AutoCloseable {
     }
 
     /**
-     * @param configs of one cluster
+     * @param addresses where to look for the cluster of {@code config}
      * @param areHosts whether its members are known to be hosts
      */
     ClusterConnection(
-            List<BalsaConfig> configs, boolean areHosts, Duration timeout, CommandLine command, TlsOptions tls) {
-        this.transport = tls.transport(configs.getFirst());
-        this.cluster = configs.getFirst().cluster();
-        this.addresses = AddressOption.addressesOf(configs);
+            BalsaConfig config, List<String> addresses, boolean areHosts, Duration timeout, CommandLine command, TlsOptions tls) {
+        this.transport = tls.transport(config);
+        this.cluster = config.cluster();
+        this.addresses = addresses;
         this.areHosts = areHosts;
         this.timeout = timeout;
         this.command = command;

@@ -40,6 +40,7 @@ final class ConnectionOptions {
 
     private @Nullable BalsaConfig config;
     private boolean areHosts;
+    private @Nullable List<String> callable;
 
     boolean hasFile() {
         return file != null;
@@ -79,14 +80,35 @@ final class ConnectionOptions {
     /** The addresses that were given, or else that of the file's own node or host. */
     List<String> namedMembers() throws ClusterConnection.Failure {
         ClusterConfig cluster = config().cluster();
-        return cluster.initialMembers().all().stream()
+        List<String> named = cluster.initialMembers().all().stream()
                 .filter(member -> address.isGiven() || member.id() == cluster.nodeId())
                 .map(Member::address)
                 .toList();
+        for (String member : named) {
+            if (!callable().contains(member)) {
+                throw new ClusterConnection.Failure(
+                        "nothing was changed: this is the file of a drill, which does not answer at " + member);
+            }
+        }
+        return named;
+    }
+
+    private List<String> callable() throws ClusterConnection.Failure {
+        if (callable == null) {
+            List<String> all = AddressOption.addressesOf(List.of(config()));
+            try {
+                // --address replaces the node's id, from which the file may derive its directory.
+                callable = file == null
+                        ? all
+                        : new DrillFile(address.isGiven() ? NodeFile.load(file) : config(), tls).confine(all);
+            } catch (DrillFile.Failure e) {
+                throw new ClusterConnection.Failure(String.valueOf(e.getMessage()));
+            }
+        }
+        return callable;
     }
 
     ClusterConnection connect() throws ClusterConnection.Failure {
-        List<BalsaConfig> found = List.of(config());
-        return new ClusterConnection(found, areHosts, timeout(), spec.commandLine(), tls);
+        return new ClusterConnection(config(), callable(), areHosts, timeout(), spec.commandLine(), tls);
     }
 }

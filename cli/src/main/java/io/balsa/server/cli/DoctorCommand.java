@@ -49,7 +49,9 @@ final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         BalsaConfig config = NodeFile.load(file);
-        Doctor doctor = new Doctor(config, connection(config), transports(config));
+        Supplier<ClientTransport> transports = transports(config);
+        BalsaConfig checked = transports == null ? config : new DrillFile(config, tls).withoutOriginal();
+        Doctor doctor = new Doctor(checked, connection(config), transports);
         PrintWriter out = spec.commandLine().getOut();
         List<Finding> findings = new ArrayList<>();
         try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "checking this machine")) {

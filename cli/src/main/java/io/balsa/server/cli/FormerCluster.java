@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 /**
  * Decides what a recovery means for the members in the survivor's log (Rule 85).
  *
- * @param warnings gets a sentence if the recovery will not stop them
+ * @param warnings gets a sentence if the recovery will not stop them, or if the file of a drill lists them
  */
 record FormerCluster(BalsaConfig config, SurvivingLog log, Survivors survivors, Consumer<String> warnings) {
     private static final String DRILLS = "see docs/drills.md";
@@ -30,6 +30,15 @@ record FormerCluster(BalsaConfig config, SurvivingLog log, Survivors survivors, 
     Intent ofDrill(boolean isForced) {
         if (!isForced) {
             requireOtherAddresses(List.of(log.survivor().address()), log.logged());
+        }
+        List<String> ofOriginal = config.cluster().initialMembers().all().stream()
+                .filter(member -> !survivors.includes(member) && log.taken().contains(member.id()))
+                .map(member -> member.id() + "=" + member.address())
+                .toList();
+        if (!ofOriginal.isEmpty()) {
+            warnings.accept("the drill's file still lists members of the original: " + String.join(", ", ofOriginal)
+                    + ". A client that takes its addresses from this file can change the original. List only the"
+                    + " drill's members in balsa.cluster.members; " + DRILLS);
         }
         return Intent.DRILL;
     }

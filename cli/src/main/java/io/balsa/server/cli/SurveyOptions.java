@@ -68,11 +68,24 @@ final class SurveyOptions implements AutoCloseable {
     ClusterConnection connectToHosts() throws ClusterConnection.Failure {
         nodes = address.load(files);
         requireOneCluster();
+        if (!address.isGiven()) {
+            nodes = nodes.stream()
+                    .map(node -> new DrillFile(node, tls).withoutOriginal())
+                    .toList();
+        }
         boolean isOfHosts = areHosts || (!address.isGiven() && nodes.stream().anyMatch(NodeFile::isOfHost));
         if (files.isEmpty() || !isOfHosts) {
             isOfHosts |= findsHost();
         }
-        return isOfHosts ? new ClusterConnection(nodes, false, HOST_PATIENCE, spec.commandLine(), tls) : null;
+        return isOfHosts
+                ? new ClusterConnection(
+                        nodes.getFirst(),
+                        AddressOption.addressesOf(nodes),
+                        false,
+                        HOST_PATIENCE,
+                        spec.commandLine(),
+                        tls)
+                : null;
     }
 
     /** Connects to the Raft ports. Without a file, that also reveals the cluster's name. */

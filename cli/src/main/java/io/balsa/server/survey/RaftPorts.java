@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Links to the Raft ports of a cluster's nodes, one for each address that is asked. Thread safe. */
@@ -34,6 +35,14 @@ public final class RaftPorts implements AutoCloseable {
 
     public static boolean isHost(NodeInfo info) {
         return info.text(StatusFrames.KIND).equals(StatusFrames.HOST);
+    }
+
+    /** The address of a member, as the node or host that has answered knows it. */
+    public static Optional<String> addressOf(int id, NodeInfo witness) {
+        return Place.of(witness, Map.of()).stream()
+                .filter(member -> member.id() == id)
+                .map(Place::address)
+                .findAny();
     }
 
     /** Only a node with a full status counts as having answered. */

@@ -70,12 +70,56 @@ class DrillTest {
         assertThat(run(2, LEARNER, "recover", "--drill", "--yes")).contains("is the address of node 2");
         assertThat(folder.resolve(COPY + ".before-recovery")).doesNotExist();
 
-        assertThat(run(0, COPY, "recover", "--drill", "--yes")).contains("its history is d111000");
+        assertThat(run(0, COPY, "recover", "--drill", "--yes")).contains("its history is d111000").doesNotContain("still lists");
         start(COPY);
         start(LEARNER);
 
         assertThat(awaitStatus(0, COPY)).contains("(a drill, recovered after index");
         assertThat(awaitStatus(0, VOTER)).contains("\nhistory ").doesNotContain("drill");
+    }
+
+    @Test
+    void noCommandWithTheFileOfADrillChangesTheOriginal() throws IOException {
+        writeFile(COPY, 2, ports.get(2), 1, ports.get(0));
+        // The same file on a machine that lacks the drill's directory.
+        writeFile("remote", 2, ports.get(2), 1, ports.get(0));
+        String original = "127.0.0.1:" + ports.get(0);
+        String recovery = run(0, COPY, "recover", "--drill", "--yes");
+        start(LEARNER);
+        awaitStatus(0, VOTER);
+
+        assertThat(run(1, COPY, "member", "remove", "2")).contains(original + ": not a member of the drill");
+        assertThat(run(1, COPY, "snapshot", "--address", original)).contains("the file of a drill");
+        assertThat(run(1, "remote", "member", "remove", "2")).contains("may be the file of a drill");
+        assertThat(run(0, "remote", "member", "list", "--address", original)).contains("2     learner");
+
+        start(COPY);
+        assertThat(awaitStatus(0, COPY)).contains("a drill").doesNotContain(original);
+        for (String name : List.of(COPY, "remote")) {
+            assertThat(run(1, name, "member", "remove", "2")).contains("no voter would be left");
+        }
+        assertThat(run(1, COPY, "snapshot", "--address", "127.0.0.1:" + ports.get(2) + "," + original))
+                .contains("does not answer at " + original);
+        assertThat(run(0, VOTER, "member", "list")).contains("2     learner");
+        assertThat(recovery).contains("still lists members of the original: 1=" + original);
+    }
+
+    @Test
+    void noCommandWithTheFileOfADrillChangesTheOriginalHosts() throws IOException {
+        copyAHost();
+        writeFile("remote", 2, ports.get(2), 1, ports.get(0));
+        String recovery = run(0, HOST_COPY, "recover", "--drill", "--yes");
+
+        try (RunningHost original = startHost(HOST)) {
+            assertThat(run(1, HOST_COPY, "group", "create", "--type", "kv", "rehearsed")).contains("the file of a drill");
+            try (RunningHost drill = startHost(HOST_COPY)) {
+                awaitStatus(0, HOST_COPY);
+                run(0, HOST_COPY, "group", "create", "--type", "kv", "rehearsed");
+                assertThat(run(0, "remote", "group", "list")).contains("rehearsed");
+            }
+            assertThat(run(0, HOST, "group", "list")).contains("orders").doesNotContain("rehearsed");
+        }
+        assertThat(recovery).contains("still lists members of the original: 1=");
     }
 
     @Test
