@@ -37,7 +37,7 @@ public enum Reason {
     CERTIFICATE_EXPIRED(15),
     /** The client could not connect: one end does not trust the authority of the other's certificate. The client's log says which. */
     UNKNOWN_AUTHORITY(16),
-    /** The client could not connect: a certificate names another cluster or nobody, or the node's is not that of a member. */
+    /** The client could not connect: a certificate names another cluster or nobody, or is denied, or the node's is not that of a member. */
     WRONG_ID(17),
     /** The client could not connect: {@code balsa.security.mode} is {@code require} at one end and {@code off} at the other. */
     PLAIN_TEXT_REFUSED(18),

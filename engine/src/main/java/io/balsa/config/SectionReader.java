@@ -105,6 +105,19 @@ public final class SectionReader {
         return String.valueOf(value.unwrapped());
     }
 
+    /** A list of strings. An error shows the example. */
+    List<String> texts(String key, String example) {
+        ConfigValue value = find(key);
+        if (value instanceof ConfigList list
+                && list.stream().allMatch(one -> one.valueType() == ConfigValueType.STRING)) {
+            return list.stream().map(one -> String.valueOf(one.unwrapped())).toList();
+        }
+        if (value != null) {
+            reject(key, "is not a list of strings; write, for example, " + key + " = " + example);
+        }
+        return List.of();
+    }
+
     /** A reader of another section. */
     SectionReader at(String section) {
         return new SectionReader(source, section);

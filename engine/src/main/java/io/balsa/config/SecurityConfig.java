@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * not set is null.
  *
  * @param password empty for none; {@link #toString} leaves it out
+ * @param denied the names of the members and clients whose certificates are refused, as in an {@code Identity}
  * @param origin the configuration file; null if the values came from a text
  * @param transport the transport's internal settings if this record is part of an {@code AeronConfig}, and otherwise null. That public
  *     record is all that a client's transport receives, and this is its only component that may grow
@@ -23,6 +24,7 @@ public record SecurityConfig(
         String password,
         @Nullable Path passwordFile,
         @Nullable Path authorities,
+        List<String> denied,
         long reloadEveryNs,
         @Nullable Origin origin,
         @Nullable Record transport) {
@@ -32,7 +34,7 @@ public record SecurityConfig(
 
     /** No TLS, and no file to follow. */
     public static final SecurityConfig OFF =
-            new SecurityConfig(Mode.OFF, null, null, null, "", null, null, 2000 * MS, null, null);
+            new SecurityConfig(Mode.OFF, null, null, null, "", null, null, List.of(), 2000 * MS, null, null);
 
     /**
      * Whether links use TLS.
@@ -84,6 +86,7 @@ public record SecurityConfig(
                 in.secret("password"),
                 path(in, "password-file"),
                 path(in, "authorities"),
+                in.texts("denied", "[member-3, shop]"),
                 in.durationNs("reload-every", 10 * MS, DAY),
                 in.origin(),
                 null);
@@ -94,7 +97,17 @@ public record SecurityConfig(
     /** A copy with these settings of the transport. */
     public SecurityConfig withTransport(Record settings) {
         return new SecurityConfig(
-                mode, certificate, key, keyStore, password, passwordFile, authorities, reloadEveryNs, origin, settings);
+                mode,
+                certificate,
+                key,
+                keyStore,
+                password,
+                passwordFile,
+                authorities,
+                denied,
+                reloadEveryNs,
+                origin,
+                settings);
     }
 
     private static @Nullable Path path(SectionReader in, String key) {
@@ -113,6 +126,14 @@ public record SecurityConfig(
         }
         if (mode != Mode.OFF && authorities == null && !in.isRejected("authorities")) {
             in.reject("mode", mode + " needs authorities; set it to the file with the certificates to trust");
+        }
+        if (mode == Mode.OFF && !denied.isEmpty() && !in.isRejected("mode")) {
+            in.reject("denied", "has no effect without TLS; set mode = require, or remove this key");
+        }
+        for (String name : denied) {
+            if (name.isEmpty() || name.startsWith("balsa://")) {
+                in.reject("denied", Typing.quoted(name) + " is not a name; write member-ID, or the name of a client");
+            }
         }
     }
 

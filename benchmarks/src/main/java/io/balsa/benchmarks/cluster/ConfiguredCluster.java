@@ -67,6 +67,6 @@ record ConfiguredCluster(BalsaConfig config) {
                 CERTIFICATE_VALIDITY,
                 CERTIFICATE_VALIDITY.multipliedBy(2));
         return files.settings(holder, "require")
-                + "balsa.security { key-store = \"\", password = \"\", password-file = \"\" }\n";
+                + "balsa.security { key-store = \"\", password = \"\", password-file = \"\", denied = [] }\n";
     }
 }

@@ -72,6 +72,18 @@ final class ClusterCall {
         }
     }
 
+    /** As {@link #run(Call, String)}, for a change of the members. */
+    int change(Call call, String whenUnknown) {
+        Call advised = (connection, present) -> {
+            ClusterOutcome outcome = call.on(connection, present);
+            if (outcome instanceof ClusterOutcome.Done done) {
+                connection.advise(present.membership(), done.membership());
+            }
+            return outcome;
+        };
+        return run(advised, whenUnknown);
+    }
+
     /** Whether the answer is printed for people. */
     boolean isTable() {
         return output == Output.TABLE;

@@ -6,6 +6,7 @@ import io.balsa.RaftHostClient;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Member;
+import io.balsa.api.Membership;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeException;
 import io.balsa.config.BalsaConfig;
@@ -44,6 +45,7 @@ final class ClusterConnection implements AutoCloseable {
     private final List<String> addresses;
     private final CommandLine command;
     private final Supplier<ClientTransport> transport;
+    private final boolean hasTls;
     private boolean areHosts;
     private @Nullable RaftClient nodeClient;
     private @Nullable RaftHostClient hostClient;
@@ -63,8 +65,14 @@ final class ClusterConnection implements AutoCloseable {
      * @param areHosts whether its members are known to be hosts
      */
     ClusterConnection(
-            BalsaConfig config, List<String> addresses, boolean areHosts, Duration timeout, CommandLine command, TlsOptions tls) {
+            BalsaConfig config,
+            List<String> addresses,
+            boolean areHosts,
+            Duration timeout,
+            CommandLine command,
+            TlsOptions tls) {
         this.transport = tls.transport(config);
+        this.hasTls = tls.isOn(config);
         this.cluster = config.cluster();
         this.addresses = addresses;
         this.areHosts = areHosts;
@@ -269,6 +277,15 @@ final class ClusterConnection implements AutoCloseable {
 
     StillBusy busy(String what) {
         return new StillBusy(command.getErr(), what);
+    }
+
+    /** After a change of the members. It goes to standard error, because the output may be JSON. */
+    void advise(Membership before, Membership after) {
+        command.getErr().print(ChangeAdvice.tolerance(before, after, hostClient != null));
+        if (hasTls) {
+            command.getErr().print(ChangeAdvice.denial(before, after));
+        }
+        command.getErr().flush();
     }
 
     void print(String line) {

@@ -237,15 +237,18 @@ final class HostChanges {
     /** @param wanted adds to an empty change what the present hosts lack; null if they lack nothing */
     private void change(BiFunction<Membership, MembershipChange, @Nullable MembershipChange> wanted) throws Failure {
         Progress progress = new Progress(hosts);
+        Membership before = hosts.hosts().membership();
         while (true) {
             ClusterOutcome.Done now = hosts.hosts();
             MembershipChange change = wanted.apply(now.membership(), MembershipChange.from(now.index()));
             if (change == null) {
+                hosts.advise(before, now.membership());
                 return;
             }
             ClusterOutcome outcome =
                     hosts.client().changeHosts(change, hosts.timeout).join();
-            if (outcome.isDone()) {
+            if (outcome instanceof ClusterOutcome.Done done) {
+                hosts.advise(before, done.membership());
                 return;
             }
             if (outcome instanceof ClusterOutcome.Refused(ClusterRefusal why) && !isTemporary(why)) {

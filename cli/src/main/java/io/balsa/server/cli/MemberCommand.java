@@ -86,7 +86,7 @@ final class MemberCommand {
             @Mixin From from,
             @Parameters(paramLabel = "ID", arity = "1..*", description = "The voters to demote.") int[] ids) {
         List<Integer> demoted = naming(NOTHING::demote, ids).demoted();
-        return cluster.run(
+        return cluster.change(
                 (connection, present) -> changeVoters(connection, from, change -> change.demote(present, demoted)),
                 VoterChange.WHEN_UNKNOWN);
     }
@@ -113,7 +113,7 @@ final class MemberCommand {
             }
             return changeVoters(connection, from, change -> change.switchTo(present, voters, allowsFewer));
         };
-        return cluster.run(call, VoterChange.WHEN_UNKNOWN);
+        return cluster.change(call, VoterChange.WHEN_UNKNOWN);
     }
 
     @Command(
@@ -200,7 +200,7 @@ final class MemberCommand {
                     index, wanted.members(), wanted.removed(), wanted.learners(), wanted.promoted());
             return nodes(connection).changeMembers(change, cluster.timeout()).join();
         };
-        return cluster.run(call, ClusterCall.SEE_MEMBER_LIST);
+        return cluster.change(call, ClusterCall.SEE_MEMBER_LIST);
     }
 
     private interface VoterCall {

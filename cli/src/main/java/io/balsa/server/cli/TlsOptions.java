@@ -72,6 +72,10 @@ final class TlsOptions {
         }
     }
 
+    boolean isOn(BalsaConfig node) {
+        return security(node).mode() != Mode.OFF;
+    }
+
     boolean isGiven() {
         return hasOwnKey() || key != null || passwordFile != null || authorities != null;
     }
@@ -106,6 +110,7 @@ final class TlsOptions {
                 passwordFile == null ? file.password() : "",
                 isFilesPassword ? file.passwordFile() : passwordFile,
                 authorities == null ? file.authorities() : authorities,
+                file.denied(),
                 file.reloadEveryNs(),
                 null,
                 null);

@@ -5,6 +5,7 @@ import io.balsa.config.AdminConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.SecurityConfig;
 import io.balsa.config.SecurityConfig.Mode;
+import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures.Failure;
 import io.balsa.server.survey.RedisSettings;
@@ -92,6 +93,13 @@ final class Security {
         Failure problem = keys.problem();
         if (problem != null) {
             return Finding.fail(CERTIFICATE, problem.toString(), "replace the files; a running node reloads them");
+        }
+        if (keys.name() instanceof CertificateName name
+                && security.denied().contains(name.identity().name())) {
+            return Finding.fail(
+                    CERTIFICATE,
+                    name + " is listed in balsa.security.denied",
+                    "take it off the list, or add this machine under a new id");
         }
         X509Certificate own = keys.chain().getFirst();
         Instant ownExpiry = own.getNotAfter().toInstant();

@@ -201,7 +201,8 @@ public final class StatusProbe implements AutoCloseable {
             case UNKNOWN_AUTHORITY ->
                 "unknown authority: one side does not trust the other's certificate; check --cacert and --cert";
             case TOO_MANY_CLIENTS -> "too many clients: the node has no room for another; its log names the limit";
-            case WRONG_ID -> "wrong id: the certificate is not for this cluster";
+            case WRONG_ID ->
+                "wrong id: the certificate is not for this cluster, or one side has the other in balsa.security.denied";
             case REMOVED_MEMBER -> "the certificate belongs to a removed member; use one with the role read";
             default -> "TLS failed; see the node's log";
         };

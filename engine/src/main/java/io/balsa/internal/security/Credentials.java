@@ -149,10 +149,12 @@ public final class Credentials implements AutoCloseable {
         private final long generation;
         private final @Nullable KeyMaterial keys;
         private final boolean isMember;
+        private final List<String> denied;
         private final @Nullable Instant expiry;
 
-        private View(Mode mode, long generation, @Nullable KeyMaterial keys, boolean isMember) {
-            this.mode = mode;
+        private View(KeyFiles files, long generation, @Nullable KeyMaterial keys, boolean isMember) {
+            this.mode = files.mode();
+            this.denied = files.denied();
             this.generation = generation;
             this.keys = keys;
             this.isMember = isMember;
@@ -172,14 +174,14 @@ public final class Credentials implements AutoCloseable {
                     throw files.badCertificate(e.failure());
                 }
             }
-            return new View(files.mode(), generation, keys, member != null);
+            return new View(files, generation, keys, member != null);
         }
 
         public Mode mode() {
             return mode;
         }
 
-        /** Starts at 1, and rises with every change of mode, key or authorities. */
+        /** Starts at 1, and rises with every change of mode, key, authorities or denied names. */
         public long generation() {
             return generation;
         }
@@ -204,13 +206,17 @@ public final class Credentials implements AutoCloseable {
         }
 
         /**
-         * Checks a peer's chain against these authorities and the present time, and returns its name. Verifies signatures, so it is not for
+         * Checks a peer's chain against these authorities, the denied names and the present time, and returns its name. Verifies signatures, so it is not for
          * the event loop. The caller compares the cluster and the id. The mode must not be off.
          */
         public CertificateName verify(Certificate[] chain) throws Refusal {
             X509Certificate[] certificates = Arrays.copyOf(chain, chain.length, X509Certificate[].class);
             keys().authorities().verify(certificates);
-            return CertificateName.of(certificates[0]);
+            CertificateName name = CertificateName.of(certificates[0]);
+            if (denied.contains(name.identity().name())) {
+                throw new Refusal(Cause.DENIED, name + " is listed in balsa.security.denied", null);
+            }
+            return name;
         }
 
         /** The name in the own certificate; null if the mode is off or it has none. */
@@ -276,7 +282,7 @@ public final class Credentials implements AutoCloseable {
                     + (keys == null
                             ? ""
                             : ", certificate of " + name() + " valid until " + expiry() + ", authorities: "
-                                    + authorities().size());
+                                    + authorities().size() + (denied.isEmpty() ? "" : ", denied: " + denied));
         }
     }
 

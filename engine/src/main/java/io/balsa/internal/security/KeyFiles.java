@@ -63,6 +63,10 @@ final class KeyFiles {
         return config.mode();
     }
 
+    List<String> denied() {
+        return config.denied();
+    }
+
     /** @throws IllegalArgumentException with the key, the file, what is wrong and what to do */
     KeyMaterial parse() {
         String password = config.passwordFile() == null
@@ -185,6 +189,7 @@ final class KeyFiles {
     public boolean equals(@Nullable Object other) {
         return other instanceof KeyFiles files
                 && mode() == files.mode()
+                && denied().equals(files.denied())
                 && config.password().equals(files.config.password())
                 && paths.equals(files.paths)
                 && contents.equals(files.contents);

@@ -23,6 +23,8 @@ public final class TlsFailures {
         WRONG_ID,
         NO_CERTIFICATE,
         PLAIN_TEXT_REFUSED,
+        /** The certificate is valid, and its holder is in {@code balsa.security.denied}. */
+        DENIED,
         OTHER;
 
         /** The cause in words, such as "unknown authority". */
@@ -122,6 +124,7 @@ public final class TlsFailures {
                     case NO_CERTIFICATE -> "the peer requires a certificate; set balsa.security.certificate and key";
                     case PLAIN_TEXT_REFUSED ->
                         "the peer requires TLS; set balsa.security.mode, certificate, key and authorities here";
+                    case DENIED -> refused + ", which is in its balsa.security.denied; use one with another name";
                     case OTHER -> "the peer refused the link; see its log for the cause";
                 });
     }

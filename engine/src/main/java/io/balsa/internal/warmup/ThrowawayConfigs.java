@@ -151,7 +151,7 @@ public final class ThrowawayConfigs {
         }
         return """
             balsa.security { mode = %s, certificate = %s, authorities = %s }
-            balsa.security { key = "", key-store = "", password = "", password-file = "" }
+            balsa.security { key = "", key-store = "", password = "", password-file = "", denied = [] }
             """.formatted(
                         SecurityConfig.Mode.REQUIRE,
                         ConfigUtil.quoteString(certificates.resolve(id + ".pem").toString()),

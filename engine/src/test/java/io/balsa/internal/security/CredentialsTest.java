@@ -125,6 +125,33 @@ class CredentialsTest {
     }
 
     @Test
+    void theDeniedNamesAreReloadedAndAddUp() {
+        String settings = own.hocon("require") + BY_HAND;
+        Credentials.View member = Credentials.load(authority.member(2).config("require"));
+        try (Credentials credentials = open(settings)) {
+            write(file, NODE + settings + "balsa.security.denied += member-2\nbalsa.security.denied += shop");
+            Credentials.View denying = credentials.reload();
+
+            assertThat(denying.toString()).endsWith("denied: [member-2, shop]");
+            assertThat(Handshakes.between(member, denying).atServer()).startsWith("denied: member 2");
+            assertThat(Handshakes.between(denying, member).atClient()).startsWith("denied: member 2");
+
+            write(file, NODE + settings + "balsa.security.denied = [member-22]");
+            assertThat(Handshakes.between(member, credentials.reload()).atServer())
+                    .doesNotContain("denied");
+        }
+    }
+
+    @Test
+    void aListThatWouldDenyNothingIsAnError() {
+        for (String list : new String[] {"[3]", "member-3", "[\"\"]", "[\"balsa://c/member/3\"]"}) {
+            assertThatThrownBy(() -> open(own.hocon("require") + "balsa.security.denied = " + list))
+                    .hasMessageContainingAll("balsa.security.denied", "; write", "member-");
+        }
+        assertThatThrownBy(() -> open("balsa.security.denied = [shop]")).hasMessageContaining("no effect without TLS");
+    }
+
+    @Test
     void anOverrideOutlastsAReload() {
         write(file, NODE + own.hocon("prefer") + BY_HAND);
         try (Credentials credentials = Credentials.open(BalsaConfig.load(file).with("balsa.security.mode = require"))) {

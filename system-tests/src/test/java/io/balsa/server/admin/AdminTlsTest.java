@@ -16,7 +16,9 @@ import io.balsa.server.node.RunningNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
@@ -126,6 +128,30 @@ class AdminTlsTest {
                 .untilAsserted(() -> assertThat(
                                 log.containing("the admin port refused").toString())
                         .contains("plain text refused", "no certificate", "wrong id", "expired", "unknown authority"));
+    }
+
+    @Test
+    void aDeniedClientLosesTheAdminAndRedisPorts() throws IOException {
+        Issued client = authority.client("prometheus", READ);
+        SocketFactory sockets = client.context().getSocketFactory();
+        assertThat(get(sockets, "/metrics")).startsWith(OK);
+        InetSocketAddress redis = node.address();
+        try (Socket open = sockets.createSocket(redis.getAddress(), redis.getPort())) {
+            open.setSoTimeout((int) PATIENCE.toMillis());
+            open.getOutputStream().write("PING\r\n".getBytes(UTF_8));
+            assertThat(open.getInputStream().readNBytes(7)).asString(UTF_8).isEqualTo("+PONG\r\n");
+
+            Files.writeString(write("require"), "balsa.security.denied += prometheus", StandardOpenOption.APPEND);
+            credentials.reload();
+
+            assertThat(get(sockets, "/metrics")).startsWith("HTTP/1.1 403").contains("denied: client prometheus");
+            assertThat(open.getInputStream().readAllBytes()).isEmpty();
+        }
+        try (Socket again = sockets.createSocket(redis.getAddress(), redis.getPort())) {
+            again.setSoTimeout((int) PATIENCE.toMillis());
+            assertThat(again.getInputStream().readAllBytes()).asString(UTF_8).contains("certificate refused: denied");
+        }
+        assertThat(metrics(own)).startsWith(OK);
     }
 
     @Test

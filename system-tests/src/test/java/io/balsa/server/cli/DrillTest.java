@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.internal.security.TestCertificates;
+import io.balsa.redis.LoggedLines;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.host.RunningHost;
 import io.balsa.server.node.RunningNode;
@@ -70,7 +71,9 @@ class DrillTest {
         assertThat(run(2, LEARNER, "recover", "--drill", "--yes")).contains("is the address of node 2");
         assertThat(folder.resolve(COPY + ".before-recovery")).doesNotExist();
 
-        assertThat(run(0, COPY, "recover", "--drill", "--yes")).contains("its history is d111000").doesNotContain("still lists");
+        assertThat(run(0, COPY, "recover", "--drill", "--yes"))
+                .contains("its history is d111000")
+                .doesNotContain("still lists");
         start(COPY);
         start(LEARNER);
 
@@ -111,7 +114,8 @@ class DrillTest {
         String recovery = run(0, HOST_COPY, "recover", "--drill", "--yes");
 
         try (RunningHost original = startHost(HOST)) {
-            assertThat(run(1, HOST_COPY, "group", "create", "--type", "kv", "rehearsed")).contains("the file of a drill");
+            assertThat(run(1, HOST_COPY, "group", "create", "--type", "kv", "rehearsed"))
+                    .contains("the file of a drill");
             try (RunningHost drill = startHost(HOST_COPY)) {
                 awaitStatus(0, HOST_COPY);
                 run(0, HOST_COPY, "group", "create", "--type", "kv", "rehearsed");
@@ -154,7 +158,8 @@ class DrillTest {
         assertReportedAsStopped(VOTER);
         assertThat(run(0, VOTER, "recover", "--resume")).contains("has replaced its history", "add --yes");
         assertThat(run(0, VOTER, "recover", "--resume", "--yes")).contains("node 1 may start again");
-        assertThat(Operator.run("journal", "verify", folder.resolve(VOTER).toString())).doesNotContain("STOPPED");
+        assertThat(Operator.run("journal", "verify", folder.resolve(VOTER).toString()))
+                .doesNotContain("STOPPED");
         start(VOTER);
         awaitStatus(0, VOTER);
     }
@@ -167,7 +172,8 @@ class DrillTest {
         try (RunningHost old = startHost(HOST);
                 RunningHost recovered = startHost(HOST_COPY)) {
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(run(0, HOST, "recover", "--resume")).contains("has replaced its history"));
+                    .untilAsserted(() ->
+                            assertThat(run(0, HOST, "recover", "--resume")).contains("has replaced its history"));
         }
 
         assertReportedAsStopped(HOST);
@@ -175,7 +181,9 @@ class DrillTest {
 
     private void assertReportedAsStopped(String name) {
         StringWriter out = new StringWriter();
-        assertThat(Operator.execute(out, "journal", "verify", folder.resolve(name).toString())).isOne();
+        assertThat(Operator.execute(
+                        out, "journal", "verify", folder.resolve(name).toString()))
+                .isOne();
         assertThat(out.toString()).contains("STOPPED: ", "has replaced its history");
         assertThat(run(1, name, "doctor")).containsPattern("FAIL +history").contains("recover --resume");
     }
@@ -212,6 +220,41 @@ class DrillTest {
                         .containsPattern("1 +require"));
 
         aPromotionStopsTheFirstSiteUntilItIsResumed();
+    }
+
+    @Test
+    void aRemovedMemberThatIsDeniedCannotStopTheCluster() throws IOException {
+        stopAll();
+        TestCertificates authority = new TestCertificates(folder, "test");
+        Files.writeString(file(VOTER), authority.member(1).hocon("require"), StandardOpenOption.APPEND);
+        Files.writeString(file(LEARNER), authority.member(2).hocon("require"), StandardOpenOption.APPEND);
+        start(VOTER);
+        String line = "balsa.security.denied += member-2";
+        assertThat(run(0, VOTER, "member", "remove", "2")).contains(line);
+
+        Files.writeString(file(VOTER), line, StandardOpenOption.APPEND);
+        await().atMost(PATIENCE).until(() -> run(1, LEARNER, "status").contains("balsa.security.denied"));
+
+        run(0, LEARNER, "recover", "--standby", "--force", "--yes");
+        try (LoggedLines log = new LoggedLines()) {
+            start(LEARNER);
+            await().atMost(PATIENCE)
+                    .until(() -> log.containing("member 1").toString().contains("denied: the peer"));
+        }
+
+        assertThat(awaitStatus(0, LEARNER)).contains("node 2 leads");
+        assertThat(awaitStatus(0, VOTER)).contains("node 1 leads");
+        assertThat(folder.resolve(VOTER).resolve("stopped")).doesNotExist();
+    }
+
+    @Test
+    void aChangeThatLeavesFewerVotersSaysWhatTheClusterTolerates() throws IOException {
+        start(LEARNER);
+        assertThat(run(0, VOTER, "member", "promote", "2")).doesNotContain("tolerates");
+
+        assertThat(run(0, VOTER, "member", "demote", "2"))
+                .contains("warning: the cluster has 1 voter, and tolerates no failure");
+        assertThat(run(0, VOTER, "member", "remove", "2")).doesNotContain("tolerates", "denied");
     }
 
     @Test

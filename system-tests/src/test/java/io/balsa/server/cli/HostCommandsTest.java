@@ -363,7 +363,7 @@ class HostCommandsTest {
         start(4);
         expect(0, "host add 4=" + address(4), "host 4 is a member");
 
-        eventually(() -> expect(0, "host remove 3", "host 3 is removed"));
+        eventually(() -> expect(0, "host remove 3", "host 3 is removed", "the catalogue has"));
 
         assertAllValuesOn(4, 3);
     }
@@ -447,7 +447,7 @@ class HostCommandsTest {
         expect(0, "host add --learner 4=" + address(4), "host 4 is a member");
         expect(0, "host add 4=" + address(4), "host 4 is a member");
         expect(2, "host add --learner 4=" + address(4), "is already a voter");
-        expect(0, "member demote 4", "4     learner");
+        expect(0, "member demote 4", "4     learner", "the catalogue has 3 voters, and tolerates 1 failure");
         expect(2, "member switch 2 3 4", "no standby site to switch to");
         Objects.requireNonNull(hosts.remove(4)).close();
         expect(0, "host remove 4", "host 4 is removed");

@@ -394,6 +394,7 @@ class WarmUpTest {
         CertificateFiles files = new CertificateFiles(directory, directory);
         CertificateName holder = new CertificateName.Member("real", 1);
         files.issue(List.of(new CertificateFiles.Request(holder, List.of())), Duration.ofDays(1), Duration.ofDays(2));
-        return files.settings(holder, "require");
+        // The throwaway members have these ids too.
+        return files.settings(holder, "require") + "balsa.security.denied = [member-2, member-3]\n";
     }
 }

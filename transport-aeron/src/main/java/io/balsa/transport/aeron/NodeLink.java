@@ -178,7 +178,7 @@ final class NodeLink implements ClientTransport {
         return switch (failure.cause()) {
             case EXPIRED -> Reason.CERTIFICATE_EXPIRED;
             case UNKNOWN_AUTHORITY, NO_CERTIFICATE -> Reason.UNKNOWN_AUTHORITY;
-            case WRONG_ID -> Reason.WRONG_ID;
+            case WRONG_ID, DENIED -> Reason.WRONG_ID;
             case PLAIN_TEXT_REFUSED -> Reason.PLAIN_TEXT_REFUSED;
             case OTHER -> null;
         };

@@ -17,6 +17,7 @@ enum Rejection {
     WRONG_ID,
     NO_CERTIFICATE,
     PLAIN_TEXT_REFUSED,
+    DENIED,
     /** The mode is off. */
     TLS_OFF,
     /** Too many handshakes are in progress. */

@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Identity;
+import io.balsa.api.Reason;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.internal.security.TestCertificates.Issued;
 import io.balsa.transport.aeron.TlsNetwork.Client;
@@ -156,6 +157,30 @@ class WrongCertificatesTest {
 
         assertThat(one.from(2).count).isEqualTo(heard);
         assertThat(one.goneClients).hasSize(1);
+        assertThat(valid.echoes.lost).isZero();
+    }
+
+    @Tag("thorough")
+    @Test
+    void denyingEndsTheLinksOfThoseNamedAndKeepsThemOut() {
+        Node one = network.node(1, "require");
+        Node two = network.node(2, "require");
+        Client denied = network.client("require", network.authority.client("bob", WRITE), network.address(1));
+        Client ofTwo = network.client("require", network.authority.client("carol", WRITE), network.address(2));
+        Client valid = network.client("require");
+        network.untilFlowing(one.from(2), two.from(1), denied.echoes, ofTwo.echoes, valid.echoes);
+
+        network.settings(TlsNetwork.PATIENT + "balsa.security.denied = [member-2, bob]");
+        one.mode("require");
+        ofTwo.mode("require");
+
+        network.until(() -> network.hasLogged("node 2", "member 1", "denied: the peer refused")
+                && one.transport.security().failedHandshakes().containsKey("denied")
+                && denied.transport.refusal() == Reason.WRONG_ID
+                && ofTwo.transport.refusal() == Reason.WRONG_ID);
+        long heard = one.from(2).count + denied.echoes.count + ofTwo.echoes.count;
+        network.untilFlowing(valid.echoes);
+        assertThat(one.from(2).count + denied.echoes.count + ofTwo.echoes.count).isEqualTo(heard);
         assertThat(valid.echoes.lost).isZero();
     }
 
