@@ -51,6 +51,17 @@ public final class Refusals {
         }
     }
 
+    /**
+     * That node took part in a recovery, and this one did not. A recovery renames directories and changes the members, so these refusals are
+     * expected, and their advice would undo it. The node's notice of its history is reported instead.
+     */
+    public void onNewerHistory(int sender) {
+        if (told.containsKey(sender) || told.size() < MOST_KNOWN) {
+            told.computeIfAbsent(sender, any -> EnumSet.noneOf(Refusal.class))
+                    .addAll(EnumSet.of(Refusal.OTHER_DATA, Refusal.NO_MEMBER));
+        }
+    }
+
     private void tell(int sender, Refusal why) {
         if (isNews(sender, why)) {
             listener.onRefused(sender, why);

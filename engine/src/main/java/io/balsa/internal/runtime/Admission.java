@@ -48,6 +48,9 @@ public final class Admission {
         /** A frame was dropped because its sender's log began with another bootstrap or backup. */
         void onOtherHistory(int nodeId);
 
+        /** A node introduces itself as a member of a recovery whose history begins in that term. Comes before any refusal of the frame. */
+        default void onRecovered(int nodeId, long firstTerm) {}
+
         /** A frame of that member was admitted. */
         void onHeard(int nodeId);
 
@@ -121,7 +124,7 @@ public final class Admission {
             return shaped(Speaker.MEMBER);
         }
         if (!isSelf && isHeardFromAnybody(received.template())) {
-            return admitIntroduction(sender);
+            return admitIntroduction(sender, frame);
         }
         if (isSelf || !isMember(sender)) {
             events.onRefused(sender, isSelf ? Refusal.TWICE : Refusal.NO_MEMBER);
@@ -200,8 +203,15 @@ public final class Admission {
     }
 
     /** Heard from everybody: who speaks may be no member yet as far as this node knows, and not know this life of it. */
-    private int admitIntroduction(int sender) {
+    private int admitIntroduction(int sender, DirectBuffer frame) {
         int template = shaped(Speaker.MEMBER);
+        if (template == IntroductionDecoder.TEMPLATE_ID) {
+            IntroductionDecoder introduction = new IntroductionDecoder()
+                    .wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+            if (introduction.recovery() > 0) {
+                events.onRecovered(sender, introduction.firstTerm());
+            }
+        }
         if (template > 0 && isMember(sender) && isOfThisLife(sender)) {
             events.onHeard(sender);
         }

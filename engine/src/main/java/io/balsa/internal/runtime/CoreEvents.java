@@ -170,6 +170,13 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     }
 
     @Override
+    public void onRecovered(int nodeId, long firstTerm) {
+        if (raft != null && raft.lastIndex() > 0 && raft.term() < firstTerm) {
+            refusals.onNewerHistory(nodeId);
+        }
+    }
+
+    @Override
     public void onNotListed(int memberId) {
         refusals.onNotListed(memberId);
     }

@@ -8,6 +8,8 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
+import io.balsa.api.RaftListener;
+import io.balsa.api.Refusal;
 import io.balsa.config.SecurityConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Heard;
@@ -31,6 +33,7 @@ import io.balsa.testing.MemoryJournal;
 import io.balsa.testing.MemoryNetwork;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -185,6 +188,36 @@ class TwoHistoriesTest {
         assertServes(LEARNER);
         assertThat(reported(LEARNER, StatusFrames.OTHER_HISTORY).compare(reported(LEARNER, StatusFrames.HISTORY)))
                 .isEqualTo(Timeline.Order.OLDER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOldSiteThatReturnsReportsOnlyThePromotion(boolean hasRemovedOne) throws IOException {
+        addLearners(4, 5);
+        stop(4, 5);
+        if (hasRemovedOne) {
+            change(1, change -> change.remove(5));
+        }
+        stop(FIRST_SITE);
+        promote(4, 5);
+        start(4, 5);
+        assertServes(4);
+        List<String> refusals = new ArrayList<>();
+        nodes.listeners = _ -> new RaftListener() {
+            @Override
+            public void onRefused(int sender, Refusal why) {
+                refusals.add("rejects " + sender + ": " + why);
+            }
+
+            @Override
+            public void onRefusedBy(int member, Refusal why) {
+                refusals.add("is rejected by " + member + ": " + why);
+            }
+        };
+
+        awaitStopOf(start(FIRST_SITE));
+
+        assertThat(refusals).isEmpty();
     }
 
     @Test

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
+import io.balsa.api.RaftListener;
+import io.balsa.api.Refusal;
 import io.balsa.api.RemovedException;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.ClusterCalls;
@@ -128,8 +130,21 @@ class HostRecoveryTest {
         recover(1);
         add(1, group);
 
+        List<String> refusals = new ArrayList<>();
+        hosts.catalogueListener = new RaftListener() {
+            @Override
+            public void onRefused(int sender, Refusal why) {
+                refusals.add("rejects " + sender + ": " + why);
+            }
+
+            @Override
+            public void onRefusedBy(int member, Refusal why) {
+                refusals.add("is rejected by " + member + ": " + why);
+            }
+        };
         hosts.start(2);
         assertThatThrownBy(() -> hosts.pass(5_000)).isInstanceOf(RemovedException.class);
+        assertThat(refusals).isEmpty();
         hosts.kill(2);
 
         assertThat(add(1, group)).isEqualTo(2);

@@ -115,7 +115,7 @@ final class TurnedHosts {
                             transport,
                             spec -> counts.compute(
                                     spec.name(), (name, earlier) -> new Count(this, inspectors.apply(id))),
-                            groupId -> new RaftListener() {},
+                            groupId -> groupId == Catalogue.GROUP_ID ? catalogueListener : new RaftListener() {},
                             new Clocks(() -> nowNs += clockCostNs, () -> wallMs + nowNs / 1_000_000, random::nextLong),
                             later::add,
                             later::add,
@@ -226,6 +226,9 @@ final class TurnedHosts {
             result.putLong(value);
         }
     }
+
+    /** Of the hosts that start from now on. */
+    RaftListener catalogueListener = new RaftListener() {};
 
     TurnedHosts(int founders, String settings) {
         this(founders, settings, false);
