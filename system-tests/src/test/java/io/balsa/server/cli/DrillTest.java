@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.internal.security.TestCertificates;
+import io.balsa.redis.LoggedLines;
 import io.balsa.server.cluster.FreePorts;
+import io.balsa.server.host.RunningHost;
 import io.balsa.server.node.RunningNode;
 import io.balsa.server.survey.NodeInfo;
 import io.balsa.server.survey.RaftPorts;
@@ -30,6 +32,8 @@ class DrillTest {
     private static final String VOTER = "voter";
     private static final String LEARNER = "learner";
     private static final String COPY = "copy";
+    private static final String HOST = "host";
+    private static final String HOST_COPY = "host-copy";
 
     private final List<Integer> ports = FreePorts.udp(3);
     private final List<RunningNode> running = new ArrayList<>();
@@ -67,12 +71,59 @@ class DrillTest {
         assertThat(run(2, LEARNER, "recover", "--drill", "--yes")).contains("is the address of node 2");
         assertThat(folder.resolve(COPY + ".before-recovery")).doesNotExist();
 
-        assertThat(run(0, COPY, "recover", "--drill", "--yes")).contains("its history is d111000");
+        assertThat(run(0, COPY, "recover", "--drill", "--yes"))
+                .contains("its history is d111000")
+                .doesNotContain("still lists");
         start(COPY);
         start(LEARNER);
 
         assertThat(awaitStatus(0, COPY)).contains("(a drill, recovered after index");
         assertThat(awaitStatus(0, VOTER)).contains("\nhistory ").doesNotContain("drill");
+    }
+
+    @Test
+    void noCommandWithTheFileOfADrillChangesTheOriginal() throws IOException {
+        writeFile(COPY, 2, ports.get(2), 1, ports.get(0));
+        // The same file on a machine that lacks the drill's directory.
+        writeFile("remote", 2, ports.get(2), 1, ports.get(0));
+        String original = "127.0.0.1:" + ports.get(0);
+        String recovery = run(0, COPY, "recover", "--drill", "--yes");
+        start(LEARNER);
+        awaitStatus(0, VOTER);
+
+        assertThat(run(1, COPY, "member", "remove", "2")).contains(original + ": not a member of the drill");
+        assertThat(run(1, COPY, "snapshot", "--address", original)).contains("the file of a drill");
+        assertThat(run(1, "remote", "member", "remove", "2")).contains("may be the file of a drill");
+        assertThat(run(0, "remote", "member", "list", "--address", original)).contains("2     learner");
+
+        start(COPY);
+        assertThat(awaitStatus(0, COPY)).contains("a drill").doesNotContain(original);
+        for (String name : List.of(COPY, "remote")) {
+            assertThat(run(1, name, "member", "remove", "2")).contains("no voter would be left");
+        }
+        assertThat(run(1, COPY, "snapshot", "--address", "127.0.0.1:" + ports.get(2) + "," + original))
+                .contains("does not answer at " + original);
+        assertThat(run(0, VOTER, "member", "list")).contains("2     learner");
+        assertThat(recovery).contains("still lists members of the original: 1=" + original);
+    }
+
+    @Test
+    void noCommandWithTheFileOfADrillChangesTheOriginalHosts() throws IOException {
+        copyAHost();
+        writeFile("remote", 2, ports.get(2), 1, ports.get(0));
+        String recovery = run(0, HOST_COPY, "recover", "--drill", "--yes");
+
+        try (RunningHost original = startHost(HOST)) {
+            assertThat(run(1, HOST_COPY, "group", "create", "--type", "kv", "rehearsed"))
+                    .contains("the file of a drill");
+            try (RunningHost drill = startHost(HOST_COPY)) {
+                awaitStatus(0, HOST_COPY);
+                run(0, HOST_COPY, "group", "create", "--type", "kv", "rehearsed");
+                assertThat(run(0, "remote", "group", "list")).contains("rehearsed");
+            }
+            assertThat(run(0, HOST, "group", "list")).contains("orders").doesNotContain("rehearsed");
+        }
+        assertThat(recovery).contains("still lists members of the original: 1=");
     }
 
     @Test
@@ -104,10 +155,55 @@ class DrillTest {
                         .startsWith("two histories: ")
                         .containsPattern("older history \\w+: nodes \\[1]"));
         stopAll();
+        assertReportedAsStopped(VOTER);
         assertThat(run(0, VOTER, "recover", "--resume")).contains("has replaced its history", "add --yes");
         assertThat(run(0, VOTER, "recover", "--resume", "--yes")).contains("node 1 may start again");
+        assertThat(Operator.run("journal", "verify", folder.resolve(VOTER).toString()))
+                .doesNotContain("STOPPED");
         start(VOTER);
         awaitStatus(0, VOTER);
+    }
+
+    @Test
+    void aStoppedHostIsReported() throws IOException {
+        copyAHost();
+        run(0, HOST_COPY, "recover", "--force", "--yes");
+
+        try (RunningHost old = startHost(HOST);
+                RunningHost recovered = startHost(HOST_COPY)) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(run(0, HOST, "recover", "--resume")).contains("has replaced its history"));
+        }
+
+        assertReportedAsStopped(HOST);
+    }
+
+    private void assertReportedAsStopped(String name) {
+        StringWriter out = new StringWriter();
+        assertThat(Operator.execute(
+                        out, "journal", "verify", folder.resolve(name).toString()))
+                .isOne();
+        assertThat(out.toString()).contains("STOPPED: ", "has replaced its history");
+        assertThat(run(1, name, "doctor")).containsPattern("FAIL +history").contains("recover --resume");
+    }
+
+    /** Two stopped hosts take the place of the nodes. The copy's file is that of the second, with another directory and address. */
+    private void copyAHost() throws IOException {
+        stopAll();
+        writeFile(HOST, 1, ports.get(0), 1, ports.get(0));
+        writeFile(HOST_COPY, 2, ports.get(1), 1, ports.get(0));
+        try (RunningHost first = startHost(HOST);
+                RunningHost second = startHost(HOST_COPY)) {
+            run(0, HOST, "host", "add", "--learner", "2=127.0.0.1:" + ports.get(1));
+            run(0, HOST, "group", "create", "--type", "kv", "--hosts", "1,2", "orders");
+            await().atMost(PATIENCE).untilAsserted(() -> run(0, HOST_COPY, "snapshot", "--group", "orders"));
+        }
+        writeFile(HOST_COPY, 2, ports.get(2), 1, ports.get(0));
+    }
+
+    private RunningHost startHost(String name) throws IOException {
+        return RunningHost.start(StoppedNode.of(file(name)).config());
     }
 
     @Test
@@ -124,6 +220,41 @@ class DrillTest {
                         .containsPattern("1 +require"));
 
         aPromotionStopsTheFirstSiteUntilItIsResumed();
+    }
+
+    @Test
+    void aRemovedMemberThatIsDeniedCannotStopTheCluster() throws IOException {
+        stopAll();
+        TestCertificates authority = new TestCertificates(folder, "test");
+        Files.writeString(file(VOTER), authority.member(1).hocon("require"), StandardOpenOption.APPEND);
+        Files.writeString(file(LEARNER), authority.member(2).hocon("require"), StandardOpenOption.APPEND);
+        start(VOTER);
+        String line = "balsa.security.denied += member-2";
+        assertThat(run(0, VOTER, "member", "remove", "2")).contains(line);
+
+        Files.writeString(file(VOTER), line, StandardOpenOption.APPEND);
+        await().atMost(PATIENCE).until(() -> run(1, LEARNER, "status").contains("balsa.security.denied"));
+
+        run(0, LEARNER, "recover", "--standby", "--force", "--yes");
+        try (LoggedLines log = new LoggedLines()) {
+            start(LEARNER);
+            await().atMost(PATIENCE)
+                    .until(() -> log.containing("member 1").toString().contains("denied: the peer"));
+        }
+
+        assertThat(awaitStatus(0, LEARNER)).contains("node 2 leads");
+        assertThat(awaitStatus(0, VOTER)).contains("node 1 leads");
+        assertThat(folder.resolve(VOTER).resolve("stopped")).doesNotExist();
+    }
+
+    @Test
+    void aChangeThatLeavesFewerVotersSaysWhatTheClusterTolerates() throws IOException {
+        start(LEARNER);
+        assertThat(run(0, VOTER, "member", "promote", "2")).doesNotContain("tolerates");
+
+        assertThat(run(0, VOTER, "member", "demote", "2"))
+                .contains("warning: the cluster has 1 voter, and tolerates no failure");
+        assertThat(run(0, VOTER, "member", "remove", "2")).doesNotContain("tolerates", "denied");
     }
 
     @Test
