@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Outcome;
+import io.balsa.internal.wire.Features;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.machine.SimHistory;
 import io.balsa.spi.EntryFrame;
@@ -95,12 +96,12 @@ public final class HistoryRecord {
     }
 
     /** Whether one of its recoveries went on from a log of an earlier cluster version, so that clients can only compare terms. */
-    public boolean hasUnnamedFork() {
+    boolean hasUnnamedFork() {
         return parent != null
                 && (parent.hasUnnamedFork()
                         || LongStream.rangeClosed(1, sharedIndex)
                                 .noneMatch(index ->
-                                        entryAt(index) instanceof Ledger.Entry entry && entry.versionSet >= 18));
+                                        entryAt(index) instanceof Ledger.Entry entry && entry.versionSet >= Features.LINEAGE));
     }
 
     // The log.

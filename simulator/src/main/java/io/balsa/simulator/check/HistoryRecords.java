@@ -83,13 +83,13 @@ public final class HistoryRecords {
         return call.isApplied() ? history.equals(originOf(call)) : isRefusedIn(history, call);
     }
 
-    /** A client that has not heard of a recovery cannot know that it has revived a command. That is the exception in docs/guarantees.md. */
+    /** Until a recovered cluster answers, a client cannot know that it has revived a command. That is the exception in docs/guarantees.md. */
     private static boolean isRefusedIn(HistoryRecord history, Operation call) {
         Sources sources = call.sources();
         if (history.id.wasApartAt(call.endedNs())) {
             return history.id.equals(sources.soleReplier()) && !history.mayRevive(call);
         }
         return sources.replied().stream().allMatch(history::descendsFrom)
-                && (sources.heard().contains(history.id) || !history.mayRevive(call));
+                && (sources.replied().contains(history.id) || !history.mayRevive(call));
     }
 }

@@ -76,16 +76,21 @@ final class LossesReported extends Checker {
     }
 
     /**
-     * A leader that has compacted the entry cannot tell, and says so. A read comes with the term of its node and not of its entry, so its client may get a
-     * notice that gives up no index.
+     * The notice names the last entry that the histories share. It may give up all results or none only after a drill, or where the client has to compare
+     * terms: a leader that has compacted the entry then cannot tell, and a read comes with the term of its node.
      */
     private void requireTrue(LossNotice notice, Sources sources) {
         List<HistoryRecord> heard = cluster.histories.of(sources.heard());
         boolean isVague = notice.lastIndex() == 0 || notice.lastIndex() >= notice.seenIndex();
-        boolean isLost = heard.stream().anyMatch(one -> !one.shares(heard.getFirst(), notice.lastIndex() + 1));
-        if (!isLost && !(isVague && cluster.histories.hasForked())) {
-            throw cluster.violation(
-                    name(), "a client is told " + notice + ", although the next entry is the same in " + heard);
+        boolean isTrue = isVague
+                ? heard.stream().anyMatch(this::allowsVagueNotice)
+                : heard.stream().anyMatch(one -> !one.shares(heard.getFirst(), notice.lastIndex() + 1));
+        if (!isTrue) {
+            throw cluster.violation(name(), "a client is told " + notice + ", although more has survived in " + heard);
         }
+    }
+
+    private boolean allowsVagueNotice(HistoryRecord history) {
+        return history.id.isDrill || history.hasUnnamedFork() || (history.isRecovered() && cluster.hasOldReleases);
     }
 }

@@ -64,6 +64,9 @@ public final class Generators {
             exclusive("long-replay", 0.03, Conditions::longReplay),
             exclusive("slow-disks", 0.03, Conditions::slowDisks),
             exclusive("conditions", 0.07, Conditions::constant),
+            exclusive("resumed-gateway", 0.04, SiteTrouble::withResumedGateway),
+            exclusive("twin-recoveries", 0.04, SiteTrouble::withTwins),
+            exclusive("absent-survivor", 0.04, SiteTrouble::withAbsentSurvivor),
             of("port-hints", 0.3, PortHints::draw),
             of("spare-links", 0.6, FeatureChoice::withSpareLinks));
 

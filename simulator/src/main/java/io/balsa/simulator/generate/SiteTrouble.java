@@ -67,6 +67,26 @@ final class SiteTrouble {
         return plan.parameters().get(Parameter.NODES) < LEAST_NODES ? plan : new SiteTrouble(chance, plan).mistake();
     }
 
+    static Plan withResumedGateway(Chance chance, Plan plan) {
+        return plan.parameters().get(Parameter.NODES) < LEAST_NODES
+                ? plan
+                : new SiteTrouble(chance, plan).resumedGateway();
+    }
+
+    /** Under an earlier cluster version, clients cannot tell twins apart. */
+    static Plan withTwins(Chance chance, Plan plan) {
+        return plan.parameters().get(Parameter.NODES) < LEAST_NODES
+                        || plan.parameters().get(Parameter.FIRST_VERSION) != 0
+                ? plan
+                : new SiteTrouble(chance, plan).twins();
+    }
+
+    static Plan withAbsentSurvivor(Chance chance, Plan plan) {
+        return plan.parameters().get(Parameter.NODES) < LEAST_NODES
+                ? plan
+                : new SiteTrouble(chance, plan).absentSurvivor();
+    }
+
     /** A lasting fault, a dispute and a mistyped address count on the founders. */
     private static Plan withoutLastingFault(Plan plan) {
         long endMs = SnapshotTrouble.endOf(plan.parameters(), plan.actions());
@@ -350,6 +370,76 @@ final class SiteTrouble {
         }
         Intent intent = Intent.values()[chance.below(Intent.values().length)];
         added.at(lossMs, new SiteAction.RecoverByMistake(node, intent, chance.below(2)), new LifeAction.Start(node));
+        return added.addTo(plan);
+    }
+
+    /** The founders in a drawn order. They stay, and keep their data. The first lags from some time before the loss. */
+    private List<Integer> withLaggingFounder() {
+        drop(timed -> changesMembers(timed.action()) || timed.action().harms() != 0);
+        withRemoteClients(true);
+        List<Integer> order = added.shuffled(Additions.range(1, added.nodes));
+        added.at(lossMs - added.timeouts(0, 3), new LinkAction.Isolate(order.getFirst()));
+        return order;
+    }
+
+    /** Clients hear messages that the survivor lacks. They restart while they cannot reach it, and meanwhile it sends their sessions more. */
+    private Plan resumedGateway() {
+        List<Integer> order = withLaggingFounder();
+        plan = plan.with(plan.parameters()
+                .with(Parameter.SESSIONS, 1)
+                .with(Parameter.MESSAGES, 1)
+                .with(Parameter.CLIENT_RESTARTS, 1)
+                .with(Parameter.REMOTE_PERCENT, 100)
+                // For the broadcasts that come with evictions.
+                .with(Parameter.EVICTED_PERCENT, 1));
+        int survivor = order.getFirst();
+        lose(order.subList(1, order.size()));
+        long startMs = recover(lossMs + added.timeouts(2, 8), List.of(survivor), chance.below(2) == 0);
+        for (int client = 1; client <= plan.parameters().get(Parameter.CLIENTS); client++) {
+            added.at(lossMs, new LinkAction.OneWay(-client, survivor));
+        }
+        added.at(startMs + added.electionMs / 4, new LoadAction.Burst(survivor, 64, 1, 0));
+        added.at(startMs + added.electionMs / 2, new LoadAction.Burst(survivor, 64, 1, 0));
+        added.at(startMs + added.timeouts(0.5, 1.5), new LinkAction.Reconnect());
+        return added.addTo(plan);
+    }
+
+    /** Two survivors are each recovered alone, within seconds. They run in turns, so that the clients of each meet the other. */
+    private Plan twins() {
+        List<Integer> order = withLaggingFounder();
+        List<Integer> pair = added.shuffled(order.subList(0, 2));
+        lose(order.subList(2, order.size()));
+        long atMs = lossMs + PREPARING_MS + added.timeouts(0, 2);
+        added.at(lossMs, new SiteAction.Recover(List.of(pair.getFirst()), 0, 0), new LifeAction.Start(pair.getLast()));
+        added.at(atMs, new SiteAction.RecoverTwin(pair.getLast()), new LinkAction.Reconnect());
+        keepQuiet(lossMs, atMs);
+        for (int turn = chance.below(2); turn < 4; turn++) {
+            added.at(atMs, new LifeAction.Start(pair.get(turn % 2)));
+            added.at(atMs + added.timeouts(0, 2), new LifeAction.Crash(pair.get(1 - turn % 2)));
+            atMs += added.timeouts(4, 8);
+        }
+        return added.addTo(plan);
+    }
+
+    /** Of three survivors, the one that lags is not started. The other two serve and are lost, it is recovered alone, and they return. */
+    private Plan absentSurvivor() {
+        List<Integer> order = withLaggingFounder();
+        int absent = order.getFirst();
+        List<Integer> present = List.copyOf(order.subList(1, LEAST_NODES));
+        if (order.size() > LEAST_NODES) {
+            lose(order.subList(LEAST_NODES, order.size()));
+        }
+        added.at(lossMs, new SiteAction.Recover(added.shuffled(order.subList(0, LEAST_NODES)), 0, 0));
+        added.at(lossMs + PREPARING_MS, new LinkAction.Reconnect());
+        present.forEach(id -> added.at(lossMs + PREPARING_MS, new LifeAction.Start(id)));
+        long againMs = lossMs + PREPARING_MS + added.timeouts(3, 8);
+        keepQuiet(lossMs, againMs);
+        added.at(
+                againMs,
+                new SiteAction.LoseSite(present, drawHow()),
+                new SiteAction.RecoverAbsent(absent),
+                new LifeAction.Start(absent));
+        added.at(againMs + added.timeouts(0, 12), new SiteAction.ReturnSite());
         return added.addTo(plan);
     }
 }

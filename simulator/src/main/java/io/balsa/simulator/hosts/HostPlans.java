@@ -27,7 +27,8 @@ public final class HostPlans {
             case MemberAction.HoldUpgrade _, MemberAction.ReleaseUpgrade _, LifeAction.RollBack _ ->
                 "only nodes begin with an earlier release";
             case SiteAction.PromoteSite _ -> "hosts have no standby site";
-            case SiteAction.RecoverByMistake _ -> "only nodes are recovered by mistake";
+            case SiteAction.RecoverByMistake _, SiteAction.RecoverTwin _ -> "only nodes are recovered by mistake";
+            case SiteAction.RecoverAbsent _ -> "only a node is recovered twice without a start";
             case MemberAction _ -> "the catalogue decides which hosts are the members of a group";
             default -> null;
         };

@@ -62,6 +62,22 @@ public sealed interface SiteAction extends Action {
         }
     }
 
+    /** A running member that a recovery has just given up is recovered alone too. It stays down until a {@code start}. */
+    record RecoverTwin(int node) implements SiteAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.findAll(List.of(node)).stream().anyMatch(stage.sites().mistake::beginTwin);
+        }
+    }
+
+    /** A survivor that has not started since its recovery is recovered once more, alone. It stays down until a {@code start}. */
+    record RecoverAbsent(int node) implements SiteAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.sites().recovery.recoverAbsent(node);
+        }
+    }
+
     /** A host is asked to give up its leaderships. Nothing on nodes. */
     record Drain(int node) implements SiteAction {
         @Override

@@ -243,12 +243,14 @@ final class FeedReaders {
             }
         }
 
-        /** The first cursor and the first request for events need all members, and a node that was removed stops. */
+        /** A recovery may lose the opening of a cursor. The first cursor and the first request for events need all members, and a node that was removed stops. */
         private boolean mayFail(FeedException refused, Sources sources) {
-            return !(refused instanceof CursorLostException)
-                    && (position() == CommandFeed.END
-                            || (hasEvents && truth.mayBeFirstRequest(sources, openedNs))
-                            || String.valueOf(refused.getMessage()).contains("has stopped"));
+            if (refused instanceof CursorLostException) {
+                return sources.replied().size() > 1;
+            }
+            return position() == CommandFeed.END
+                    || (hasEvents && truth.mayBeFirstRequest(sources, openedNs))
+                    || String.valueOf(refused.getMessage()).contains("has stopped");
         }
 
         private void onHandled(Progress reached, CommandFeed feed) {
