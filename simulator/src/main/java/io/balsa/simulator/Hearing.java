@@ -1,5 +1,8 @@
 package io.balsa.simulator;
 
+import io.balsa.simulator.machine.SimHistory;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -14,10 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Hearing {
     private final Simulation simulation;
+    /** The number of the last message that any node has sent. */
+    private final Map<Recipient, Long> newest = new HashMap<>();
+
     private @Nullable Runnable unreported;
-    private boolean hasMessages;
 
     private boolean hasBegun;
+
+    private record Recipient(SimHistory history, long session) {}
 
     Hearing(Simulation simulation) {
         this.simulation = simulation;
@@ -41,14 +48,17 @@ public final class Hearing {
     void beforeSend(Node sender, long session, DirectBuffer message, int offset, long index) {
         if (hasBegun) {
             long number = Hearer.numberOf(message, Hearer.find(message, offset, session, session));
-            unreported = () -> simulation.observers().onSend(sender, session, number, index);
+            Recipient recipient = new Recipient(simulation.network().histories().of(sender.id()), session);
+            unreported = () -> {
+                newest.merge(recipient, number, Math::max);
+                simulation.observers().onSend(sender, session, number, index);
+            };
         }
     }
 
     /** As soon as it is known whether the engine has taken that message. */
     void onSend(boolean isTaken) {
         if (isTaken && unreported != null) {
-            hasMessages = true;
             unreported.run();
         }
         unreported = null;
@@ -56,7 +66,14 @@ public final class Hearing {
 
     /** Whether any node has sent a message. */
     public boolean hasMessages() {
-        return hasMessages;
+        return !newest.isEmpty();
+    }
+
+    /** Whether every member and remote client has heard the newest message to its session since the last recovery, or that it missed some. */
+    public boolean isEveryGapTold(Predicate<Node> isMember) {
+        SimHistory followed = simulation.network().histories().followed();
+        return hearers(isMember).allMatch(hearer -> hearer.hasMissed()
+                || hearer.number() == newest.getOrDefault(new Recipient(followed, hearer.session()), hearer.number()));
     }
 
     /** Those of the members and of the remote clients. */
