@@ -72,8 +72,10 @@ public final class Hearing {
     /** Whether every member and remote client has heard the newest message to its session since the last recovery, or that it missed some. */
     public boolean isEveryGapTold(Predicate<Node> isMember) {
         SimHistory followed = simulation.network().histories().followed();
-        return hearers(isMember).allMatch(hearer -> hearer.hasMissed()
-                || hearer.number() == newest.getOrDefault(new Recipient(followed, hearer.session()), hearer.number()));
+        return hearers(isMember)
+                .allMatch(hearer -> hearer.hasMissed()
+                        || hearer.number()
+                                == newest.getOrDefault(new Recipient(followed, hearer.session()), hearer.number()));
     }
 
     /** Those of the members and of the remote clients. */
