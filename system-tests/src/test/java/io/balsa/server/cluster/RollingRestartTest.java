@@ -33,12 +33,14 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A release as an operator rolls it out, with TLS and the default timeouts of nodes and clients. {@code -Dtest.clients=N} changes the number of
  * clients.
  */
 @Tag("thorough")
+@Isolated
 @Timeout(600)
 class RollingRestartTest {
     private static final int CLIENTS = Integer.getInteger("test.clients", 50);
