@@ -185,6 +185,7 @@ class ColdReadTest {
                 .tailEntries(1 << 3)
                 .build());
         node.diskIsFast = true;
+        node.links.maxFrameLength = 1 << 17;
         for (int i = 0; i < entries; i++) {
             node.append("x".repeat(100_000));
             node.turn().acknowledge(3).turn();
