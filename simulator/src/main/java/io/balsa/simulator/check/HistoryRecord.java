@@ -100,8 +100,8 @@ public final class HistoryRecord {
         return parent != null
                 && (parent.hasUnnamedFork()
                         || LongStream.rangeClosed(1, sharedIndex)
-                                .noneMatch(index ->
-                                        entryAt(index) instanceof Ledger.Entry entry && entry.versionSet >= Features.LINEAGE));
+                                .noneMatch(index -> entryAt(index) instanceof Ledger.Entry entry
+                                        && entry.versionSet >= Features.LINEAGE));
     }
 
     // The log.
