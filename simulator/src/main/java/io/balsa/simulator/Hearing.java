@@ -1,7 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.simulator.machine.SimHistory;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Hearing {
     private final Simulation simulation;
     /** The number of the last message that any node has sent. */
-    private final Map<Recipient, Long> newest = new HashMap<>();
+    private final Map<Recipient, Long> newest = new LinkedHashMap<>();
 
     private @Nullable Runnable unreported;
 

@@ -5,13 +5,13 @@ import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** 69: a leader appends no command or batch above the limit of a voter whose acknowledgement it has counted in its term. */
 final class CommandsInLimit extends Checker {
-    private final Map<Integer, Map<Integer, Report>> byLeader = new HashMap<>();
+    private final Map<Integer, Map<Integer, Report>> byLeader = new LinkedHashMap<>();
 
     /** What one member has sent to one leader in a term. */
     private static final class Report {
@@ -35,7 +35,7 @@ final class CommandsInLimit extends Checker {
     void onSent(NodeView view, SentFrame frame) {
         if ((frame.isAppendReply() || frame.kind() == SentFrame.Kind.VOTE_REPLY)
                 && view.node() instanceof Node member) {
-            Map<Integer, Report> reports = byLeader.computeIfAbsent(frame.receiver(), _ -> new HashMap<>());
+            Map<Integer, Report> reports = byLeader.computeIfAbsent(frame.receiver(), _ -> new LinkedHashMap<>());
             Report report = reports.get(member.id());
             if (report == null || report.term != frame.term()) {
                 report = new Report();

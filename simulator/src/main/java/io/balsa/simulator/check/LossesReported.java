@@ -82,9 +82,12 @@ final class LossesReported extends Checker {
     private void requireTrue(LossNotice notice, Sources sources) {
         List<HistoryRecord> heard = cluster.histories.of(sources.heard());
         boolean isVague = notice.lastIndex() == 0 || notice.lastIndex() >= notice.seenIndex();
-        boolean isTrue = isVague
-                ? heard.stream().anyMatch(this::allowsVagueNotice)
-                : heard.stream().anyMatch(one -> !one.shares(heard.getFirst(), notice.lastIndex() + 1));
+        // A survivor may hold an entry of an earlier term at the index that the client has seen.
+        long firstLost = Math.min(notice.lastIndex() + 1, notice.seenIndex());
+        boolean isExact = notice.lastIndex() > 0
+                && notice.lastIndex() <= notice.seenIndex()
+                && heard.stream().anyMatch(one -> !one.shares(heard.getFirst(), firstLost));
+        boolean isTrue = isExact || (isVague && heard.stream().anyMatch(this::allowsVagueNotice));
         if (!isTrue) {
             throw cluster.violation(name(), "a client is told " + notice + ", although more has survived in " + heard);
         }
