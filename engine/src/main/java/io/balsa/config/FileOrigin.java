@@ -26,9 +26,17 @@ final class FileOrigin implements SecurityConfig.Origin {
 
     @Override
     public boolean setsMode() {
+        return sets("balsa.security.mode");
+    }
+
+    @Override
+    public boolean setsDenied() {
+        return sets("balsa.security.denied");
+    }
+
+    private boolean sets(String key) {
         return new BalsaConfig(input, schema, skipped -> {})
-                .settings().stream()
-                        .anyMatch(setting -> setting.key().equals("balsa.security.mode") && !setting.isDefault());
+                .settings().stream().anyMatch(setting -> setting.key().equals(key) && !setting.isDefault());
     }
 
     @Override

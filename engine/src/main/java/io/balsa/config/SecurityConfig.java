@@ -73,6 +73,9 @@ public record SecurityConfig(
 
         /** Whether the mode was written down, as opposed to being the default. */
         boolean setsMode();
+
+        /** As {@link #setsMode}, for the denied names. */
+        boolean setsDenied();
     }
 
     /** Reads {@code balsa.security}, whichever section the reader is for. */

@@ -401,6 +401,16 @@ public final class Credentials implements AutoCloseable {
                 throw new IllegalArgumentException(
                         "balsa.security.mode is no longer in the configuration file; write mode = off to turn TLS off");
             }
+            // Nor may it admit the denied names again.
+            if (wanted.mode() != Mode.OFF
+                    && wanted.denied().isEmpty()
+                    && !config.denied().isEmpty()
+                    && wanted.origin() instanceof SecurityConfig.Origin now
+                    && !now.setsDenied()) {
+                throw new IllegalArgumentException(
+                        "balsa.security.denied is no longer in the configuration file; write denied = [] to deny no"
+                                + " name");
+            }
             apply(wanted);
             config = wanted;
             configFiles = texts;

@@ -173,6 +173,28 @@ class CredentialsTest {
     }
 
     @Test
+    void aTruncatedConfigurationDoesNotEmptyTheDeniedNames() {
+        String settings = own.hocon("require") + BY_HAND;
+        try (Credentials credentials = open(settings + "balsa.security.denied += shop")) {
+            write(file, NODE + settings);
+            assertThat(credentials.reload().toString()).endsWith("denied: [shop]");
+            assertThat(credentials.reloadFailure()).contains("write denied = []");
+
+            write(file, NODE + settings + "balsa.security.denied = []");
+            assertThat(credentials.reload().toString()).doesNotContain("denied");
+            assertThat(credentials.reloadFailure()).isNull();
+        }
+    }
+
+    @Test
+    void turningTlsOffNeedsNoEmptyListOfDeniedNames() {
+        try (Credentials credentials = open(own.hocon("prefer") + BY_HAND + "balsa.security.denied += shop")) {
+            write(file, NODE + own.hocon("off") + BY_HAND);
+            assertThat(credentials.reload().mode()).isEqualTo(Mode.OFF);
+        }
+    }
+
+    @Test
     void aBrokenConfigurationDoesNotKeepARenewedCertificateOut() {
         try (Credentials credentials = open(own.hocon("require") + BY_HAND)) {
             write(file, "balsa {");
