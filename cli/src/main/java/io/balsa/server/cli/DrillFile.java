@@ -62,9 +62,9 @@ final class DrillFile {
     List<String> confine(List<String> addresses) throws Failure {
         try (RaftPorts ports = open()) {
             long origin = stored;
-            if (!HistoryId.isCommitted(origin) && addresses.size() > 1 && addresses.contains(self.address())) {
+            if (!HistoryId.isCommitted(origin) && !addresses.stream().allMatch(self.address()::equals)) {
                 NodeInfo own = ask(ports, self.address());
-                if (own == null) {
+                if (own == null && addresses.contains(self.address())) {
                     requireNoCopy(ports, addresses);
                 }
                 origin = originOf(own);

@@ -100,6 +100,8 @@ class DrillTest {
         assertThat(awaitStatus(0, COPY)).contains("a drill").doesNotContain(original);
         for (String name : List.of(COPY, "remote")) {
             assertThat(run(1, name, "member", "remove", "2")).contains("no voter would be left");
+            assertThat(run(1, name, "member", "remove", "--address", original, "2"))
+                    .contains(original + ": not a member of the drill");
         }
         assertThat(run(1, COPY, "snapshot", "--address", "127.0.0.1:" + ports.get(2) + "," + original))
                 .contains("does not answer at " + original);
