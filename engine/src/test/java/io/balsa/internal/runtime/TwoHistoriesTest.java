@@ -450,9 +450,9 @@ class TwoHistoriesTest {
         cluster.pass(LONG_MS);
     }
 
-    /** Both clients have the same session id, and without a distance also the same terms. */
+    /** Both clients have the same session id. */
     @ParameterizedTest
-    @ValueSource(longs = {0, 10, 3_000, 60_000})
+    @ValueSource(longs = {10, 3_000, 60_000})
     void aClientThatMovesToATwinRecoveryIsToldAndGetsANewSession(long msApart) throws IOException {
         recoverTwins(msApart);
         Remote moving = clientOf(1, 2, 10);
@@ -466,9 +466,10 @@ class TwoHistoriesTest {
         assertThat(moving.losses).singleElement().matches(notice -> notice.includes(lost) && notice.lastTerm() == 1);
     }
 
-    @Test
-    void aClientRefusesTheEarlierOfTwinRecoveries() throws IOException {
-        recoverTwins(3_000);
+    @ParameterizedTest
+    @ValueSource(longs = {0, 3_000})
+    void aClientRefusesATwinRecoveryThatIsNotLater(long msApart) throws IOException {
+        recoverTwins(msApart);
         clientOf(1, 4, 100);
         Remote reader = cluster.reader(node(2));
         assertThat(reader.read(Freshness.since(1)).asLong()).isOne();

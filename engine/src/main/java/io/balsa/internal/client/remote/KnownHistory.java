@@ -106,10 +106,11 @@ final class KnownHistory {
     }
 
     private boolean followByName(Lineage lineage) {
-        if (lineage.firstTerm() < seen.lineage().firstTerm()) {
-            return false;
-        }
         if (!lineage.equals(seen.lineage())) {
+            // Two recoveries that began in the same term have no order, so a client could move back and forth.
+            if (lineage.firstTerm() <= seen.lineage().firstTerm()) {
+                return false;
+            }
             changeTo(lineage);
             search.forgetTerm();
         }

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Rules 82 and 83 for the client of a group. */
 class HostLostResultsTest {
     private static final List<Integer> IDS = List.of(1, 2, 3);
+    private static final long WALL_MS = 1_800_000_000_000L;
 
     private final TurnedHosts hosts = new TurnedHosts(3, "balsa.host.move-rate = 0", true);
     private final Catalogue.Entry group = hosts.await(hosts.host(1).catalogue().create("g", "count", 100, 0, IDS));
@@ -100,11 +101,11 @@ class HostLostResultsTest {
     void aClientThatMovesToATwinRecoveryIsToldAndGetsANewSession() throws IOException {
         hosts.pass(2_000);
         IDS.forEach(hosts::kill);
-        recoverAlone(2);
+        recoverAlone(2, WALL_MS + 10);
         CallForms other = client();
         IntStream.range(0, 4).forEach(_ -> add(other));
         hosts.kill(2);
-        recoverAlone(1);
+        recoverAlone(1, WALL_MS);
         CallForms moving = client();
         List<Outcome> lost = List.of(add(moving), add(moving), add(moving));
 
@@ -117,7 +118,7 @@ class HostLostResultsTest {
         assertThat(lost).allMatch(result -> losses.getFirst().includes((Outcome.Applied) result));
     }
 
-    private void recoverAlone(int id) throws IOException {
+    private void recoverAlone(int id, long wallMs) throws IOException {
         StoppedHost host = new StoppedHost(hosts.config(id), Map.of());
         try (MemoryJournal journal = hosts.openJournal(id)) {
             journal.disk().entries().forEach(block -> host.add(new EntryFrame().wrap(new UnsafeBuffer(block), 0)));
@@ -125,7 +126,7 @@ class HostLostResultsTest {
         HostRecovery recovery = new HostRecovery(List.of(host.report(_ -> {
             throw new IOException("there are no snapshots");
         })));
-        recovery.writeTo(hosts.openJournal(id), host, () -> 0, Intent.REPLACE);
+        recovery.writeTo(hosts.openJournal(id), host, () -> wallMs, Intent.REPLACE);
         hosts.start(id);
         hosts.pass(2_000);
     }
