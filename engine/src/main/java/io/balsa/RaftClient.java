@@ -187,6 +187,8 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
          * Whether this recovery has lost a result, such as an {@code Outcome.Applied} or a {@code TypedOutcome.Applied}. It is false for the
          * results of the recovered cluster, although they reuse the lost indexes. Only the instance that the client has passed to the listener
          * can tell those, and no copy of it.
+         *
+         * <p>It can be true for a read that has survived, because a read carries the term of its node, which may be above {@link #lastTerm}.
          */
         public boolean includes(Outcome.Position result) {
             Long seenTerm = SEEN_TERMS.get(this);

@@ -26,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>The state machine must get the inputs that it got before, so entries keep their indexes, terms and times. Entries about the old
  * cluster's members and cursors become no-ops. Two entries follow, in a term that no election explains: {@code RESTORED}, which evicts all
- * sessions, and the new members. As after a recovery, later indexes are used again, and clients notice that by the term and the history id.
+ * sessions, and the new members. As after a recovery, later indexes are used again, and clients notice that by the lineage and the history id.
  */
 public final class KeptLog {
     /** Bytes of entries between two syncs. */
