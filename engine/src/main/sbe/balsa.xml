@@ -281,7 +281,7 @@
         <data name="bytes" id="3" type="varDataEncoding" description="None: the sender does not have this snapshot any more"/>
     </sbe:message>
 
-    <sbe:message name="SnapshotWanted" id="54" sinceVersion="9" description="To all members, from one that has no snapshot of what precedes its log; answered by SnapshotOffer">
+    <sbe:message name="SnapshotWanted" id="54" sinceVersion="9" description="To all members, from one that has no snapshot of what precedes its log; answered by SnapshotOffer. One that has a state, and waits at a hole, adds a byte 1 to the block">
         <field name="term" id="1" type="int64" description="Of the sender"/>
         <field name="leastIndex" id="2" type="int64" description="That the snapshot must reach"/>
         <field name="committedIndex" id="3" type="int64" description="Of the last entry that the sender has purged"/>

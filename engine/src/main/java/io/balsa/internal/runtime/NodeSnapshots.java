@@ -470,7 +470,7 @@ final class NodeSnapshots
 
     /**
      * The state machine waits at a hole that no member's log fills. Asks for a snapshot that reaches this committed index, unless the state is in
-     * question: the members take the request to mean that it is gone (Rule 53).
+     * question: members before release 0.8.0 take the request to mean that it is gone (Rule 53).
      *
      * @return whether one is being fetched
      */
@@ -478,7 +478,7 @@ final class NodeSnapshots
         if (lost == null && !service.isFenced() && !applier.divergence.isUndecided()) {
             if (overHole == null || overHole.leastIndex() != index) {
                 overHole = new SnapshotSearch(
-                        raft(), context.links(), context.raftConfig().heartbeatIntervalNs(), index);
+                        raft(), context.links(), context.raftConfig().heartbeatIntervalNs(), index, true);
             }
             overHole.poll(nowNs());
         }
@@ -547,7 +547,8 @@ final class NodeSnapshots
             return;
         }
         if (received.template() == SnapshotWantedDecoder.TEMPLATE_ID) {
-            onWanted(received.sender(), new SnapshotWantedDecoder().wrap(frame, body, block, version));
+            boolean hasState = SnapshotSearch.senderHasState(frame, body, block);
+            onWanted(received.sender(), new SnapshotWantedDecoder().wrap(frame, body, block, version), hasState);
         } else if (lost != null) {
             long lastIndex = new SnapshotUnavailableDecoder()
                     .wrap(frame, body, block, version)
@@ -556,7 +557,8 @@ final class NodeSnapshots
         }
     }
 
-    private void onWanted(int member, SnapshotWantedDecoder wanted) {
+    /** A member that still has its state may not have heard of a dispute, so its request ends none (Rule 53). */
+    private void onWanted(int member, SnapshotWantedDecoder wanted, boolean hasState) {
         Raft raft = context.raft();
         long committed = wanted.committedIndex();
         if (lost != null) {
@@ -569,7 +571,7 @@ final class NodeSnapshots
         // The snapshots of a fenced node may hold its wrong state.
         if (!raft.isTermDurable()
                 || service.isFenced()
-                || applier.divergence.withholdsStateFrom(member)
+                || (hasState ? applier.divergence.isUndecided() : applier.divergence.withholdsStateFrom(member))
                 || offers.offerFrom(raft, member, resolution.leastOfferedIndex(wanted.leastIndex()))) {
             return;
         }

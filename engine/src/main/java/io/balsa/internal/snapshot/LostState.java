@@ -33,7 +33,7 @@ public final class LostState {
     public LostState(Raft raft, Links links, long intervalNs, long appliedIndex) {
         this.raft = raft;
         this.leastIndex = Math.max(raft.firstIndex() - 1, appliedIndex + 1);
-        this.search = new SnapshotSearch(raft, links, intervalNs, leastIndex);
+        this.search = new SnapshotSearch(raft, links, intervalNs, leastIndex, false);
         if (appliedIndex == 0 && raft.membership().all().stream().noneMatch(this::isOther)) {
             throw new NoCopyException("the log begins at index " + raft.firstIndex()
                     + ", and no snapshot of what came before can be read. The cluster has no other member, so entries"

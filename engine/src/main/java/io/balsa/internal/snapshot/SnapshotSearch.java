@@ -6,6 +6,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Asks all other members for a snapshot that reaches an index (Rule 52). Loop thread. */
@@ -16,14 +17,23 @@ public final class SnapshotSearch {
     private final Links links;
     private final long intervalNs;
     private final long leastIndex;
+    private final boolean hasState;
     private long askedAtNs;
     private boolean hasAsked;
 
-    public SnapshotSearch(Raft raft, Links links, long intervalNs, long leastIndex) {
+    /** @param hasState whether this node still has its state, which may be one side of a dispute (Rule 53) */
+    public SnapshotSearch(Raft raft, Links links, long intervalNs, long leastIndex, boolean hasState) {
+        this.hasState = hasState;
         this.raft = raft;
         this.links = links;
         this.intervalNs = intervalNs;
         this.leastIndex = leastIndex;
+    }
+
+    /** Whether the sender of a whole {@code SnapshotWanted} still has its state. It says so in one more byte of the block. */
+    public static boolean senderHasState(DirectBuffer frame, int bodyOffset, int blockLength) {
+        return blockLength > SnapshotWantedEncoder.BLOCK_LENGTH
+                && frame.getByte(bodyOffset + SnapshotWantedEncoder.BLOCK_LENGTH) != 0;
     }
 
     public long leastIndex() {
@@ -46,12 +56,16 @@ public final class SnapshotSearch {
 
     private void ask(Link link) {
         long purged = raft.firstIndex() - 1;
-        link.envelope(frame, SnapshotWantedEncoder.TEMPLATE_ID, SnapshotWantedEncoder.BLOCK_LENGTH);
+        int blockLength = SnapshotWantedEncoder.BLOCK_LENGTH + (hasState ? 1 : 0);
+        link.envelope(frame, SnapshotWantedEncoder.TEMPLATE_ID, blockLength);
         wanted.wrap(frame, Envelope.LENGTH)
                 .term(raft.term())
                 .leastIndex(leastIndex)
                 .committedIndex(purged)
                 .committedTerm(raft.termAt(purged));
-        link.send(frame, 0, wanted.limit());
+        if (hasState) {
+            frame.putByte(wanted.limit(), (byte) 1);
+        }
+        link.send(frame, 0, Envelope.LENGTH + blockLength);
     }
 }

@@ -7,6 +7,7 @@ import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
+import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
@@ -14,6 +15,7 @@ import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.spi.Journal;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -95,6 +97,32 @@ class DisputedStateTest extends DisputeFixture {
         cluster.outcome(node(3).cluster.transfer(1, TIMEOUT));
         write(1);
         assertDisputeStays();
+    }
+
+    @Test
+    void aRequestForASnapshotOverAHoleEndsNoDispute() {
+        begin(true);
+        cluster.kill(node(3));
+        dropReports(1, 2);
+        node(1).adder.corrupt(100);
+        write(1);
+        purge();
+        assertThat(List.of(stateOf(1), stateOf(2))).containsExactly(State.DISPUTED, State.NONE);
+        AtomicInteger offers = new AtomicInteger();
+        dropReports(2, 1);
+        cluster.network.link(1, 2).dropWhere(frame -> {
+            offers.addAndGet(is(frame, SnapshotOfferDecoder.TEMPLATE_ID) ? 1 : 0);
+            return is(frame, CheckReportDecoder.TEMPLATE_ID);
+        });
+
+        for (int i = 0; i < 10; i++) {
+            requireNonNull(node(2).loop.parts.snapshots)
+                    .fetchOverHole(node(2).loop.raft().commitIndex());
+            cluster.turns(100);
+        }
+
+        assertThat(offers).hasValue(0);
+        assertThat(stateOf(1)).isEqualTo(State.DISPUTED);
     }
 
     @Test
