@@ -395,7 +395,7 @@
         <field name="session" id="1" type="int64"/>
         <field name="newest" id="2" type="int64" description="Number of the newest message to the session that the sender knows of; -1: the session ended; -2, from version 15: it was evicted"/>
         <field name="appliedIndex" id="7" type="int64" sinceVersion="14" description="Every message after `newest` has a higher index; 0: not reported"/>
-        <field name="lastTerm" id="50" type="int64" sinceVersion="18" description="Of the entry of the last message; 0: not known"/>
+        <field name="lastTerm" id="50" type="int64" sinceVersion="18" description="Of the entry of the last message; 0: not known. Absent if the frame would be too long with it"/>
         <group name="message" id="3" dimensionType="groupSizeEncoding">
             <field name="number" id="4" type="int64" description="Within the session, from 1; those between two that arrive were missed"/>
             <field name="index" id="5" type="int64" description="Of the entry that was applied"/>

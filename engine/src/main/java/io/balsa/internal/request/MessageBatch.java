@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  * beyond that the client finds out by the numbers of later ones, or by its next hello. Loop thread.
  */
 final class MessageBatch {
+    /** Without {@code lastTerm}, which gives way to a long message. */
     private static final int FRAME_OVERHEAD =
-            Envelope.LENGTH + MessagesEncoder.BLOCK_LENGTH + MessageEncoder.HEADER_SIZE;
+            Envelope.LENGTH + MessagesEncoder.lastTermEncodingOffset() + MessageEncoder.HEADER_SIZE;
+
     private static final int MESSAGE_OVERHEAD = MessageEncoder.sbeBlockLength() + MessageEncoder.payloadHeaderLength();
     private static final int MAX_MESSAGES = MessageEncoder.countMaxValue();
 
@@ -161,7 +163,17 @@ final class MessageBatch {
                 .newest(newest)
                 .appliedIndex(appliedIndex)
                 .lastTerm(OwnHistory.termOf(context.raft(), lastIndex));
-        channel.envelope(frame, MessagesEncoder.TEMPLATE_ID, MessagesEncoder.BLOCK_LENGTH);
+        int blockLength = messages.limit() > channel.maxFrameLength() ? dropLastTerm() : MessagesEncoder.BLOCK_LENGTH;
+        channel.envelope(frame, MessagesEncoder.TEMPLATE_ID, blockLength);
         channel.send(frame, messages.limit());
+    }
+
+    /** A message that fitted exactly in earlier releases leaves no room for that field. Returns the new length of the block. */
+    private int dropLastTerm() {
+        int group = Envelope.LENGTH + MessagesEncoder.BLOCK_LENGTH;
+        int saved = MessagesEncoder.lastTermEncodingLength();
+        frame.putBytes(group - saved, frame.byteArray(), group, messages.limit() - group);
+        messages.limit(messages.limit() - saved);
+        return MessagesEncoder.lastTermEncodingOffset();
     }
 }

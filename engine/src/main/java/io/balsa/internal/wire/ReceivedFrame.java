@@ -343,7 +343,7 @@ public final class ReceivedFrame {
             case MessagesDecoder.TEMPLATE_ID ->
                 version < MessagesDecoder.lastTermSinceVersion()
                         ? MessagesDecoder.appliedIndexEncodingOffset()
-                        : MessagesDecoder.BLOCK_LENGTH;
+                        : MessagesDecoder.lastTermEncodingOffset();
             case SurvivingEntryDecoder.TEMPLATE_ID -> SurvivingEntryDecoder.BLOCK_LENGTH;
             case FeedPageDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedPageDecoder.BLOCK_LENGTH);
             default -> NOT_SPOKEN;

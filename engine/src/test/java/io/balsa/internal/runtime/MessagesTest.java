@@ -4,6 +4,8 @@ import static io.balsa.internal.client.Heard.MISSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
+import io.balsa.codec.MessagesEncoder;
+import io.balsa.codec.MessagesEncoder.MessageEncoder;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.SessionConfig;
 import io.balsa.config.SnapshotConfig;
@@ -14,12 +16,16 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
+import io.balsa.spi.TransportHandler;
+import io.balsa.testing.ForwardingTransport;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -93,6 +99,44 @@ class MessagesTest {
         until("two messages", () -> byFollower.numbers.size() == 2);
         assertThat(byFollower.numbers).containsExactly(3L, 3L);
         assertThat(heard.numbers).isEmpty();
+    }
+
+    @Test
+    void aMessageArrivesIfItsFrameHasNoRoomForTheTerm() {
+        AtomicInteger limit = new AtomicInteger(Integer.MAX_VALUE);
+        cluster.aroundTransports = links -> new ForwardingTransport(links) {
+            @Override
+            public int poll(TransportHandler handler, int most) {
+                return inner.poll(handler, most);
+            }
+
+            @Override
+            public int maxFrameLength() {
+                return Math.min(limit.get(), inner.maxFrameLength());
+            }
+        };
+        for (Node node : List.copyOf(cluster.nodes.values())) {
+            cluster.kill(node);
+            cluster.start(node.id);
+        }
+        long session = openSession();
+        outcome(cluster.leader().add(0));
+        int message = MessageEncoder.sbeBlockLength() + MessageEncoder.payloadHeaderLength() + Long.BYTES;
+        int exact = Envelope.LENGTH + MessagesEncoder.lastTermEncodingOffset() + MessageEncoder.HEADER_SIZE + message;
+        Node leader = cluster.leader();
+
+        for (int length : new int[] {exact, exact - 1}) {
+            int before = heard.numbers.size();
+            long last = leader.loop.raft().lastIndex();
+            leader.submit(Adder.addAndTell(5, session, 1));
+            // The entry itself needs a longer frame.
+            until("the entry", () -> leader.loop.raft().lastIndex() > last);
+            limit.set(length);
+            until("the message or its gap", () -> heard.numbers.size() > before);
+            limit.set(Integer.MAX_VALUE);
+        }
+
+        assertThat(heard.numbers).containsExactly(5L, MISSED);
     }
 
     @Test

@@ -231,7 +231,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     /** Messages of the state machine. @return false when a number is impossible; the rest of the frame is then ignored */
     private boolean onMessages(DirectBuffer frame) {
         messages.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-        connection.history.onFrame(messages.lastTerm());
+        connection.history.onFrame(received.blockLength() < MessagesDecoder.BLOCK_LENGTH ? 0 : messages.lastTerm());
         long of = messages.session();
         long newest = messages.newest();
         for (MessageDecoder next : messages.message()) {
