@@ -59,7 +59,7 @@ final class Examination implements Runnable {
     @Override
     public void run() {
         try {
-            data.ids().forEach(id -> balsa("journal", "verify", data.directory(id)));
+            data.ids().forEach(id -> Expect.soundJournal(data.directory(id)));
             next(Question.REPLAY, true);
             next(Question.START, data.checkReplays());
             examineCluster();

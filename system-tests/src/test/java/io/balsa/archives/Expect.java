@@ -2,6 +2,8 @@ package io.balsa.archives;
 
 import io.balsa.server.cli.Operator;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
@@ -49,5 +51,15 @@ final class Expect {
         int exitCode = Operator.execute(out, words);
         that(exitCode == 0, "balsa " + String.join(" ", words) + " exited with " + exitCode + ":\n" + out);
         return out.toString();
+    }
+
+    /** The journal must be sound. Only then does the command go on to report a member that a newer history has stopped. */
+    static void soundJournal(Path directory) {
+        StringWriter out = new StringWriter();
+        int exitCode = Operator.execute(out, "journal", "verify", directory.toString());
+        boolean isStopped = Files.exists(directory.resolve("stopped"));
+        that(
+                exitCode == (isStopped ? 1 : 0) && out.toString().contains("STOPPED: ") == isStopped,
+                "balsa journal verify " + directory + " exited with " + exitCode + ":\n" + out);
     }
 }

@@ -1,7 +1,5 @@
 package io.balsa.archives;
 
-import static io.balsa.archives.Expect.balsa;
-
 import io.balsa.api.RemovedException;
 import java.io.IOException;
 import java.util.List;
@@ -60,7 +58,7 @@ final class ForkedData extends QuotaData {
     }
 
     private void checkStops(Cluster cluster, int id) throws IOException, InterruptedException {
-        balsa("journal", "verify", directory(id));
+        Expect.soundJournal(directory(id));
         Throwable stop;
         try {
             stop = cluster.runLostVoter(id);
