@@ -7,6 +7,7 @@ import io.balsa.spi.JournalRepair;
 import io.balsa.spi.JournalRepair.Range;
 import io.balsa.spi.JournalRepair.TermStart;
 import io.balsa.spi.LogEnd;
+import io.balsa.spi.SnapshotHead;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -41,13 +42,28 @@ public final class RepairLimits {
         return node.failure() instanceof JournalException && (waitsAtHole(node) || waitsAtHole(catalogueOf(node)));
     }
 
-    /** After {@link #hasStoppedAtHole}: whether no running member has a copy of the entries. */
+    /** After {@link #hasStoppedAtHole}: whether no running member has a copy of the entries, or a snapshot that could replace them. */
     public static boolean hasStoppedWithoutCopy(Node node, List<Node> members) {
         return waitsAtHole(node)
-                ? hasOnlyHolesWithoutCopy(node, members)
-                : hasOnlyHolesWithoutCopy(
+                ? hasNoSource(node, members)
+                : hasNoSource(
                         catalogueOf(node),
                         members.stream().map(RepairLimits::catalogueOf).toList());
+    }
+
+    private static boolean hasNoSource(Node node, List<Node> members) {
+        return hasOnlyHolesWithoutCopy(node, members) && members.stream().noneMatch(member -> canCover(member, node));
+    }
+
+    /** A node takes no snapshot beyond its commit index, and none while its state is in question. */
+    private static boolean canCover(Node member, Node node) {
+        long newest =
+                member.snapshots().stream().mapToLong(SnapshotHead::index).max().orElse(0);
+        return member.isUp()
+                && !member.isMissingState()
+                && !Divergences.wasCaused(node)
+                && newest >= journal(node).damagedUpTo()
+                && newest <= node.commitIndex();
     }
 
     private static boolean waitsAtHole(Node node) {
