@@ -130,7 +130,7 @@ public final class Hearer implements MessageTaker {
     @Override
     public boolean evicted(long evicted) {
         simulation.note("%s hears that session %d was evicted", process, evicted);
-        simulation.observers().onEvictionHeard(caller.sourcesSince(0), evicted, resumedSession);
+        simulation.observers().onEvictionHeard(caller.sourcesSince(0), evicted);
         return true;
     }
 

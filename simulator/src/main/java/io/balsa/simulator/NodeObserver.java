@@ -65,11 +65,11 @@ public interface NodeObserver {
     default void onEviction(Node node, long session, long index) {}
 
     /**
-     * A process was told that its session was evicted. If it has resumed one, the state machine may know the session by that id.
+     * A process was told that its session was evicted. A resumed session is named by the entry that resumed it.
      *
      * @hidden Internal, not part of the API.
      */
-    default void onEvictionHeard(Sources sources, long session, long resumed) {}
+    default void onEvictionHeard(Sources sources, long session) {}
 
     /**
      * At that index, the state machine was told which session follows another; 0 for none.

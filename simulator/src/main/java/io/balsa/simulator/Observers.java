@@ -147,8 +147,8 @@ final class Observers {
         }
     }
 
-    void onEvictionHeard(Sources sources, long session, long resumed) {
-        ofNodes.forEach(observer -> observer.onEvictionHeard(sources, session, resumed));
+    void onEvictionHeard(Sources sources, long session) {
+        ofNodes.forEach(observer -> observer.onEvictionHeard(sources, session));
     }
 
     void onMessage(Hearer hearer, long session, long number) {

@@ -368,6 +368,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             view.turned(view.now(), node.membership());
             return;
         }
+        cluster.followed().onTurn(node.term(), node.firstIndex());
         cluster.turned(view, NodeView.Seen.of(node), node.membership());
         for (int i = 0; i < ofTurns.size(); i++) {
             ofTurns.get(i).onTurn(view);

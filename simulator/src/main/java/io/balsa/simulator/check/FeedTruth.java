@@ -15,6 +15,7 @@ import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -214,6 +215,27 @@ public final class FeedTruth implements NodeObserver, StepObserver {
         require(
                 position >= confirmed && position <= cursorAtMost,
                 "resumes at index " + position + ", and its cursor is from " + confirmed + " to " + cursorAtMost);
+    }
+
+    /** For each history that can have opened a cursor by now: an index that is not before the opening. */
+    public Map<HistoryRecord, Long> openingsIn(Sources sources) {
+        Map<HistoryRecord, Long> openings = new LinkedHashMap<>();
+        histories.of(sources.replied()).forEach(history -> openings.put(history, history.commitIndex()));
+        return openings;
+    }
+
+    /** The last reader of the cursor is told that it has lost it. That is true only in a history which lacks the opening. Only the client of a drill returns to an ancestor. */
+    public void onCursorLost(Map<HistoryRecord, Long> openings, Sources sources, String message) {
+        count.judge();
+        List<HistoryRecord> heard = histories.of(sources.heard());
+        require(
+                openings.entrySet().stream()
+                        .anyMatch(opening -> heard.stream()
+                                .anyMatch(other -> (opening.getKey().id.isDrill
+                                                || !opening.getKey().descendsFrom(other.id))
+                                        && !other.shares(opening.getKey(), opening.getValue()))),
+                "fails: " + message);
+        simulation.judgements.reach("a recovery loses the opening of a cursor");
     }
 
     private Log log(Node node) {

@@ -33,8 +33,8 @@ abstract class HistoryChecker extends Checker {
     /** The state machine has evicted a session. */
     void onEviction(NodeView node, long session, long index) {}
 
-    /** A process was told that its session was evicted. {@code resumed}: the session that it has resumed, or 0. */
-    void onEvictionHeard(Sources sources, long session, long resumed) {}
+    /** A process was told that its session was evicted. */
+    void onEvictionHeard(Sources sources, long session) {}
 
     /** The state machine was told which session follows another; 0 for none. */
     void onNextSession(NodeView node, long after, long next, long index) {}

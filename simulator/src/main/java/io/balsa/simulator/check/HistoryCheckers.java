@@ -84,6 +84,7 @@ final class HistoryCheckers implements NodeObserver {
 
     /** Also after the turn in which a newer history has stopped it, because it may have answered calls in that turn. */
     void onTurnApart(Node node) {
+        recordOf(node).onTurn(node.term(), node.firstIndex());
         Committed committed = recordOf(node).committed;
         while (committed.last() < node.commitIndex()) {
             committed.add(node.termAt(committed.last() + 1), node.term(), node.virtualTimeNs());
@@ -121,8 +122,8 @@ final class HistoryCheckers implements NodeObserver {
     }
 
     @Override
-    public void onEvictionHeard(Sources sources, long session, long resumed) {
-        ofFollowed().forEach(checker -> checker.onEvictionHeard(sources, session, resumed));
+    public void onEvictionHeard(Sources sources, long session) {
+        ofFollowed().forEach(checker -> checker.onEvictionHeard(sources, session));
     }
 
     @Override

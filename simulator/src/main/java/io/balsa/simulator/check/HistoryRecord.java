@@ -53,6 +53,10 @@ public final class HistoryRecord {
 
     private Ledger.@Nullable Batch openBatch;
 
+    // The highest that any of its nodes has reached.
+    private long highestTerm;
+    private long purgedIndex;
+
     HistoryRecord(SimHistory id) {
         this.id = id;
         parent = null;
@@ -102,6 +106,22 @@ public final class HistoryRecord {
                         || LongStream.rangeClosed(1, sharedIndex)
                                 .noneMatch(index -> entryAt(index) instanceof Ledger.Entry entry
                                         && entry.versionSet >= Features.LINEAGE));
+    }
+
+    /** After a turn of one of its nodes. */
+    void onTurn(long term, long firstIndex) {
+        highestTerm = Math.max(highestTerm, term);
+        purgedIndex = Math.max(purgedIndex, firstIndex - 1);
+    }
+
+    /** Whether one of its recoveries went on from a log that ends before the last election of the history before. */
+    boolean hasMissedElection() {
+        return parent != null && (parent.highestTerm > chosen.end().term() || parent.hasMissedElection());
+    }
+
+    /** Whether a node has purged an entry after that index. */
+    boolean hasPurgedBeyond(long index) {
+        return purgedIndex > index;
     }
 
     // The log.
@@ -192,6 +212,13 @@ public final class HistoryRecord {
     /** Also true if the entry that opened it has no check. */
     boolean mayHaveSession(long session, int check) {
         return !(entryAt(session) instanceof Ledger.Entry opening) || opening.sessionCheck.orElse(check) == check;
+    }
+
+    /** The id by which the state machine knows a session, which each resumption gives another id in the log. */
+    long publicIdOf(long session) {
+        return entryAt(session) instanceof Ledger.Entry entry && entry.resumedSession != 0
+                ? entry.resumedSession
+                : session;
     }
 
     public boolean isOpen(long session, int check) {

@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.simulator.frame.SessionRenewal;
 import io.balsa.simulator.frame.WireVersions;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
@@ -35,6 +36,9 @@ final class Ledger {
         final SentFrame.@Nullable CommandName settled;
         final OptionalInt sessionCheck;
         final long openingToken;
+        /** 0 unless it resumes a session. */
+        final long resumedSession;
+
         final int versionSet;
         final boolean isCommand;
         final boolean isConfiguration;
@@ -53,6 +57,9 @@ final class Ledger {
             this.settled = SentFrame.settledBy(frame);
             this.sessionCheck = SentFrame.sessionCheckOf(frame);
             this.openingToken = SentFrame.openingTokenOf(frame);
+            this.resumedSession = SessionRenewal.of(frame) instanceof SessionRenewal renewal && renewal.isResumption()
+                    ? renewal.session()
+                    : 0;
             this.versionSet = WireVersions.versionSetBy(frame);
             this.isOnce = frame.isOnce();
             this.isCommand = frame.isCommand();

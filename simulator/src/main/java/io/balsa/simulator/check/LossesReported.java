@@ -76,7 +76,7 @@ final class LossesReported extends Checker {
     }
 
     /**
-     * The notice names the last entry that the histories share. It may give up all results or none only after a drill, or where the client has to compare
+     * The notice names the last entry that the histories share. It may give up all results or none after a drill, or where the client has to compare
      * terms: a leader that has compacted the entry then cannot tell, and a read comes with the term of its node.
      */
     private void requireTrue(LossNotice notice, Sources sources) {
@@ -88,9 +88,26 @@ final class LossesReported extends Checker {
                 && notice.lastIndex() <= notice.seenIndex()
                 && heard.stream().anyMatch(one -> !one.shares(heard.getFirst(), firstLost));
         boolean isTrue = isExact || (isVague && heard.stream().anyMatch(this::allowsVagueNotice));
-        if (!isTrue) {
+        if (!isTrue && !isUndecidable(notice, heard)) {
             throw cluster.violation(name(), "a client is told " + notice + ", although more has survived in " + heard);
         }
+    }
+
+    /** The case of docs/develop/client.md: a survivor had missed an election, and the last entry that the client shares with it is compacted. */
+    boolean isUndecidable(LossNotice notice, List<HistoryRecord> heard) {
+        if (notice.lastIndex() != 0 || heard.size() < 2 || heard.stream().noneMatch(HistoryRecord::hasMissedElection)) {
+            return false;
+        }
+        long shared = heard.stream()
+                .filter(HistoryRecord::isRecovered)
+                .mapToLong(history -> history.sharedIndex)
+                .reduce(notice.seenIndex(), Math::min);
+        boolean isCompacted =
+                heard.stream().anyMatch(history -> history.isRecovered() && history.hasPurgedBeyond(shared));
+        if (isCompacted) {
+            cluster.judgements.reach("a leader cannot tell which results have survived");
+        }
+        return isCompacted;
     }
 
     private boolean allowsVagueNotice(HistoryRecord history) {

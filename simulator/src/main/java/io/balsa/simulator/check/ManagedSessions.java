@@ -47,12 +47,15 @@ final class ManagedSessions extends HistoryChecker {
     }
 
     @Override
-    void onEvictionHeard(Sources sources, long session, long resumed) {
+    void onEvictionHeard(Sources sources, long session) {
         count.judge();
         if (cluster.histories.of(sources.heard()).stream()
-                .noneMatch(heard -> heard.evicted.containsKey(session) || heard.evicted.containsKey(resumed))) {
+                .noneMatch(heard -> heard.evicted.containsKey(heard.publicIdOf(session)))) {
             throw cluster.violation(
                     name(), "a process hears of an eviction of session " + session + ", which had none");
+        }
+        if (history.isRecovered() && history.publicIdOf(session) != session) {
+            cluster.judgements.reach("a resumed session is evicted after a recovery");
         }
     }
 

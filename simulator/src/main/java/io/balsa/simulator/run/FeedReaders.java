@@ -13,6 +13,7 @@ import io.balsa.simulator.SimFeed;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.FeedTruth;
 import io.balsa.simulator.check.FeedTruth.Progress;
+import io.balsa.simulator.check.HistoryRecord;
 import io.balsa.simulator.check.HistoryRecords;
 import io.balsa.simulator.check.OperatorRecord;
 import io.balsa.simulator.machine.Chance;
@@ -24,6 +25,7 @@ import io.balsa.simulator.plan.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -143,6 +145,8 @@ final class FeedReaders {
         private boolean hasEvents;
         private long openedNs;
         private long stalledUntilNs;
+        /** See {@link FeedTruth#openingsIn}. Null until the position of the cursor is known. */
+        private @Nullable Map<HistoryRecord, Long> openings;
         /** As the handler saw it at the first command or event of the last feed. */
         private @Nullable Stored stored;
 
@@ -199,6 +203,7 @@ final class FeedReaders {
                     ? SimFeed.open(remote.get(chance.below(remote.size())), opener)
                     : SimFeed.open(nodes.get(chance.below(nodes.size())), opener);
             stored = null;
+            openings = null;
             openedNs = simulation.nowNs();
             if (open != null) {
                 // Faults may last longer than the default.
@@ -238,16 +243,22 @@ final class FeedReaders {
                 truth.onLogChanged(progress, sources, String.valueOf(changed.getMessage()));
                 close();
             } catch (FeedException refused) {
-                truth.require(mayFail(refused, sources), "fails: " + refused.getMessage());
+                onFailure(refused, sources);
                 close();
             }
         }
 
-        /** A recovery may lose the opening of a cursor. The first cursor and the first request for events need all members, and a node that was removed stops. */
-        private boolean mayFail(FeedException refused, Sources sources) {
+        private void onFailure(FeedException refused, Sources sources) {
+            String message = String.valueOf(refused.getMessage());
             if (refused instanceof CursorLostException) {
-                return sources.replied().size() > 1;
+                truth.onCursorLost(openings == null ? truth.openingsIn(sources) : openings, sources, message);
+            } else {
+                truth.require(mayFail(refused, sources), "fails: " + message);
             }
+        }
+
+        /** The first cursor and the first request for events need all members, and a node that was removed stops. */
+        private boolean mayFail(FeedException refused, Sources sources) {
             return position() == CommandFeed.END
                     || (hasEvents && truth.mayBeFirstRequest(sources, openedNs))
                     || String.valueOf(refused.getMessage()).contains("has stopped");
@@ -274,6 +285,7 @@ final class FeedReaders {
             }
             progress = Progress.at(reached);
             if (hasCursor) {
+                openings = truth.openingsIn(sources);
                 truth.onResumed(sources, openedNs, reached);
                 commitAsFormerOwner(sources.soleReplier());
                 if (parameters.get(Parameter.FEED) == UNLIMITED_LAG) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.balsa.codec.EntryType;
 import io.balsa.simulator.HeardMessage;
+import io.balsa.simulator.LossNotice;
 import io.balsa.simulator.machine.Histories;
 import io.balsa.simulator.machine.SimHistory;
 import io.balsa.simulator.machine.Sources;
@@ -97,9 +98,28 @@ class HistoryRecordsTest {
         rival.evicted.put(SESSION, 6L);
         ManagedSessions checker = new ManagedSessions(cluster, original);
 
-        assertThatCode(() -> checker.onEvictionHeard(Sources.of(rival.id), SESSION, 0))
+        assertThatCode(() -> checker.onEvictionHeard(Sources.of(rival.id), SESSION))
                 .doesNotThrowAnyException();
-        requireViolation(() -> checker.onEvictionHeard(Sources.of(original.id), SESSION, 0));
+        requireViolation(() -> checker.onEvictionHeard(Sources.of(original.id), SESSION));
+    }
+
+    @Test
+    void allResultsAreGivenUpOnlyAfterAMissedElectionAndACompaction() {
+        HistoryRecord compacted = recover();
+        HistoryRecord whole = rival();
+        compacted.onTurn(RECOVERED_TERM, 7);
+        whole.onTurn(RECOVERED_TERM, 6);
+
+        original.onTurn(1, 10);
+        assertThat(mayGiveUpAll(compacted)).isFalse();
+
+        original.onTurn(2, 10);
+        assertThat(mayGiveUpAll(whole)).isFalse();
+        assertThat(mayGiveUpAll(compacted)).isTrue();
+    }
+
+    private boolean mayGiveUpAll(HistoryRecord history) {
+        return new LossesReported(cluster).isUndecidable(new LossNotice(10, 0, 0), List.of(original, history));
     }
 
     private HistoryRecord recover() {
