@@ -135,6 +135,17 @@ public final class BalsaConfig {
                 isDefault);
     }
 
+    /**
+     * Reads keys of a module on which the caller does not depend. If that is not on the class path, the values are placeholders.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public SectionReader reader(String path) {
+        Errors ignored = new Errors(input.origin());
+        return new SectionReader(
+                new Source(values.root(), schema.resolved().root(), ignored, input.directory(), null), path);
+    }
+
     public ClusterConfig cluster() {
         return section(ClusterConfig.class);
     }

@@ -2,6 +2,7 @@ package io.balsa.server.cli;
 
 import io.balsa.config.HomePaths;
 import io.balsa.config.Spelling;
+import io.balsa.internal.cli.OutOfMemory;
 import io.balsa.internal.platform.Release;
 import io.balsa.spi.TransportException;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.config.BalsaConfig;
-import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ public interface BundledServer {
     List<Class<?>> commands();
 
     /** Runs a host until it stops, and returns the exit code. */
-    int runHost(Path file) throws InterruptedException, IOException;
+    int runHost(Path file, PrintWriter err);
 
     /** Throws an {@link IllegalArgumentException} if its own settings do not fit those of the engine. */
     void check(BalsaConfig config);

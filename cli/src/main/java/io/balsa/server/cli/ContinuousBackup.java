@@ -2,6 +2,7 @@ package io.balsa.server.cli;
 
 import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.config.ClusterConfig;
+import io.balsa.internal.cli.StopOnSignal;
 import io.balsa.journal.backup.BackupWriter;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.server.backup.FollowSettings;

@@ -2,15 +2,16 @@ package io.balsa.server.cli;
 
 import io.balsa.api.Member;
 import io.balsa.server.cli.ClusterConnection.Failure;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code balsa host}: runs a host of many groups, or changes the hosts of a running cluster. */
 @Command(
@@ -24,18 +25,21 @@ import picocli.CommandLine.Parameters;
 final class HostCommand implements Callable<Integer> {
     private static final String HOST = "ID=HOST:PORT";
 
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
     @Option(names = "--config", paramLabel = "FILE", description = "The host's configuration (HOCON).")
     private @Nullable Path file;
 
     @Override
-    public Integer call() throws InterruptedException, IOException {
+    public Integer call() {
         if (file == null) {
             throw new UserError("to run a host, name its configuration: balsa host --config FILE");
         }
         return BundledServer.find()
                 .orElseThrow(() ->
                         new UserError("running a key-value host needs balsa-server; use bin/balsa of the tarball"))
-                .runHost(file);
+                .runHost(file, spec.commandLine().getErr());
     }
 
     @Command(

@@ -16,15 +16,6 @@ public final class NodeFile {
         return load(file, warning -> {});
     }
 
-    /** For a node of this server, which has no foreign sections: an unknown one is a mistake, and its settings must not be dropped. */
-    public static BalsaConfig loadOwn(Path file) {
-        try {
-            return BalsaConfig.load(file);
-        } catch (ConfigException e) {
-            throw new UserError(e.getMessage(), e);
-        }
-    }
-
     /** @param warnings receives a sentence for each section that is ignored */
     static BalsaConfig load(Path file, Consumer<String> warnings) {
         try {

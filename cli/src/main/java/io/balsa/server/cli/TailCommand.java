@@ -5,6 +5,7 @@ import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.CommandFeed.GapException;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.cli.StopOnSignal;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.journal.chronicle.FeedQueue;

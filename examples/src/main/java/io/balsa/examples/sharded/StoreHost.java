@@ -1,41 +1,31 @@
 package io.balsa.examples.sharded;
 
 import io.balsa.RaftHost;
+import io.balsa.admin.ServiceProcess;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeException;
 import io.balsa.api.Reason;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.transport.aeron.AeronTransport;
-import java.nio.file.Path;
 import java.util.concurrent.CompletionException;
 
 /** Runs one host of the store until the process is stopped. */
 final class StoreHost {
     private StoreHost() {}
 
-    public static void main(String[] args) throws InterruptedException {
-        if (args.length != 1) {
-            System.err.println("usage: StoreHost CONFIG_FILE");
-            System.exit(2);
-        }
-        try (RaftHost host = start(BalsaConfig.load(Path.of(args[0])))) {
-            Runtime.getRuntime().addShutdownHook(new Thread(host::close));
-            createGroups(host);
+    public static void main(String[] args) {
+        ServiceProcess.run(args, process -> {
+            createGroups(process.start(builder(process.config())));
             System.out.println("the store is ready");
-            Throwable failure = host.awaitStop();
-            if (failure != null) {
-                throw new IllegalStateException("the host has failed", failure);
-            }
-        }
+        });
     }
 
-    static RaftHost start(BalsaConfig config) {
+    static RaftHost.Builder builder(BalsaConfig config) {
         return RaftHost.builder(config)
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
-                .stateMachines(group -> new StoreShard())
-                .start();
+                .stateMachines(group -> new StoreShard());
     }
 
     /** Creating a group is idempotent, so it is safe to try until the catalogue has a leader. */

@@ -222,7 +222,8 @@ class OrderBookClusterTest {
                 balsa.node.id = %d
                 balsa.journal.directory = "%s"
                 """.formatted(members, id, directory.resolve("node-" + id));
-            nodes.add(OrderBookNode.start(BalsaConfig.parse(text + settings, "test")));
+            nodes.add(OrderBookNode.builder(BalsaConfig.parse(text + settings, "test"))
+                    .start());
         }
         return nodes.getFirst();
     }

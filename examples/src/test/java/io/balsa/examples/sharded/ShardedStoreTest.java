@@ -96,7 +96,8 @@ class ShardedStoreTest {
             """.formatted(ports.toArray()), "test");
         for (int id = 1; id <= ports.size(); id++) {
             String own = "balsa.node.id = %d, balsa.journal.directory = \"%s\"";
-            hosts.add(StoreHost.start(config.with(own.formatted(id, directory.resolve("host-" + id)))));
+            hosts.add(StoreHost.builder(config.with(own.formatted(id, directory.resolve("host-" + id))))
+                    .start());
         }
         hosts.forEach(StoreHost::createGroups);
     }

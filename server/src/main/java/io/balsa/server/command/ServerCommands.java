@@ -1,12 +1,13 @@
 package io.balsa.server.command;
 
+import io.balsa.admin.ServiceProcess;
 import io.balsa.config.BalsaConfig;
+import io.balsa.journal.ChronicleJournal;
 import io.balsa.redis.ServerConfig;
 import io.balsa.server.cli.BundledServer;
-import io.balsa.server.cli.StopOnSignal;
-import io.balsa.server.host.RunningHost;
+import io.balsa.server.host.KvHost;
 import io.balsa.server.node.RunningNode;
-import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -18,11 +19,9 @@ public final class ServerCommands implements BundledServer {
     }
 
     @Override
-    public int runHost(Path file) throws InterruptedException, IOException {
-        try (RunningHost running = NodeCommand.open(file, RunningHost::start)) {
-            StopOnSignal.install(running::close, running.closeLimit());
-            return NodeCommand.exitCode("host", running.host().awaitStop());
-        }
+    public int runHost(Path file, PrintWriter err) {
+        ChronicleJournal.preload();
+        return ServiceProcess.execute(file, err, process -> process.start(KvHost.builder(process.config())));
     }
 
     @Override

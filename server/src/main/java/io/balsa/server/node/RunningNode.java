@@ -151,7 +151,7 @@ public final class RunningNode implements AutoCloseable {
                 .enforce();
     }
 
-    RaftNode node() {
+    public RaftNode node() {
         return node;
     }
 

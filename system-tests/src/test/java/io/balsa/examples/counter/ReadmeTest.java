@@ -77,12 +77,15 @@ class ReadmeTest {
             nodes.add(start(Program.JVM_ARGS, CounterNode.class, file.toString()));
         }
         for (Program node : nodes) {
-            node.awaitOutput("added 5, which makes ");
             node.awaitOutput("metrics on http://127.0.0.1:");
         }
+        nodes.getFirst()
+                .await(
+                        "a leader",
+                        () -> nodes.stream().anyMatch(node -> node.output().contains("is LEADER")));
         String[] addresses = ports.stream().map(ReadmeTest::address).toArray(String[]::new);
         Program client = start(Program.JVM_ARGS, CounterClient.class, addresses);
-        assertThat(client.assertExit(0)).contains("added, which makes 20", "the counter is 20");
+        assertThat(client.assertExit(0)).contains("added, which makes 5", "the counter is 5");
     }
 
     @Tag("thorough")

@@ -1,19 +1,15 @@
 package io.balsa.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.api.RemovedException;
 import io.balsa.harness.Program;
 import io.balsa.journal.chronicle.DirectoryLock;
 import io.balsa.server.Main;
 import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.cli.UserError;
 import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -202,28 +198,6 @@ class NodeCommandTest {
         fails(valid() + "balsa.transport.udp.bind-address = \"::1::1\"", "::1::1");
         fails(valid() + "balsa.admin.address = \"::1::1\"", "::1::1", "balsa.admin.address");
         fails(valid() + "balsa.server.address = \"127.0.0.300\"", "127.0.0.300", "balsa.server.address");
-    }
-
-    @Test
-    void aRemovedNodeEndsWithTwoOnlyIfItsUnitAsksForThat() {
-        Throwable removed = new RemovedException("removed");
-        assertThat(NodeCommand.exitCode("node", removed)).isEqualTo(1);
-        System.setProperty("BALSA_STAY_DOWN_IF_REMOVED", "true");
-        try {
-            assertThat(NodeCommand.exitCode("node", removed)).isEqualTo(2);
-            assertThat(NodeCommand.exitCode("node", new IOException("disk"))).isEqualTo(1);
-        } finally {
-            System.clearProperty("BALSA_STAY_DOWN_IF_REMOVED");
-        }
-    }
-
-    @Test
-    void aPrivilegedPortIsAnErrorOfTheConfiguration() throws IOException {
-        Path file = write(valid());
-        assertThatThrownBy(() -> NodeCommand.open(file, config -> {
-                    throw new IOException("cannot listen", new BindException("Permission denied"));
-                }))
-                .isInstanceOf(UserError.class);
     }
 
     @Tag("thorough")

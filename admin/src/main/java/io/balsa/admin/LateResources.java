@@ -1,9 +1,7 @@
-package io.balsa.server.command;
+package io.balsa.admin;
 
 import io.balsa.config.BalsaConfig;
-import io.balsa.journal.JournalConfig;
-import io.balsa.server.cli.UserError;
-import io.balsa.transport.aeron.AeronConfig;
+import io.balsa.config.SectionReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,8 +23,11 @@ final class LateResources {
     /** Waits until a TCP port could be opened at the address of that key. After the timeout, opening it reports the error. */
     static void awaitAddress(BalsaConfig config, String key, String host) {
         requireWellFormed(key, host);
-        AeronConfig.LinkConfig links = config.section(AeronConfig.class).links();
-        long deadlineNs = System.nanoTime() + links.resolveTimeoutNs();
+        // Both are 0 in a program with a transport of its own.
+        SectionReader links = config.reader("balsa.transport.links");
+        long timeoutNs = links.durationNs("resolve-timeout", 0, Long.MAX_VALUE);
+        long everyNs = links.durationNs("resolve-every", 0, Long.MAX_VALUE);
+        long deadlineNs = System.nanoTime() + timeoutNs;
         for (boolean isFirst = true; System.nanoTime() - deadlineNs < 0; isFirst = false) {
             try (Socket socket = new Socket()) {
                 socket.bind(new InetSocketAddress(host, 0));
@@ -36,10 +37,10 @@ final class LateResources {
                     LOG.log(
                             System.Logger.Level.WARNING,
                             "cannot listen on " + host + " (" + key + ") yet: " + e.getMessage()
-                                    + ". Retrying for up to " + TimeUnit.NANOSECONDS.toSeconds(links.resolveTimeoutNs())
+                                    + ". Retrying for up to " + TimeUnit.NANOSECONDS.toSeconds(timeoutNs)
                                     + " s (balsa.transport.links.resolve-timeout)");
                 }
-                LockSupport.parkNanos(Math.min(links.resolveEveryNs(), deadlineNs - System.nanoTime()));
+                LockSupport.parkNanos(Math.min(everyNs, deadlineNs - System.nanoTime()));
             }
         }
     }
@@ -50,7 +51,7 @@ final class LateResources {
                 // The interface after a % may appear later.
                 InetAddress _ = InetAddress.ofLiteral(host.replaceFirst("%[^\\]]*", ""));
             } catch (IllegalArgumentException e) {
-                throw new UserError(host + " is not a valid IP address; change " + key, e);
+                throw new IllegalArgumentException(host + " is not a valid IP address; change " + key, e);
             }
         }
     }
@@ -63,7 +64,7 @@ final class LateResources {
                 return !String.valueOf(cause.getMessage()).contains("Permission denied");
             }
             if (cause instanceof FileSystemException e && e.getFile() != null) {
-                Path data = config.section(JournalConfig.class).directory().toAbsolutePath();
+                Path data = config.reader("balsa.journal").path("directory").toAbsolutePath();
                 return mayBeUnmounted(Path.of(e.getFile()).toAbsolutePath(), data);
             }
         }

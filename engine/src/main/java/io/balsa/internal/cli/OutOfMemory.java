@@ -1,4 +1,4 @@
-package io.balsa.server.cli;
+package io.balsa.internal.cli;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -25,7 +25,7 @@ public final class OutOfMemory {
     private OutOfMemory() {}
 
     /** For every thread of this process that does not catch the error itself. */
-    static void endsTheProcess() {
+    public static void endsTheProcess() {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
             endIfCausedBy(thrown);

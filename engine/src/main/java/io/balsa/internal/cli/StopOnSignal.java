@@ -1,4 +1,4 @@
-package io.balsa.server.cli;
+package io.balsa.internal.cli;
 
 import io.balsa.internal.platform.ShutdownLog;
 import java.time.Duration;
@@ -18,7 +18,8 @@ public final class StopOnSignal {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(close, limit), "balsa-stop"));
     }
 
-    private static void close(Runnable close, Duration limit) {
+    /** Closes on this thread, and halts the JVM after the limit. */
+    public static void close(Runnable close, Duration limit) {
         CountDownLatch closed = new CountDownLatch(1);
         Thread watchdog = new Thread(() -> haltUnless(closed, limit), "balsa-stop-limit");
         watchdog.setDaemon(true);
