@@ -51,6 +51,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             MessagesInOrder::new,
             ResultsInLimit::new,
             CommandsInLimit::new,
+            EntriesWithheld::new,
+            StuckNotReady::new,
             SnapshotTruth::new,
             SnapshotsEnd::new,
             KeptLogsBounded::new,

@@ -5,6 +5,7 @@ import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.spi.EntryFrame;
 import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
@@ -328,7 +329,21 @@ final class NodeView {
         } else if (lastInMemory() > 0
                 && (termAt(append.prevLogIndex()) == append.prevLogTerm() || append.term() < now.term())) {
             warranted = Math.max(warranted, Math.min(Math.min(last, lastInMemory()), append.leaderCommit()));
+        } else if (continuesAtEndOf(log, append)) {
+            warranted = Math.max(warranted, Math.min(log.last(), append.leaderCommit()));
         }
+    }
+
+    /** An append is taken only up to an entry that is too long (Rule 88). It still verifies the entries before that. */
+    private static boolean continuesAtEndOf(Terms log, SentFrame append) {
+        long termBefore = append.prevLogTerm();
+        for (EntryFrame entry : append.entries()) {
+            if (entry.index() == log.last() + 1) {
+                return termBefore == log.termAt(log.last());
+            }
+            termBefore = entry.term();
+        }
+        return false;
     }
 
     /** A member without state named a committed entry (Rule 52). That counts if this log has the entry, and its term is no earlier. */

@@ -291,7 +291,7 @@ final class ReadyMajority extends Checker {
     }
 
     /** As the probe, which also fails while the process stands still. */
-    private static boolean isReady(Node node) {
+    static boolean isReady(Node node) {
         Raft raft = node.raft();
         return node.isUp()
                 && !node.isPaused()

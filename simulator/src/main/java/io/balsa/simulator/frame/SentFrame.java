@@ -22,6 +22,7 @@ import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.internal.wire.ReportedLimits;
 import io.balsa.internal.wire.SilentMembers;
 import io.balsa.spi.EntryFrame;
 import java.nio.ByteOrder;
@@ -49,6 +50,7 @@ public final class SentFrame {
     private final SnapshotChunkDecoder snapshotChunk = new SnapshotChunkDecoder();
     private final SnapshotWantedDecoder snapshotWanted = new SnapshotWantedDecoder();
     private boolean wantsSnapshot;
+    private int frameLength;
     private final Entries entries = new Entries();
     private Kind kind = Kind.OTHER;
 
@@ -79,6 +81,7 @@ public final class SentFrame {
     /** Looks at the frame that takes up the first {@code length} bytes of a buffer. */
     public SentFrame wrap(DirectBuffer frame, int length) {
         boolean hasEnvelope = envelope.wrap(frame, 0, length);
+        frameLength = length;
         kind = hasEnvelope ? kindOf(envelope.template()) : Kind.OTHER;
         wantsSnapshot = hasEnvelope && envelope.template() == SnapshotWantedDecoder.TEMPLATE_ID;
         if (wantsSnapshot) {
@@ -336,6 +339,11 @@ public final class SentFrame {
 
     public boolean isAppendReply() {
         return kind == Kind.APPEND_REPLY;
+    }
+
+    /** Of a reply to an append: the longest entry that its sender asks for; {@link Integer#MAX_VALUE} for any. */
+    public int maxEntryLength() {
+        return ReportedLimits.maxEntryLength(appendReply.buffer(), appendReply.limit(), frameLength);
     }
 
     /** Whether it says that the entries up to {@link #matchIndex} are durable at the sender and equal to the leader's. */

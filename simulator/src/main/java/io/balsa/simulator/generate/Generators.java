@@ -69,7 +69,8 @@ public final class Generators {
             exclusive("absent-survivor", 0.04, SiteTrouble::withAbsentSurvivor),
             of("port-hints", 0.3, PortHints::draw),
             of("spare-links", 0.6, FeatureChoice::withSpareLinks),
-            of("mixed-limits", 0.1, LimitTrouble::draw));
+            of("mixed-limits", 0.1, LimitTrouble::draw),
+            exclusive("rollouts", 0.04, Rollouts::draw));
 
     private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
 

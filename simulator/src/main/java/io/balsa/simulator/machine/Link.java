@@ -12,6 +12,7 @@ public final class Link {
     private double slow;
     private long slowNs;
     private double loss;
+    private int maxLength = Integer.MAX_VALUE;
     private double duplication;
     private double reordering;
     private double refusal;
@@ -62,6 +63,15 @@ public final class Link {
     /** Some frames vanish. */
     public void loss(double probability) {
         loss = probability;
+    }
+
+    /**
+     * Every longer frame vanishes.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void loseAbove(int length) {
+        maxLength = length;
     }
 
     /** Some frames arrive twice. */
@@ -115,15 +125,15 @@ public final class Link {
     /** Whether no frame is lost or held up, as after {@link #heal}, whatever the delay. */
     public boolean isWell() {
         boolean isReliable = loss == 0 && refusal == 0 && slow == 0 && bytesPerSecond == Long.MAX_VALUE;
-        return !isCut && isReliable;
+        return !isCut && isReliable && maxLength == Integer.MAX_VALUE;
     }
 
     boolean refuses(Chance chance, long nowNs) {
         return freeAtNs - nowNs > queueNs || chance.happens(refusal);
     }
 
-    boolean loses(Chance chance) {
-        return isCut || chance.happens(loss);
+    boolean loses(Chance chance, int length) {
+        return isCut || length > maxLength || chance.happens(loss);
     }
 
     boolean duplicates(Chance chance) {
@@ -153,6 +163,7 @@ public final class Link {
         isCut = false;
         slow = 0;
         loss = 0;
+        maxLength = Integer.MAX_VALUE;
         duplication = 0;
         reordering = 0;
         refusal = 0;

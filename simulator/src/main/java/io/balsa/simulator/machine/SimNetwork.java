@@ -122,7 +122,7 @@ public final class SimNetwork {
 
     void leave(Message message, Link link) {
         rewriter.accept(message);
-        if (link.loses(chance)) {
+        if (link.loses(chance, message.length())) {
             message.lose();
             retire(message);
         } else {

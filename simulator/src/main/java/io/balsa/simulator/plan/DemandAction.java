@@ -18,6 +18,20 @@ public sealed interface DemandAction extends Action {
         }
     }
 
+    /** For so long, no follower gives up a leader that still leads. Nodes may restart and hand over meanwhile, but nothing else may be wrong. */
+    record KeepFollowers(long ms) implements DemandAction {
+        @Override
+        public boolean perform(Stage stage) {
+            FollowersStay.watch(stage.simulation(), Duration.ofMillis(ms));
+            return true;
+        }
+
+        @Override
+        public boolean repairs() {
+            return true;
+        }
+    }
+
     /** The node that leads now still leads so long from now, in the same term. */
     record KeepLeader(long ms) implements DemandAction {
         @Override

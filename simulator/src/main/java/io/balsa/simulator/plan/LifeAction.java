@@ -54,6 +54,14 @@ public sealed interface LifeAction extends Action {
         }
     }
 
+    /** As {@link Start}, with the shortest records of the journal, and a limit of commands that fits them. The next start has the usual ones. */
+    record StartWithShortRecords(int node) implements LifeAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.sites().shortRecords.start(node, () -> stage.start(node));
+        }
+    }
+
     /** The process is killed and its directory emptied. The node stays away, unless {@link ReturnEmpty} follows. */
     record Wipe(int node) implements LifeAction {
         @Override

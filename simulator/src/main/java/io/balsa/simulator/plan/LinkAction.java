@@ -158,6 +158,14 @@ public sealed interface LinkAction extends Action {
         }
     }
 
+    /** Every message of more than so many bytes vanishes. Heartbeats still pass. */
+    record LoseLong(int from, int to, int bytes) implements LinkAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.worsen(from, to, link -> link.loseAbove(bytes));
+        }
+    }
+
     /** Whatever makes links bad ends, except cuts. */
     record Calm() implements LinkAction {
         @Override

@@ -144,7 +144,9 @@ public enum Parameter {
     /** 1: remote clients keep a link to each voter, unless the plan has {@link #IDENTITIES}. 0: they have one link at a time. */
     SPARE_LINKS(0, 0, 1),
     /** At each start, a node halves {@link #COMMAND_BYTES} up to so many times. */
-    MIXED_LIMITS(0, 0, 4);
+    MIXED_LIMITS(0, 0, 4),
+    /** 1: a node's heartbeat interval is a part of its own election timeout. 0: of the plan's. */
+    OWN_HEARTBEATS(0, 0, 1);
 
     /** Drawn apart from all others: what else a seed gives does not depend on them. */
     public static final List<Parameter> OF_SNAPSHOTS =
@@ -157,6 +159,7 @@ public enum Parameter {
         APART.add(SESSIONS);
         APART.add(SPARE_LINKS);
         APART.add(MIXED_LIMITS);
+        APART.add(OWN_HEARTBEATS);
         APART.add(LEASE_DRIFT_PPM);
         APART.add(MESSAGES);
         APART.add(SESSION_MS);

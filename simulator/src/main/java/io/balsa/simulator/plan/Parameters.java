@@ -174,7 +174,7 @@ public final class Parameters {
     NodeOptions nodeOptions(Parameters own) {
         Durability durability = own.get(Parameter.PAGE_CACHE) == 0 ? Durability.FSYNC : Durability.PAGE_CACHE;
         return NodeOptions.DEFAULT
-                .raft(own.raft(ns(Parameter.ELECTION_MS)))
+                .raft(own.raft((get(Parameter.OWN_HEARTBEATS) == 0 ? this : own).ns(Parameter.ELECTION_MS)))
                 .limits(own.limits())
                 .maxRecordLength(recordBytes())
                 .durability(durability)
@@ -224,13 +224,13 @@ public final class Parameters {
         return logBytes == 0 ? null : new SnapshotConfig(logBytes, 0, 0, get(Parameter.SNAPSHOT_RATE), 0, cursorLag);
     }
 
-    /** Heartbeats go by the shortest patience in the cluster, which its own may exceed. */
-    private RaftConfig raft(long shortestElectionNs) {
+    /** The heartbeat interval is a part of that election timeout, which its own may exceed. */
+    private RaftConfig raft(long pacingElectionNs) {
         long electionNs = ns(Parameter.ELECTION_MS);
         int appendBytes = get(Parameter.APPEND_BYTES);
         return RaftConfig.builder()
                 .electionTimeoutNs(electionNs)
-                .heartbeatIntervalNs(shortestElectionNs * get(Parameter.HEARTBEAT_PERCENT) / PERCENT)
+                .heartbeatIntervalNs(pacingElectionNs * get(Parameter.HEARTBEAT_PERCENT) / PERCENT)
                 .commitNoticeDelayNs(us(Parameter.COMMIT_NOTICE_US))
                 .journalStallNs(electionNs * get(Parameter.STALL_LIMIT_TIMES))
                 .maxAppendBytes(appendBytes)

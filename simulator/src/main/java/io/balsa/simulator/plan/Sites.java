@@ -36,6 +36,7 @@ public final class Sites {
     final Set<Integer> remoteClients = new TreeSet<>(Comparator.reverseOrder());
 
     final SlowApplying slowApplying = new SlowApplying();
+    final ShortRecords shortRecords = new ShortRecords();
     final IntPredicate drainer;
     /** The stage of the first group, once there is one. */
     @Nullable

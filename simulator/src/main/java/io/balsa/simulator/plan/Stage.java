@@ -180,6 +180,7 @@ public final class Stage implements Machines {
         node.storage().segmentBytes(parameters.segmentBytes());
         node.tick(Duration.ofNanos(parameters.us(Parameter.TICK_US)));
         NodeOptions options = MixedLimits.atStartOf(node, plan, releases.optionsOf(id, plan.nodeOptions(parameters)));
+        options = sites.shortRecords.atStartOf(id, options);
         return node.start(plan.get(Parameter.LONG_OUTPUT) == 0 ? options : LongOutput.withLimitsOf(id, options));
     }
 
@@ -497,6 +498,7 @@ public final class Stage implements Machines {
         sites.recovery.finish();
         sites.lost.end();
         sites.slowApplying.heal();
+        sites.shortRecords.started().forEach(id -> ifUp(id, Node::crash));
         healNetwork();
         for (Node node : simulation.nodes()) {
             node.storage().heal();

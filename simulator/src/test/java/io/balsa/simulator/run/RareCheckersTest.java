@@ -30,6 +30,30 @@ class RareCheckersTest {
     }
 
     @Test
+    void shortRecords() {
+        assertJudged(
+                QUIET + " command-bytes=8192; 1s transfer successor=1; 1.5s crash node=3;"
+                        + " 1.5s burst from=0 commands=12 bytes=8192 timeoutMs=0; 2s start-with-short-records node=3",
+                "EntriesWithheld");
+    }
+
+    @Test
+    void aStuckStream() {
+        assertJudged(
+                QUIET + " election-ms=200 command-bytes=8192; 1s lose-long from=0 to=0 bytes=1280;"
+                        + " 1s burst from=0 commands=6 bytes=8192 timeoutMs=0",
+                "StuckNotReady");
+    }
+
+    @Test
+    void differentHeartbeats() {
+        assertJudged(
+                QUIET + " election-ms=200 own-heartbeats=1; 0s configure node=1 setting=election-ms value=2000;"
+                        + " 0s crash node=1; 0s start node=1; 1s transfer successor=1; 1s keep-followers ms=2000",
+                "followers-stay");
+    }
+
+    @Test
     void damagedSnapshots() {
         assertJudged(
                 QUIET + " snapshot-log-bytes=10000000; 2s take-snapshot node=3; 2.9s lose-snapshots node=3 how=damaged",
