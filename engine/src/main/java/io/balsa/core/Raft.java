@@ -431,6 +431,7 @@ public final class Raft implements RaftView {
 
     /** Leader: counts; then whatever can be checked is. */
     public void commit() {
+        state.syncs.afterWrites(state.log.isSyncing());
         role.commit();
         invariants.check();
     }

@@ -23,6 +23,7 @@ public final class SyncTime {
     private long syncedAtNs;
     private long lastNs;
     private long peakNs;
+    private boolean wasSyncing;
 
     /** @param longestStepNs the most that one turn adds: while the whole process stood still, the journal could not report */
     public SyncTime(long longestStepNs, long electionTimeoutNs) {
@@ -36,9 +37,10 @@ public final class SyncTime {
         return syncNs >= config.electionTimeoutNs() / 2 || (limitNs > 0 && syncNs >= limitNs / 2);
     }
 
-    /** Once a turn. */
+    /** Once a turn. The time since the last one counts only if a sync was pending then, because an idle replica of a host has no turns. */
     public void poll(long turnNs, long durablePosition, boolean isSyncing) {
-        long elapsedNs = position < 0 ? 0 : turnNs - nowNs;
+        long elapsedNs = wasSyncing ? turnNs - nowNs : 0;
+        wasSyncing = isSyncing;
         nowNs = turnNs;
         if (stalledNs == 0 && nowNs - syncedAtNs > memoryNs) {
             peakNs = 0;
@@ -50,6 +52,11 @@ public final class SyncTime {
         } else {
             stalledNs = isSyncing ? stalledNs + Math.min(elapsedNs, longestStepNs) : 0;
         }
+    }
+
+    /** After the writes of a turn, which follow its {@link #poll}. */
+    public void afterWrites(boolean isSyncing) {
+        wasSyncing = isSyncing;
     }
 
     /** Adds a measurement. */

@@ -40,9 +40,20 @@ class SyncTimeTest {
         assertThat(syncs.observedNs()).isEqualTo(STEP);
     }
 
+    /** A replica on a host has no turns while it is idle. */
+    @Test
+    void theIdleTimeBeforeAWriteIsNoPartOfItsSync() {
+        pass(STEP, false);
+        syncs.poll(now + TIMEOUT, position, true);
+        syncs.poll(now + TIMEOUT + 1, position, true);
+        syncs.poll(now + TIMEOUT + 1, position + 1, false);
+        assertThat(syncs.observedNs()).isOne();
+    }
+
     @Test
     void aPauseOfTheProcessIsNoSlowSync() {
         pass(STEP, false);
+        syncs.afterWrites(true);
         now += 5_000;
         syncs.poll(now, position, true);
         assertThat(syncs.expectedNs()).isEqualTo(STEP);
@@ -55,6 +66,7 @@ class SyncTimeTest {
     }
 
     private void pass(long length, boolean isSyncing) {
+        syncs.afterWrites(isSyncing);
         for (long end = now + length; now < end; ) {
             now += STEP;
             syncs.poll(now, position, isSyncing);

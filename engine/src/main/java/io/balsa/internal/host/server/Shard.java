@@ -223,6 +223,7 @@ public final class Shard implements Loop {
         // The followers write while this host does.
         work += transport.flushEarly();
         work += journal.flush();
+        disk.syncs.afterWrites(journal.isSyncing());
         work += transport.flush();
         blocked.report();
         balancer.poll(nowNs);

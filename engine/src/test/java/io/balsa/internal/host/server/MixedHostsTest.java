@@ -40,9 +40,6 @@ class MixedHostsTest {
                         assertThat(host.summary().leaderless()).isEmpty();
                     }
                 }
-                // A replica measures its syncs only to within its heartbeat interval. A leader with a short timeout may
-                // take that for a slow disk, and stays awake until the replica has forgotten it.
-                hosts.pass(15_000);
                 hosts.untilAsleep();
             }
         }
