@@ -1,6 +1,8 @@
 package io.balsa.spi;
 
 import java.util.ResourceBundle;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public final class CarrierSafeLogger implements System.Logger {
+
+    /** Of the whole process. Each line holds a virtual thread while the log is blocked. */
+    private static final int MAX_WAITING_LINES = 10_000;
+
+    private static final Semaphore ROOM = new Semaphore(MAX_WAITING_LINES);
+    private static final AtomicLong DROPPED = new AtomicLong();
 
     private final System.Logger delegate;
 
@@ -44,7 +52,32 @@ public final class CarrierSafeLogger implements System.Logger {
         if (!ReplicationThreads.isCurrent()) {
             line.run();
         } else if (isLoggable(level)) {
-            Thread.startVirtualThread(line);
+            writeLater(line);
+        }
+    }
+
+    private void writeLater(Runnable line) {
+        if (!ROOM.tryAcquire()) {
+            DROPPED.incrementAndGet();
+            return;
+        }
+        try {
+            Thread.startVirtualThread(() -> writeWaiting(line));
+        } catch (OutOfMemoryError noThread) {
+            ROOM.release();
+            throw noThread;
+        }
+    }
+
+    private void writeWaiting(Runnable line) {
+        try {
+            line.run();
+            long dropped = DROPPED.getAndSet(0);
+            if (dropped > 0) {
+                delegate.log(Level.ERROR, dropped + " log lines were dropped, because the log was blocked or too slow");
+            }
+        } finally {
+            ROOM.release();
         }
     }
 }
