@@ -4,6 +4,7 @@ import io.balsa.codec.EntriesRecordEncoder;
 import io.balsa.codec.PurgeRecordEncoder;
 import io.balsa.codec.RecordType;
 import io.balsa.codec.TruncateRecordEncoder;
+import io.balsa.spi.BeforeIncarnation;
 import io.balsa.spi.DiskWork;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -126,6 +127,7 @@ public final class RecordJournal implements Journal {
         this.writer = new RecordWriter(
                 store, salt, recovery.position(), segment == 0 ? RecordWriter.seedOf(identity) : recovery.chain());
         this.votes = new VoteCopies(store, pageCache);
+        BeforeIncarnation.run();
         startIncarnation(recovery, isRepaired);
         this.recovered = opening.recovered(incarnation, writer.position());
         this.commit = new GroupCommit(store, writer.position(), votes);

@@ -6,11 +6,14 @@ import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.ShutdownLog;
+import io.balsa.spi.BeforeIncarnation;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import java.lang.System.Logger.Level;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.agrona.concurrent.SystemNanoClock;
@@ -53,15 +56,20 @@ public final class ShardThreads {
             BiFunction<NodeIdentity, BalsaConfig, ? extends Journal> openJournal,
             BiFunction<NodeIdentity, BalsaConfig, ? extends Transport> openTransport,
             BiFunction<Journal, Transport, T> host) {
-        Journal journal = openJournal.apply(identity, config);
-        Transport transport = null;
+        AtomicReference<@Nullable Transport> transport = new AtomicReference<>();
+        Runnable listen = () -> {
+            if (transport.get() == null) {
+                transport.set(openTransport.apply(identity, config));
+            }
+        };
+        Journal journal = null;
         try {
-            transport = openTransport.apply(identity, config);
-            return host.apply(journal, transport);
+            journal = BeforeIncarnation.open(() -> openJournal.apply(identity, config), listen);
+            listen.run();
+            return host.apply(journal, Objects.requireNonNull(transport.get()));
         } catch (RuntimeException | Error e) {
-            Transport opened = transport;
-            try (journal;
-                    opened) {
+            try (Journal _ = journal;
+                    Transport _ = transport.get()) {
                 throw e;
             }
         }
