@@ -43,13 +43,13 @@ final class SharedJvmProgram {
             Thread.getAllStackTraces().keySet().forEach(Thread::interrupt);
             Thread.interrupted();
             assertThat(outcome.join().asLong()).isEqualTo(12L * count);
-            if (count == 3) {
-                BackgroundResourceReleaser.run(() -> isReleased.set(true));
-            }
         }
-        EmbeddedCluster.eventually(() -> assertThat(isReleased)
-                .as("Chronicle's files are still unmapped")
-                .isTrue());
+        // The journal stands in for Chronicle's thread only when it prepares a segment, and that thread may die late.
+        BackgroundResourceReleaser.run(() -> isReleased.set(true));
+        EmbeddedCluster.eventually(() -> {
+            submitThreeMib(client).join().asLong();
+            assertThat(isReleased).as("Chronicle's files are still unmapped").isTrue();
+        });
         cluster.takeSnapshots(1);
         assertThat(Thread.getAllStackTraces().keySet())
                 .extracting(Thread::getName)

@@ -36,11 +36,24 @@ class MendingTest {
         try (external;
                 Stage stage = new Stage(Configs.with(mode, parent.toString()))) {
             stage.untilAllHear();
+            long link = stage.heardByOne.fromClients.getLast().link();
             ((AeronTransport) stage.one).media().aeron().close();
-            stage.untilAllHear();
-            assertThat(stage.heardByOne.goneClients).hasSize(1);
+            stage.untilOneLinkReplaces(link);
             ((AeronClientTransport) stage.client).media().aeron().close();
             stage.untilAllHear();
+        }
+    }
+
+    /** An external driver keeps the stream that the client has left, so the node may first take that for a new link. */
+    @Test
+    void linksComeBackWhenTheClientGivesUpBeforeItsNodeReturns() {
+        try (MediaDriver _ = externalDriver();
+                Stage stage = new Stage(Configs.with(DriverMode.EXTERNAL, parent.toString()))) {
+            stage.untilAllHear();
+            long link = stage.heardByOne.fromClients.getLast().link();
+            ((AeronTransport) stage.one).media().aeron().close();
+            Turns.until(() -> Turns.turn(stage.client, new RecordedFrames()) && !stage.client.isConnected());
+            stage.untilOneLinkReplaces(link);
         }
     }
 
@@ -179,6 +192,17 @@ class MendingTest {
             return Turns.turn(one, heardByOne)
                     && Turns.turn(two, heardByTwo)
                     && Turns.turn(client, new RecordedFrames());
+        }
+
+        /** Links are numbered in order. Each one before the client's present link must be reported as gone, and only once. */
+        void untilOneLinkReplaces(long lost) {
+            Turns.until(() -> {
+                untilAllHear();
+                long present = heardByOne.fromClients.getLast().link();
+                assertThat(present).isGreaterThan(lost);
+                assertThat(heardByOne.goneClients).contains(lost).doesNotHaveDuplicates();
+                return !heardByOne.goneClients.contains(present) && heardByOne.goneClients.size() == present - 1;
+            });
         }
 
         /** From here on, frames must arrive from everyone. */
