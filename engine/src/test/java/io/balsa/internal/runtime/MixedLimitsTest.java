@@ -45,6 +45,24 @@ class MixedLimitsTest {
     }
 
     @Test
+    void aLongCommandWhoseFirstRefusalWasLostHoldsUpNoOther() {
+        restartAll(LOW);
+        Node high = restart(cluster.follower(), HIGH);
+        Node first = cluster.leader();
+        cluster.openSession(high);
+        cluster.network.link(first.id, high.id).cut();
+        var tooLong = high.submit(new byte[HIGH]);
+        var next = high.submit(new byte[LOW]);
+        cluster.turns(10);
+        cluster.network.link(first.id, high.id).heal();
+        assertThat(cluster.outcome(tooLong))
+                .isInstanceOfSatisfying(
+                        Outcome.Unknown.class,
+                        unknown -> assertThat(unknown.reason()).isEqualTo(Reason.LEADER_LOST));
+        assertThat(cluster.outcome(next).isApplied()).isTrue();
+    }
+
+    @Test
     void aNewLeaderKnowsTheLimitsFromItsVotes() {
         restartAll(LOW);
         Node high = restart(cluster.follower(), HIGH);

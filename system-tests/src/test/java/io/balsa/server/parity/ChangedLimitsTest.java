@@ -20,10 +20,10 @@ import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -37,7 +37,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(180)
 class ChangedLimitsTest {
     private static final byte[] LONG = new byte[3_000_000];
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
     private static final Outcome TOO_LARGE = new Outcome.NotAppended(Reason.TOO_LARGE);
     private static final String LONG_TIMEOUTS =
             "balsa { raft.election-timeout = 3s, transport.links.liveness-timeout = 20s }";
@@ -77,8 +76,7 @@ class ChangedLimitsTest {
         restart(2, RAISED);
         restart(3, RAISED);
         awaitCount(2);
-        eventually(() ->
-                assertThat(raised.node().submitAndWait(LONG, CALL_TIMEOUT)).isNotEqualTo(TOO_LARGE));
+        eventually(() -> assertThat(raised.node().submitAndWait(LONG, TIMEOUT)).isNotEqualTo(TOO_LARGE));
         awaitCount(3);
     }
 
@@ -93,15 +91,8 @@ class ChangedLimitsTest {
                 .maxCommandLength(LONG.length)
                 .queueBytes(1 << 25)
                 .transport(() -> AeronClientTransport.open(transport));
-        if (kind == Kind.NODES) {
-            try (RaftClient client = builder.start()) {
-                assertOnlyLongCommandFails(client);
-            }
-        } else {
-            try (RaftHostClient hosts = RaftHostClient.start(builder)) {
-                assertOnlyLongCommandFails(hosts.group("tally").join());
-            }
-        }
+        withClient(builder, this::assertOnlyLongCommandFails);
+        awaitCount(1);
     }
 
     @ParameterizedTest
@@ -139,6 +130,36 @@ class ChangedLimitsTest {
         awaitCount(3);
     }
 
+    @ParameterizedTest
+    @CsvSource({"NODES, require", "HOSTS, off"})
+    void aClientWithShorterFramesGetsALongResult(Kind kind, String tls) throws IOException {
+        start(kind, tls, RAISED + "balsa.limits { max-result-length = 3MiB, max-reply-backlog-bytes = 8MiB }");
+        configure(1, DEFAULTS);
+        AeronConfig transport = BalsaConfig.load(cluster.file(1)).section(AeronConfig.class);
+        assertThat(transport.links().maxFrameLength()).isLessThan(Tally.LONG_RESULT_LENGTH);
+        RaftClient.Builder builder = RaftClient.builder(List.of(cluster.address(1)))
+                .cluster("parity")
+                .transport(() -> AeronClientTransport.open(transport));
+        withClient(builder, client -> {
+            assertThat(client.submitAndWait(Tally.LONG_RESULT, TIMEOUT).asBytes())
+                    .hasSize(Tally.LONG_RESULT_LENGTH);
+            assertThat(client.queryAndWait(Tally.LONG_RESULT, TIMEOUT).asBytes())
+                    .hasSize(Tally.LONG_RESULT_LENGTH);
+        });
+    }
+
+    private void withClient(RaftClient.Builder builder, Consumer<RaftClient> calls) {
+        if (cluster.kind == Kind.NODES) {
+            try (RaftClient client = builder.start()) {
+                calls.accept(client);
+            }
+        } else {
+            try (RaftHostClient hosts = RaftHostClient.start(builder)) {
+                calls.accept(hosts.group("tally").join());
+            }
+        }
+    }
+
     private void commitLongCommandWithoutMember3(Kind kind, String tls) throws IOException {
         start(kind, tls, RAISED);
         assertThat(cluster.replica(3).node().submitAndWait(Tally.ADD, TIMEOUT).isApplied())
@@ -149,10 +170,13 @@ class ChangedLimitsTest {
     }
 
     private void assertOnlyLongCommandFails(ReplicatedStateMachine caller) {
-        assertThat(caller.submitAndWait(LONG, CALL_TIMEOUT))
-                .as(() -> "after " + cluster.replica(1).events)
-                .isEqualTo(TOO_LARGE);
-        assertThat(caller.submitAndWait(Tally.ADD, CALL_TIMEOUT).isApplied()).isTrue();
+        // An election or a lost link can take the refusal with it. The count would show an attempt that was applied.
+        Outcome outcome;
+        do {
+            outcome = caller.submitAndWait(LONG, TIMEOUT);
+        } while (outcome instanceof Outcome.Unknown unknown && unknown.reason() == Reason.LEADER_LOST);
+        assertThat(outcome).as(() -> "after " + cluster.replica(1).events).isEqualTo(TOO_LARGE);
+        assertThat(caller.submitAndWait(Tally.ADD, TIMEOUT).isApplied()).isTrue();
     }
 
     private void awaitCount(long count) {
@@ -172,7 +196,7 @@ class ChangedLimitsTest {
     }
 
     private void start(Kind kind, String tls, String limits) throws IOException {
-        // An election or a lost link on a busy machine would turn a refusal into an unknown outcome.
+        // On a busy machine a cold cipher can stall a loop for seconds, and no long frame would outlive its link.
         cluster = new EmbeddedCluster(kind, folder, 3, LONG_TIMEOUTS);
         TestCertificates authority = new TestCertificates(folder, "parity");
         for (int id : cluster.ids()) {

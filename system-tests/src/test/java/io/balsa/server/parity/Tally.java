@@ -38,6 +38,10 @@ final class Tally implements StateMachine {
 
     /** A query for the id of the member that answers it. */
     static final byte[] MEMBER = {'m'};
+    /** Pads its result to {@link #LONG_RESULT_LENGTH}, as a command or as a query. */
+    static final byte[] LONG_RESULT = {'l'};
+
+    static final int LONG_RESULT_LENGTH = 2_200_000;
 
     private static final int DELAY_MS = 150;
 
@@ -66,6 +70,7 @@ final class Tally implements StateMachine {
     public void apply(Command command, ResultWriter result) {
         byte operation = operation(command.buffer(), command.offset(), command.length());
         result.putLong(add());
+        pad(operation, result);
         if (operation == NOTIFY[0]) {
             subscribers.add(command.session());
             UnsafeBuffer message = new UnsafeBuffer(new byte[Long.BYTES]);
@@ -88,6 +93,12 @@ final class Tally implements StateMachine {
         return operation;
     }
 
+    private static void pad(byte operation, ResultWriter result) {
+        for (int at = Long.BYTES; operation == LONG_RESULT[0] && at < LONG_RESULT_LENGTH; at += Long.BYTES) {
+            result.putLong(at);
+        }
+    }
+
     private long add() {
         long next = count + 1;
         count = next;
@@ -107,6 +118,7 @@ final class Tally implements StateMachine {
     @Override
     public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
         result.putLong(operation(query, offset, length) == MEMBER[0] ? member : count);
+        pad(operation(query, offset, length), result);
     }
 
     @Override

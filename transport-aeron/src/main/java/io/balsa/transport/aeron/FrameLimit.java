@@ -10,11 +10,12 @@ import org.agrona.DirectBuffer;
 
 /**
  * The longest frame of a stream. Between members, entries, forwarded calls and their results may be as long as any configuration allows: the
- * sender's limits may be higher than the receiver's, and the log may hold entries from before both were lowered.
+ * sender's limits may be higher than the receiver's, and the log may hold entries from before both were lowered. A client likewise takes
+ * any result that the node's limits allow, because it cannot tell which call a dropped frame has answered.
  *
  * @param configured {@code balsa.transport.links.max-frame-length}
  */
-record FrameLimit(int configured, boolean isBetweenMembers) {
+record FrameLimit(int configured, boolean isFromMember) {
     static final FrameLimit NO_FRAMES = new FrameLimit(0, false);
 
     /** So many bytes of a frame show its type. */
@@ -29,7 +30,7 @@ record FrameLimit(int configured, boolean isBetweenMembers) {
 
     /** The limit for the frame that begins with these bytes. */
     int of(DirectBuffer frame, int offset, int available) {
-        if (!isBetweenMembers
+        if (!isFromMember
                 || available < PREFIX_LENGTH
                 || frame.getShort(offset + MessageHeaderDecoder.schemaIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)
                         != MessageHeaderDecoder.SCHEMA_ID) {

@@ -362,7 +362,7 @@ final class NodeLink implements ClientTransport {
 
     private final class Inbound extends FrameAssembler {
         Inbound(Image image) {
-            super(image, security);
+            super(image, security, true);
         }
 
         @Override

@@ -339,7 +339,7 @@ final class TlsSession {
         }
         while (plainIn.size() >= Integer.BYTES) {
             int length = plainIn.peekInt();
-            if (length > limit.configured() && limit.isBetweenMembers() && partLength() < FrameLimit.PREFIX_LENGTH) {
+            if (length > limit.configured() && limit.isFromMember() && partLength() < FrameLimit.PREFIX_LENGTH) {
                 return NONE;
             }
             if (length > limit.of(frames(), partOffset(), partLength())) {
