@@ -97,13 +97,16 @@ public record Timeline(long origin, List<Fork> forks, long term) {
         return reverse == Order.OLDER ? Order.NEWER : reverse;
     }
 
-    /** The forks say that this is the parent. Its term shows whether it has a later fork that it does not know of. */
+    /**
+     * The forks say that this is the parent. Only without a fork of its own does its term show whether it has one that it does not know of:
+     * after a recovery, the clock of any survivor can raise the term by any amount.
+     */
     private Order compareWithDescendant(Fork next, long descendantTerm) {
+        if (!forks.isEmpty()) {
+            return Order.OLDER;
+        }
         if (term < next.firstTerm()) {
-            // A survivor that never followed a leader of this history has no entry to compare the term with.
-            boolean hasFollowed =
-                    forks.isEmpty() || next.lastTerm() >= forks.getLast().firstTerm();
-            return hasFollowed && TermGaps.separates(next.lastTerm(), term) ? Order.UNRELATED : Order.OLDER;
+            return TermGaps.separates(next.lastTerm(), term) ? Order.UNRELATED : Order.OLDER;
         }
         // A member that has not learned the name of its history yet, or one of a recovery by an earlier release.
         boolean isNear = byTerms(term, descendantTerm) == Order.SAME;
@@ -124,7 +127,7 @@ public record Timeline(long origin, List<Fork> forks, long term) {
                 && HistoryId.isNamed(origin)
                 && HistoryId.isNamed(other.origin)
                 && compare(other) == Order.OLDER
-                && !TermGaps.separates(term, next.lastTerm())
+                && (!forks.isEmpty() || !TermGaps.separates(term, next.lastTerm()))
                 && other.forks.stream().dropWhile(fork -> !fork.equals(next)).allMatch(Fork::replacesParent);
     }
 

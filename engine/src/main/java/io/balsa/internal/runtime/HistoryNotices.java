@@ -171,11 +171,15 @@ final class HistoryNotices {
         }
     }
 
-    /** A node that has joined, or was upgraded, learns the name of its history from a member. */
+    /**
+     * A node that has joined, or was upgraded, learns the name of its history from a member. If it has a name already, it believes only its
+     * leader, because another member may have been recovered again, in a lower term than this node's.
+     */
     private boolean isOwn(Announcement notice, Timeline own, ReceivedFrame received) {
         int sender = received.sender();
         return notice.timeline().forkAfter(own.name()) != null
                 && raft.term() >= notice.ancestry().firstTerm()
+                && (own.name() == 0 || sender == raft.leaderId())
                 && sender == notice.author().id()
                 && raft.membership().find(sender) != null
                 && raft.envelope().lives().isCurrent(sender, received.senderIncarnation(), received.senderOrigin());

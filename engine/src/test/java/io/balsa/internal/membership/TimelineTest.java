@@ -47,6 +47,15 @@ class TimelineTest {
     }
 
     @Test
+    void aRecoveredHistoryIsReplacedWhateverTermTheClocksOfItsSurvivorsGaveIt() {
+        Fork ofAbsent = new Fork(0xb, 100, 3, CLOCK + JUMP, true);
+        for (long term : new long[] {CLOCK / 2, CLOCK + JUMP, 2 * CLOCK}) {
+            assertOrder(of(term, FIRST), OLDER, of(CLOCK + JUMP, FIRST, SECOND), true);
+            assertOrder(of(term, FIRST), OLDER, of(CLOCK + JUMP, FIRST, ofAbsent), true);
+        }
+    }
+
+    @Test
     void siblingsAndOtherOriginsAreUnrelated() {
         assertOrder(CHILD, UNRELATED, of(CLOCK + 1, new Fork(0xc, 100, 3, 3 + JUMP, true)), false);
         assertOrder(ROOT, UNRELATED, new Timeline(HistoryId.ofDrill(1), List.of(FIRST), CLOCK), false);

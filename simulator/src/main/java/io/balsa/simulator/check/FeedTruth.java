@@ -224,15 +224,14 @@ public final class FeedTruth implements NodeObserver, StepObserver {
         return openings;
     }
 
-    /** The last reader of the cursor is told that it has lost it. That is true only in a history which lacks the opening. Only the client of a drill returns to an ancestor. */
+    /** The last reader of the cursor is told that it has lost it. That is true only in a history which lacks the opening. Only the client of a drill moves to a lower term. */
     public void onCursorLost(Map<HistoryRecord, Long> openings, Sources sources, String message) {
         count.judge();
         List<HistoryRecord> heard = histories.of(sources.heard());
         require(
                 openings.entrySet().stream()
                         .anyMatch(opening -> heard.stream()
-                                .anyMatch(other -> (opening.getKey().id.isDrill
-                                                || !opening.getKey().descendsFrom(other.id))
+                                .anyMatch(other -> (opening.getKey().id.isDrill || other.outranks(opening.getKey()))
                                         && !other.shares(opening.getKey(), opening.getValue()))),
                 "fails: " + message);
         simulation.judgements.reach("a recovery loses the opening of a cursor");

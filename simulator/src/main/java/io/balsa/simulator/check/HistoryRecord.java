@@ -114,6 +114,16 @@ public final class HistoryRecord {
         purgedIndex = Math.max(purgedIndex, firstIndex - 1);
     }
 
+    /** Of the leader that has committed its first entry of its own; 0 before. */
+    private long firstLeaderTerm() {
+        return committed.last() > chosen.last() ? committed.seenIn(chosen.last() + 1) : 0;
+    }
+
+    /** Whether clients take it for later than the other. A wrong clock can make that true of a history which the other has replaced. */
+    boolean outranks(HistoryRecord other) {
+        return !equals(other) && other.firstLeaderTerm() != 0 && firstLeaderTerm() >= other.firstLeaderTerm();
+    }
+
     /** Whether one of its recoveries went on from a log that ends before the last election of the history before. */
     boolean hasMissedElection() {
         return parent != null && (parent.highestTerm > chosen.end().term() || parent.hasMissedElection());

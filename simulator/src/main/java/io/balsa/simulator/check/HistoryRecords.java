@@ -43,6 +43,14 @@ public final class HistoryRecords {
         return records.size() > 1;
     }
 
+    /** The replaced histories whose clients refuse the followed one, because that began in no higher term. */
+    public List<SimHistory> replacedInHigherTerms() {
+        return records.values().stream()
+                .filter(history -> !history.id.isRival() && history.outranks(followed))
+                .map(history -> history.id)
+                .toList();
+    }
+
     void onFork(Consumer<HistoryRecord> listener) {
         forkListeners.add(listener);
     }

@@ -1,6 +1,7 @@
 package io.balsa.simulator.plan;
 
 import io.balsa.simulator.Simulation;
+import io.balsa.simulator.check.HistoryRecords;
 import io.balsa.simulator.check.OneHistoryServes;
 import io.balsa.simulator.check.OperatorRecord;
 import io.balsa.simulator.operator.LostSite;
@@ -23,6 +24,7 @@ public final class Sites {
     public final Recovery recovery;
     public final MistakenRecovery mistake;
     public final OneHistoryServes checker;
+    public final HistoryRecords histories;
     /** Of the nodes, or of the hosts' catalogue. */
     public final Simulation simulation;
 
@@ -51,6 +53,7 @@ public final class Sites {
     public Sites(List<OperatorRecord> groups, Recovery.Tool tool, OneHistoryServes checker, IntPredicate drainer) {
         this.simulation = groups.getFirst().simulation();
         this.checker = checker;
+        this.histories = groups.getFirst().histories();
         this.drainer = drainer;
         lost = new LostSite(simulation);
         mistake = new MistakenRecovery(groups.getFirst(), checker);

@@ -56,6 +56,10 @@ final class OlderHistory {
         machines.nodes().stream().filter(Node::isApart).forEach(node -> stage.retire(node.id()));
         Chance chance = new Chance(machines.seed()).branch("undo");
         rivals.forEach(rival -> machines.restarts.restartUsersOf(rival, chance));
+        for (SimHistory replaced : sites.histories.replacedInHigherTerms()) {
+            machines.judgements.reach("a recovery replaces a history of higher terms");
+            machines.restarts.restartUsersOf(replaced, chance);
+        }
     }
 
     private void awaitStop(Replacement replacement) {
