@@ -90,7 +90,7 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    private static ServerSocket listen(AdminConfig config) throws IOException {
+    static ServerSocket listen(AdminConfig config) throws IOException {
         InetSocketAddress address = new InetSocketAddress(config.address(), config.port());
         if (address.isUnresolved()) {
             throw new UnknownHostException(

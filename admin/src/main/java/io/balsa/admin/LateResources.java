@@ -1,9 +1,10 @@
 package io.balsa.admin;
 
+import io.balsa.config.Address;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.SectionReader;
 import java.io.IOException;
-import java.net.InetAddress;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -46,13 +47,10 @@ final class LateResources {
     }
 
     private static void requireWellFormed(String key, String host) {
-        if (host.contains(":") || host.matches("[0-9.]+")) {
-            try {
-                // The interface after a % may appear later.
-                InetAddress _ = InetAddress.ofLiteral(host.replaceFirst("%[^\\]]*", ""));
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(host + " is not a valid IP address; change " + key, e);
-            }
+        try {
+            Address.requireWellFormed(host);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(host + " is not a valid IP address; change " + key, e);
         }
     }
 
@@ -60,8 +58,7 @@ final class LateResources {
     static boolean isTemporary(Throwable failure, BalsaConfig config) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SocketException || cause instanceof UnknownHostException) {
-                // Only the message identifies a privileged port. In another language that is restarted too.
-                return !String.valueOf(cause.getMessage()).contains("Permission denied");
+                return !(cause instanceof BindException && PrivilegedPorts.isAnyDenied(config));
             }
             if (cause instanceof FileSystemException e && e.getFile() != null) {
                 Path data = config.reader("balsa.journal").path("directory").toAbsolutePath();

@@ -147,12 +147,14 @@ public final class ServiceProcess {
         return await(member);
     }
 
-    private AdminConfig checkMachine() {
+    private AdminConfig checkMachine() throws IOException {
         // The buffers of a state machine may need the flags before a builder checks them.
         JvmFlags.checkForNode();
         AdminConfig admin = config.section(AdminConfig.class);
         if (admin.enabled()) {
             awaitAddress("balsa.admin.address", admin.address());
+            // A start that fails later adds an incarnation to the journal, and is repeated without limit.
+            AdminServer.listen(admin).close();
         }
         return admin;
     }

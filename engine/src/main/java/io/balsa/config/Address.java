@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import java.net.InetAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,6 +30,17 @@ public record Address(String host, int port) {
             throw malformed(text, "has no port", "write host:port, such as 127.0.0.1:9001");
         }
         return new Address(host(text, text.substring(0, colon)), port(text, text.substring(colon + 1)));
+    }
+
+    /**
+     * The interface after a {@code %} may appear later, as may a name. Nothing else can make a host valid.
+     *
+     * @throws IllegalArgumentException if the host is numeric, but no IP address
+     */
+    public static void requireWellFormed(String host) {
+        if (host.indexOf(':') >= 0 || host.matches("[0-9.]+")) {
+            InetAddress _ = InetAddress.ofLiteral(host.replaceFirst("%[^\\]]*", ""));
+        }
     }
 
     private static String host(String text, String host) {

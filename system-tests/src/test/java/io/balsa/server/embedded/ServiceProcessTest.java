@@ -14,7 +14,8 @@ import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,13 +47,16 @@ class ServiceProcessTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"Permission denied, 2", "Address already in use, 1"})
-    void onlyAPrivilegedPortIsAnErrorOfTheConfiguration(String reason, int exitCode) throws IOException {
-        assertThat(execute(process -> process.open(() -> {
-                    throw new IOException("cannot listen", new BindException(reason));
-                })))
-                .isEqualTo(exitCode);
+    @Test
+    void anAdminPortInUseEndsTheProcessBeforeItsJournalIsOpened() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Path file = file("balsa.admin.port = " + taken.getLocalPort());
+            int exitCode = ServiceProcess.execute(file, new PrintWriter(err, true), _ -> {
+                throw new IOException("the setup has run");
+            });
+            assertThat(exitCode).isOne();
+            assertThat(err.toString()).contains("balsa.admin.port").doesNotContain("the setup has run");
+        }
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.balsa.config.Address;
 import io.balsa.spi.TransportException;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,11 +74,9 @@ final class ListenAddresses {
         }
     }
 
-    /** The interface after a {@code %} may appear later. Nothing else can make a numeric address valid. */
     private static void requireWellFormed(HostAddress numeric) {
         try {
-            InetAddress _ = InetAddress.ofLiteral(
-                    Address.parse(numeric.toString()).host().replaceFirst("%[^\\]]*", ""));
+            Address.requireWellFormed(Address.parse(numeric.toString()).host());
         } catch (IllegalArgumentException e) {
             throw new TransportException(numeric + " is not a valid IP address and port; correct it", e);
         }
