@@ -2,6 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
 import io.balsa.api.RemovedException;
+import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Simulation;
@@ -57,6 +58,19 @@ public final class OneHistoryServes implements NodeObserver {
     /** A member of a replaced history must have stopped, because the newer one has served and reached it for long enough. */
     public void requireStopped(Node node) {
         require(!node.isUp(), node, "has not stopped, although it hears a history that has replaced its own");
+    }
+
+    /** With the name of the newer history, a replaced member would be believed there, even if it has ended as removed for now. */
+    public void requireOwnName(Node node, Node newer) {
+        if (nameOf(node) != 0 && !node.history().equals(newer.history())) {
+            require(nameOf(node) != nameOf(newer), node, "has adopted the name of a history that has replaced its own");
+        }
+    }
+
+    private static long nameOf(Node node) {
+        return node.raft() instanceof Raft raft
+                ? raft.envelope().history().ancestry().name()
+                : 0;
     }
 
     @Override

@@ -73,6 +73,9 @@ final class OlderHistory {
                 .toList();
         pass(STOPS_WITHIN);
         for (Node node : replacement.known()) {
+            if (newer != null && !node.history().isRival()) {
+                sites.checker.requireOwnName(node, newer);
+            }
             if (reached.contains(node) && newer != null && newer.isUp()) {
                 sites.checker.requireStopped(node);
             } else if (node.isUp()) {
