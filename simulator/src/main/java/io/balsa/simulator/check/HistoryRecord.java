@@ -214,9 +214,11 @@ public final class HistoryRecord {
 
     // Sessions.
 
-    /** Whether that session began in this history. Another history may have given its id to another session, which has another check. */
+    /** Whether that session began in this history. If not, its index may hold another session, or a request about this one, with its check. */
     boolean hasSession(long session, int check) {
-        return entryAt(session) instanceof Ledger.Entry opening && opening.sessionCheck.equals(OptionalInt.of(check));
+        return opened.containsKey(publicIdOf(session))
+                && entryAt(session) instanceof Ledger.Entry opening
+                && opening.sessionCheck.equals(OptionalInt.of(check));
     }
 
     /** Also true if the entry that opened it has no check. */

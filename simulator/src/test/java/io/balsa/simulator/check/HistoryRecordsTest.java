@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.balsa.api.CommandId;
 import io.balsa.codec.EntryType;
+import io.balsa.codec.SessionChange;
+import io.balsa.codec.SessionEntryDecoder;
+import io.balsa.internal.client.SessionCalls;
 import io.balsa.simulator.HeardMessage;
 import io.balsa.simulator.LossNotice;
 import io.balsa.simulator.machine.Histories;
@@ -14,6 +18,7 @@ import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.EntryFrame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -116,6 +121,23 @@ class HistoryRecordsTest {
         original.onTurn(2, 10);
         assertThat(mayGiveUpAll(whole)).isFalse();
         assertThat(mayGiveUpAll(compacted)).isTrue();
+    }
+
+    @Test
+    void aLookupAtTheIndexOfItsLostSessionDoesNotOpenThat() {
+        HistoryRecord recovered = recover();
+        CommandId lost = new CommandId(recovered.commitIndex() + 1, 1, 4711);
+        UnsafeBuffer lookup = new UnsafeBuffer(SessionCalls.question(lost));
+        // As the leader appends it.
+        lookup.putByte(SessionEntryDecoder.changeEncodingOffset(), (byte) SessionChange.RESOLVE.value());
+        UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
+        new EntryFrame.Writer().write(buffer, 0, EntryType.SESSION, lost.session(), RECOVERED_TERM, lookup);
+        recovered.append(new EntryFrame().wrap(buffer, 0), RECOVERED_TERM);
+        recovered.committed.add(RECOVERED_TERM, RECOVERED_TERM, 0);
+
+        assertThat(Objects.requireNonNull(recovered.entryAt(lost.session())).sessionCheck)
+                .hasValue(lost.check());
+        assertThat(recovered.hasSession(lost.session(), lost.check())).isFalse();
     }
 
     private boolean mayGiveUpAll(HistoryRecord history) {
