@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class ConnectPermits {
     static final ConnectPermits OF_PROCESS = new ConnectPermits();
 
+    /** A new certificate renews all links at once. They have their own permits, so that new links neither wait for them nor starve them. */
+    static final ConnectPermits FOR_RENEWALS = new ConnectPermits();
+
     /** A permit expires, so that a client that is stuck, or no longer polled, delays the others only briefly. */
     static final long LEASE_NS = 3_000_000_000L;
 

@@ -196,6 +196,11 @@ final class LinkSecurity implements AutoCloseable {
         gate.expect(sessionId, Channels.ANSWER_STREAM);
     }
 
+    /** For tests: whether a handshake that this end has begun has no answer yet. */
+    boolean awaitsAnswer() {
+        return !awaitingAnswer.isEmpty();
+    }
+
     void stopAwaitingAnswer(int sessionId) {
         awaitingAnswer.remove(sessionId);
         gate.forget(sessionId, Channels.ANSWER_STREAM);

@@ -24,6 +24,9 @@ final class Uplink {
     /** The receiver waits for two of its own liveness timeouts, which may be the shortest. */
     private static final long MAX_PING_INTERVAL_NS = AeronConfig.LinkConfig.SHORTEST_LIVENESS_NS;
 
+    /** A client's renewals get a quarter of {@code max-opening}, because their links work meanwhile. */
+    private static final int RENEWAL_SHARE = 4;
+
     /**
      * Both ends of a link between members.
      *
@@ -296,7 +299,7 @@ final class Uplink {
 
     private void maintainDial(InetSocketAddress to, long nowNs) {
         if (dial == null && (session == null || session.isRenewalRequested()) && redial.isDue(nowNs)) {
-            dial = new Dial(to);
+            dial = tryDial(to);
         }
         Dial present = dial;
         if (present == null) {
@@ -312,6 +315,16 @@ final class Uplink {
             dial = null;
             use(established, present, to);
         }
+    }
+
+    /** Returns null while a client's renewal waits for its turn. A new link has its permit already, and members need none. */
+    private @Nullable Dial tryDial(InetSocketAddress to) {
+        if (members != null || session == null) {
+            return new Dial(to, null);
+        }
+        int limit = Math.ceilDiv(security.config.settings().maxOpening(), RENEWAL_SHARE);
+        ConnectPermits.Permit permit = ConnectPermits.FOR_RENEWALS.tryAcquire(to, false, limit, System.nanoTime());
+        return permit == null ? null : new Dial(to, permit);
     }
 
     /** A session in use stays, so a bad new certificate does not break a link. */
@@ -404,14 +417,16 @@ final class Uplink {
         final int sessionId = newSessionId();
 
         private final ByteQueue preamble = new ByteQueue();
+        private final ConnectPermits.@Nullable Permit permit;
         private @Nullable Rejection rejection;
         private long rejectedAtNs;
 
-        Dial(InetSocketAddress to) {
+        Dial(InetSocketAddress to, ConnectPermits.@Nullable Permit permit) {
             super(
                     Uplink.this.security,
                     members == null ? Channels.CLIENT_DIAL_STREAM : Channels.PEER_DIAL_STREAM,
                     members != null);
+            this.permit = permit;
             preamble.addInt(VERSION);
             preamble.addInt(members == null ? 0 : members.ownId());
             addText(preamble, members == null ? "" : members.ownAddress());
@@ -468,6 +483,9 @@ final class Uplink {
 
         @Override
         void close() {
+            if (permit != null) {
+                permit.release();
+            }
             security.stopAwaitingAnswer(sessionId);
             super.close();
         }

@@ -11,6 +11,7 @@ import io.balsa.transport.aeron.TlsNetwork.End;
 import io.balsa.transport.aeron.TlsNetwork.Node;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -123,6 +124,37 @@ class TlsModesTest {
         assertThat(one.goneClients).isEmpty();
         assertThat(one.callers).containsExactly(null, ALICE);
         assertThat(network.log()).noneMatch(line -> line.contains("refused") || line.contains("authority"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void theClientsOfAProcessRenewTheirSessionsInTurn() {
+        network.settings(TlsNetwork.PATIENT + "balsa.transport.links.max-opening = 4\n");
+        Node one = network.node(1, "require");
+        TestCertificates.Issued keys = network.authority.client("alice", Identity.Role.WRITE);
+        List<Client> clients = Stream.generate(() -> network.client("require", keys, network.address(1)))
+                .limit(6)
+                .toList();
+        clients.forEach(client -> network.untilFlowing(client.echoes));
+        var oldViews = clients.stream().map(End::view).toList();
+        long sessions = network.sessionsEstablished();
+
+        one.turnEveryNs = Long.MAX_VALUE;
+        long startNs = System.nanoTime();
+        keys.replaceWith(network.authority.client("alice", Identity.Role.WRITE));
+        network.until(() -> clients.stream().map(End::view).noneMatch(oldViews::contains)
+                && clients.stream().anyMatch(client -> client.security().awaitsAnswer()));
+        long expiredPermits = (System.nanoTime() - startNs) / ConnectPermits.LEASE_NS;
+        assertThat(clients.stream()
+                        .filter(client -> client.security().awaitsAnswer())
+                        .count())
+                .isLessThanOrEqualTo(1 + expiredPermits);
+
+        one.turnEveryNs = 0;
+        network.until(() -> network.sessionsEstablished() == sessions + 2L * clients.size());
+        clients.forEach(client -> network.untilFlowing(client.echoes));
+        assertThat(clients).allMatch(client -> client.echoes.lost == 0);
+        assertThat(one.goneClients).isEmpty();
     }
 
     private void replace(End end, TestCertificates.Issued keys, int links) {
