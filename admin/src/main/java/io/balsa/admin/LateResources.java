@@ -24,8 +24,11 @@ final class LateResources {
     /** Waits until a TCP port could be opened at the address of that key. After the timeout, opening it reports the error. */
     static void awaitAddress(BalsaConfig config, String key, String host) {
         requireWellFormed(key, host);
-        // Both are 0 in a program with a transport of its own.
-        SectionReader links = config.reader("balsa.transport.links");
+        // A program with a transport of its own has no such keys, and is restarted instead.
+        config.reader("balsa.transport.links").ifPresent(links -> retry(links, key, host));
+    }
+
+    private static void retry(SectionReader links, String key, String host) {
         long timeoutNs = links.durationNs("resolve-timeout", 0, Long.MAX_VALUE);
         long everyNs = links.durationNs("resolve-every", 0, Long.MAX_VALUE);
         long deadlineNs = System.nanoTime() + timeoutNs;
@@ -61,16 +64,22 @@ final class LateResources {
                 return !(cause instanceof BindException && PrivilegedPorts.isAnyDenied(config));
             }
             if (cause instanceof FileSystemException e && e.getFile() != null) {
-                Path data = config.reader("balsa.journal").path("directory").toAbsolutePath();
-                return mayBeUnmounted(Path.of(e.getFile()).toAbsolutePath(), data);
+                Path file = Path.of(e.getFile()).toAbsolutePath();
+                return !isInJournal(file, config) && mayBeUnmounted(file);
             }
         }
         return false;
     }
 
-    private static boolean mayBeUnmounted(Path file, Path data) {
-        boolean isInJournal = file.startsWith(data) && Files.exists(data.resolve("identity"));
-        if (isInJournal || Files.exists(file)) {
+    private static boolean isInJournal(Path file, BalsaConfig config) {
+        return config.reader("balsa.journal")
+                .map(journal -> journal.path("directory").toAbsolutePath())
+                .filter(data -> file.startsWith(data) && Files.exists(data.resolve("identity")))
+                .isPresent();
+    }
+
+    private static boolean mayBeUnmounted(Path file) {
+        if (Files.exists(file)) {
             return false;
         }
         Path existing = file;

@@ -28,7 +28,9 @@ final class PrivilegedPorts {
                         self == null ? 0 : Address.parse(self.address()).port(),
                         admin.enabled() ? admin.port() : 0,
                         // 0 in a program without the Redis server.
-                        config.reader("balsa.server").integer("port", 0, MAX_PORT))
+                        config.reader("balsa.server")
+                                .map(server -> server.integer("port", 0, MAX_PORT))
+                                .orElse(0))
                 .anyMatch(port -> port > 0 && port < first);
     }
 

@@ -10,7 +10,9 @@ import io.balsa.internal.cli.OutOfMemory;
 import io.balsa.internal.cli.ProcessExit;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.ShutdownLog;
+import io.balsa.spi.BeforeIncarnation;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.TransportException;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
@@ -153,8 +155,6 @@ public final class ServiceProcess {
         AdminConfig admin = config.section(AdminConfig.class);
         if (admin.enabled()) {
             awaitAddress("balsa.admin.address", admin.address());
-            // A start that fails later adds an incarnation to the journal, and is repeated without limit.
-            AdminServer.listen(admin).close();
         }
         return admin;
     }
@@ -166,6 +166,7 @@ public final class ServiceProcess {
 
     /**
      * Starts the node and its {@linkplain AdminServer admin port}. Let an exception of this method pass, because it carries the exit code.
+     * The transport opens while the journal does, so its opener must not use the journal.
      *
      * @param meters the application's own, which {@code /metrics} shows too
      */
@@ -224,7 +225,7 @@ public final class ServiceProcess {
      */
     public <T> T open(Opener<T> step) {
         try {
-            return step.open();
+            return BeforeIncarnation.enable(this::checkAdminPort, step::open);
         } catch (JournalException
                 | TransportException
                 | IOException
@@ -232,6 +233,17 @@ public final class ServiceProcess {
                 | IllegalStateException e) {
             // The last two are for settings that do not fit together, and for flags of the JVM that are missing.
             throw new StartException(e, LateResources.isTemporary(e, config) ? FAILED : INVALID);
+        }
+    }
+
+    /** Only once the journal is locked, because a previous process may still hold both. The nodes of a warm-up have another cluster. */
+    private void checkAdminPort(NodeIdentity identity) {
+        AdminConfig admin = config.section(AdminConfig.class);
+        if (admin.enabled() && identity.clusterName().equals(config.cluster().name())) {
+            open(() -> {
+                AdminServer.listen(admin).close();
+                return admin;
+            });
         }
     }
 

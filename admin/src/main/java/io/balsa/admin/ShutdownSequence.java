@@ -14,6 +14,7 @@ final class ShutdownSequence implements AutoCloseable {
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
     private final AtomicLong limitNs = new AtomicLong();
     private volatile boolean hasBegun;
+    private volatile boolean hasEnded;
 
     void installHook() {
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "balsa-stop"));
@@ -23,11 +24,20 @@ final class ShutdownSequence implements AutoCloseable {
     void addFirst(AutoCloseable resource, Duration limit) {
         limitNs.addAndGet(limit.toNanos());
         resources.addFirst(resource);
+        closeIfEnded();
     }
 
     /** For the admin port, whose probes answer during the shutdown. */
     void addLast(AutoCloseable resource) {
         resources.addLast(resource);
+        closeIfEnded();
+    }
+
+    /** Does not wait for a shutdown in progress, which may itself wait for the caller. */
+    private void closeIfEnded() {
+        if (hasEnded) {
+            closeEach();
+        }
     }
 
     boolean hasBegun() {
@@ -38,6 +48,13 @@ final class ShutdownSequence implements AutoCloseable {
     @Override
     public synchronized void close() {
         hasBegun = true;
+        closeInTime();
+        hasEnded = true;
+        // What another thread has added just before that.
+        closeInTime();
+    }
+
+    private void closeInTime() {
         if (!resources.isEmpty()) {
             StopOnSignal.close(this::closeEach, Duration.ofNanos(limitNs.get()));
         }

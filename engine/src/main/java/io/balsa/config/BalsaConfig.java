@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -136,14 +137,17 @@ public final class BalsaConfig {
     }
 
     /**
-     * Reads keys of a module on which the caller does not depend. If that is not on the class path, the values are placeholders.
+     * Reads keys of a module on which the caller does not depend. Empty if that is not on the class path.
      *
      * @hidden Internal, not part of the API.
      */
-    public SectionReader reader(String path) {
+    public Optional<SectionReader> reader(String path) {
+        if (!schema.resolved().hasPath(path)) {
+            return Optional.empty();
+        }
         Errors ignored = new Errors(input.origin());
-        return new SectionReader(
-                new Source(values.root(), schema.resolved().root(), ignored, input.directory(), null), path);
+        return Optional.of(new SectionReader(
+                new Source(values.root(), schema.resolved().root(), ignored, input.directory(), null), path));
     }
 
     public ClusterConfig cluster() {

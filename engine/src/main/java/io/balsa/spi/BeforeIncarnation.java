@@ -1,5 +1,6 @@
 package io.balsa.spi;
 
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -11,12 +12,29 @@ import java.util.function.Supplier;
  */
 public final class BeforeIncarnation {
     private static final ScopedValue<Runnable> STEP = ScopedValue.newInstance();
+    private static final ScopedValue<Consumer<NodeIdentity>> CHECK = ScopedValue.newInstance();
 
     private BeforeIncarnation() {}
 
+    /**
+     * Enables the step for a start, and runs the check before it. It is off by default, because the transport of a program for an earlier release
+     * may rely on an open journal.
+     */
+    public static <T, X extends Throwable> T enable(Consumer<NodeIdentity> check, ScopedValue.CallableOp<T, X> start)
+            throws X {
+        return ScopedValue.where(CHECK, check).call(start);
+    }
+
     /** A journal that does not call {@link #run} opens without the step. */
-    public static Journal open(Supplier<Journal> opener, Runnable step) {
-        return ScopedValue.where(STEP, step).call(opener::get);
+    public static Journal open(NodeIdentity identity, Supplier<Journal> opener, Runnable step) {
+        if (!CHECK.isBound()) {
+            return opener.get();
+        }
+        Runnable checked = () -> {
+            CHECK.get().accept(identity);
+            step.run();
+        };
+        return ScopedValue.where(STEP, checked).call(opener::get);
     }
 
     /** Called by a journal that is being opened, which must pass on what the step throws. */

@@ -64,7 +64,7 @@ public final class ShardThreads {
         };
         Journal journal = null;
         try {
-            journal = BeforeIncarnation.open(() -> openJournal.apply(identity, config), listen);
+            journal = BeforeIncarnation.open(identity, () -> openJournal.apply(identity, config), listen);
             listen.run();
             return host.apply(journal, Objects.requireNonNull(transport.get()));
         } catch (RuntimeException | Error e) {

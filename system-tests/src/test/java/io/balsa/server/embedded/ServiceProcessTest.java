@@ -5,22 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.RaftNode;
 import io.balsa.admin.ServiceProcess;
 import io.balsa.api.RemovedException;
+import io.balsa.config.Address;
+import io.balsa.config.BalsaConfig;
 import io.balsa.harness.Program;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.host.KvHost;
 import io.balsa.server.host.KvStateMachine;
+import io.balsa.spi.Journal;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,16 +55,75 @@ class ServiceProcessTest {
         }
     }
 
-    @Test
-    void anAdminPortInUseEndsTheProcessBeforeItsJournalIsOpened() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Path file = file("balsa.admin.port = " + taken.getLocalPort());
-            int exitCode = ServiceProcess.execute(file, new PrintWriter(err, true), _ -> {
-                throw new IOException("the setup has run");
-            });
-            assertThat(exitCode).isOne();
-            assertThat(err.toString()).contains("balsa.admin.port").doesNotContain("the setup has run");
+    /** A service manager repeats such a start without limit. */
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"node", "host"})
+    void aPortInUseAddsNothingToTheJournal(String kind) throws IOException {
+        ServiceProcess.Setup setup = process -> start(kind, process).close();
+        Path file;
+        try (ServerSocket admin = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            file = file("balsa.admin.port = " + admin.getLocalPort());
+            assertThat(execute(file, setup)).isOne();
+            assertThat(err.toString()).contains("balsa.admin.port");
         }
+        Files.writeString(file, "balsa.admin.port = 0", StandardOpenOption.APPEND);
+        assertThat(execute(file, setup)).isZero();
+        Address own = Address.parse(BalsaConfig.load(file)
+                .cluster()
+                .initialMembers()
+                .all()
+                .getFirst()
+                .address());
+        try (DatagramSocket _ = new DatagramSocket(new InetSocketAddress(own.host(), own.port()))) {
+            assertThat(execute(file, setup)).isOne();
+        }
+        try (Stream<Path> files = Files.walk(folder)) {
+            assertThat(files.filter(path -> path.getFileName().toString().startsWith("life-")))
+                    .hasSize(1);
+        }
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"node", "host"})
+    void aSecondStartIsToldOfTheDirectoryAndNotOfTheAdminPort(String kind) throws IOException {
+        Path file = file("balsa.journal.lock-wait = 0s\nbalsa.admin.port = "
+                + FreePorts.tcp(1).getFirst());
+        int exitCode = execute(file, first -> {
+            try (AutoCloseable _ = start(kind, first)) {
+                assertThat(execute(file, second -> start(kind, second))).isEqualTo(2);
+            }
+        });
+        assertThat(exitCode).as(err::toString).isZero();
+        assertThat(err.toString()).contains("is in use").doesNotContain("balsa.admin.port");
+    }
+
+    @Tag("thorough")
+    @Test
+    void withoutAServiceProcessTheJournalIsOpenBeforeTheTransportOpens() throws IOException {
+        RaftNode.builder(BalsaConfig.load(file("")))
+                .journal((identity, config) -> {
+                    Journal journal = ChronicleJournal.open(identity, config);
+                    err.write("journal ");
+                    return journal;
+                })
+                .transport((identity, config) -> {
+                    err.write("transport");
+                    return AeronTransport.open(identity, config);
+                })
+                .stateMachine(new KvStateMachine())
+                .start()
+                .close();
+        assertThat(err).hasToString("journal transport");
+    }
+
+    @Test
+    void aResourceThatComesAfterTheShutdownIsClosedAtOnce() throws IOException {
+        List<ServiceProcess> ended = new ArrayList<>();
+        execute(ended::add);
+        ended.getFirst().closeOnStop(() -> err.write("closed"));
+        assertThat(err.toString()).endsWith("closed");
     }
 
     @Test
@@ -130,7 +197,15 @@ class ServiceProcessTest {
     }
 
     private int execute(ServiceProcess.Setup setup) throws IOException {
-        return ServiceProcess.execute(file(""), new PrintWriter(err, true), setup);
+        return execute(file(""), setup);
+    }
+
+    private int execute(Path file, ServiceProcess.Setup setup) {
+        return ServiceProcess.execute(file, new PrintWriter(err, true), setup);
+    }
+
+    private static AutoCloseable start(String kind, ServiceProcess process) {
+        return kind.equals("host") ? process.start(KvHost.builder(process.config())) : startNode(process);
     }
 
     private Path file(String settings) throws IOException {
