@@ -9,6 +9,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
     <balsa.version>0.8.0</balsa.version>
+    <main.class>CounterNode</main.class>
   </properties>
 
   <dependencyManagement>
@@ -25,7 +26,7 @@
     <!-- The typed layer, with its binary codec. For JSON (Protocol.of), also add tools.jackson.core:jackson-databind. -->
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-typed</artifactId></dependency>
 
-    <!-- The admin port: /livez, /readyz, and /metrics for Prometheus. -->
+    <!-- ServiceProcess, and the admin port: /livez, /readyz, and /metrics for Prometheus. -->
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-admin</artifactId></dependency>
 
     <!-- Balsa logs through System.Logger. These send it to Logback, which src/main/resources/logback.xml configures. -->
@@ -39,6 +40,7 @@
   </dependencies>
 
   <build>
+    <finalName>${project.artifactId}</finalName>
     <plugins>
       <plugin> <!-- selects JDK 25, whichever JDK runs Maven or is on the PATH -->
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -54,6 +56,44 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration><argLine>@${project.basedir}/jvm.args</argLine></configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <version>3.5.0</version>
+      </plugin>
+      <plugin> <!-- without forceCreation, a second build would shade the shaded jar -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <version>3.5.1</version>
+        <configuration><forceCreation>true</forceCreation></configuration>
+      </plugin>
+      <plugin> <!-- mvn -q package writes the executable target/my-service.jar: see docs/deploying.md -->
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions><execution><goals><goal>shade</goal></goals></execution></executions>
+        <configuration>
+          <createDependencyReducedPom>false</createDependencyReducedPom>
+          <filters>
+            <!-- aeron-all has a second copy of Agrona. -->
+            <filter><artifact>io.aeron:aeron-all</artifact><excludes><exclude>org/agrona/**</exclude></excludes></filter>
+            <filter> <!-- signatures and module descriptors do not apply to a merged jar -->
+              <artifact>*:*</artifact>
+              <excludes><exclude>META-INF/*.SF</exclude><exclude>**/module-info.class</exclude></excludes>
+            </filter>
+          </filters>
+          <transformers>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+              <mainClass>${main.class}</mainClass>
+              <manifestEntries>
+                <Add-Opens>java.base/jdk.internal.misc java.base/sun.nio.ch java.base/java.lang java.base/java.lang.reflect java.base/java.io java.base/java.nio java.base/java.util</Add-Opens>
+                <Add-Exports>java.base/jdk.internal.ref java.base/jdk.internal.util</Add-Exports>
+                <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                <Multi-Release>true</Multi-Release>
+              </manifestEntries>
+            </transformer>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer"><resource>reference.conf</resource></transformer>
+          </transformers>
+        </configuration>
       </plugin>
       <plugin> <!-- mvn -q compile exec:exec -Drun="MAIN_CLASS ARGUMENTS" -->
         <groupId>org.codehaus.mojo</groupId>

@@ -60,6 +60,7 @@
         <include>CONTRIBUTING.md</include>
         <include>examples/starter/pom.xml</include>
         <include>examples/starter/node1.conf</include>
+        <include>examples/starter/deploy/*</include>
         <include>examples/starter/src/**</include>
         <include>examples/src/**</include>
         <include>server/monitoring/*</include>

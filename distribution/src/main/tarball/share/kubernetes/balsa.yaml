@@ -18,6 +18,14 @@ data:
 
       # The Redis port. Every pod can read and write all data until you turn on TLS or users: see docs/security.md.
       server { address = "0.0.0.0", port = 6379 }
+
+      # For TLS, create the Secret balsa-tls, and then change the mode: see docs/kubernetes.md.
+      security {
+        mode = off
+        certificate = "/etc/balsa-tls/member-"${balsa.node.id}".pem"
+        key = "/etc/balsa-tls/member-"${balsa.node.id}".key"
+        authorities = "/etc/balsa-tls/ca.pem"
+      }
     }
 ---
 apiVersion: v1
@@ -83,9 +91,11 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/balsa }
             - { name: config, mountPath: /etc/balsa }
+            - { name: tls, mountPath: /etc/balsa-tls }
             - { name: shm, mountPath: /dev/shm }
       volumes:
         - { name: config, configMap: { name: balsa } }
+        - { name: tls, secret: { secretName: balsa-tls, optional: true, defaultMode: 0440 } }
         - { name: shm, emptyDir: { medium: Memory, sizeLimit: 256Mi } }
   volumeClaimTemplates:
     - metadata: { name: data }

@@ -107,6 +107,15 @@ class KubernetesManifestTest {
         assertThat(TARBALL.resolve("Containerfile")).content().contains('"' + mountPath("config") + "/node.conf\"]");
     }
 
+    @Test
+    void theConfigurationNamesTheFilesOfTheSecret() throws IOException {
+        String text = resource("ConfigMap").getString("data.\"node.conf\"");
+        Config security =
+                ConfigFactory.parseString(text + "NODE_ID = 2").resolve().getConfig("balsa.security");
+
+        assertThat(security.getString("key")).isEqualTo(mountPath("tls") + "/member-2.key");
+    }
+
     private String mountPath(String volume) {
         return container.getConfigList("volumeMounts").stream()
                 .filter(mount -> mount.getString("name").equals(volume))

@@ -76,6 +76,7 @@ class ShadedJarTest {
 
         assertThat(entries).hasSize(4);
         assertThat(ROOT.resolve("docs/develop/embedding.md")).content().contains(entries);
+        assertThat(ROOT.resolve("examples/starter/pom.xml")).content().contains(entries);
     }
 
     private static String settings(URL reference) throws Exception {

@@ -29,7 +29,8 @@ final class Existing {
         files = Stream.concat(
                         Repository.filesUnder(docs, "").stream(),
                         Repository.modules().stream()
-                                .flatMap(module -> Stream.of("src", "examples").map(module::resolve))
+                                .flatMap(module ->
+                                        Stream.of("src", "examples", "starter").map(module::resolve))
                                 .flatMap(folder -> Repository.filesUnder(folder, "").stream()))
                 .toList();
         released = Set.copyOf(

@@ -59,7 +59,7 @@ class ReadmeTest {
                 .map(match -> match.group().replace("junit-jupiter", "junit-bom"))
                 .toList();
         assertThat(versioned)
-                .hasSize(9)
+                .hasSize(12)
                 .allSatisfy(artifact -> assertThat(build).containsIgnoringWhitespaces(artifact));
     }
 

@@ -4,7 +4,7 @@ import io.balsa.harness.Program;
 import java.util.List;
 import java.util.UUID;
 
-/** Four machines, each a network namespace with a veth device of MTU 1500, on a bridge in a fifth. Needs root, {@code ip}, {@code nft}, {@code ethtool} and {@code tcpdump}. */
+/** Machines, by default four, each a network namespace with a veth device of MTU 1500, on a bridge in a further one. Needs root, {@code ip}, {@code nft}, {@code ethtool} and {@code tcpdump}. */
 final class Ethernet implements AutoCloseable {
     static final int CLIENT = 4;
 
@@ -12,7 +12,7 @@ final class Ethernet implements AutoCloseable {
         ip netns add $0-switch
         ip -n $0-switch link add bridge type bridge
         ip -n $0-switch link set bridge up
-        for id in 1 2 3 4; do
+        for id in $(seq $1); do
           ip netns add $0-$id
           ip -n $0-switch link add port$id mtu 1500 type veth peer name eth0 mtu 1500 netns $0-$id
           ip -n $0-switch link set port$id master bridge up
@@ -23,7 +23,7 @@ final class Ethernet implements AutoCloseable {
         """;
 
     private static final String SECOND_NETWORK = """
-        for id in 1 2 3 4; do
+        for id in $(seq $1); do
           ip -n $0-switch link add second$id type veth peer name eth1 netns $0-$id
           ip -n $0-switch link set second$id up
           ip -n $0-$id addr add 198.51.100.$id/24 dev eth1
@@ -33,6 +33,15 @@ final class Ethernet implements AutoCloseable {
         """;
 
     private final String name = "balsa-" + UUID.randomUUID();
+    private final int machines;
+
+    Ethernet() {
+        this(4);
+    }
+
+    Ethernet(int machines) {
+        this.machines = machines;
+    }
 
     static boolean isPossible() {
         String probe = "ip link add type bridge && nft list ruleset && ethtool --version && tcpdump --version";
@@ -67,20 +76,20 @@ final class Ethernet implements AutoCloseable {
     }
 
     void onEachMachine(String command) {
-        run("for id in 1 2 3 4; do ip netns exec $0-$id sh -ec '" + command + "'; done");
+        run("for id in $(seq $1); do ip netns exec $0-$id sh -ec '" + command + "'; done");
     }
 
-    /** @param machine 1 to 4, or "switch" */
+    /** @param machine from 1, or "switch" */
     Program program(Object machine, List<String> command) {
         return Program.of("ip", "netns", "exec", name + "-" + machine, command);
     }
 
     private void run(String script) {
-        Program.of("sh", "-ec", script, name).run(0);
+        Program.of("sh", "-ec", script, name, machines).run(0);
     }
 
     @Override
     public void close() {
-        run("for space in 1 2 3 4 switch; do ip netns del $0-$space; done");
+        run("for space in $(seq $1) switch; do ip netns del $0-$space; done");
     }
 }

@@ -1,0 +1,215 @@
+package io.balsa.server.ethernet;
+
+import static io.balsa.server.ethernet.ManualPage.block;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.balsa.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of docs/deploying.md, and of the other procedures with TLS, from the starter project's jar and the tarball. */
+@Tag("thorough")
+class DeploymentTest {
+    private static final int WORKSTATION = 100;
+    private static final String PACKAGE = "mvn -q package";
+    private static final String AS_THE_NODE = "sudo -u balsa /opt/balsa/bin/balsa";
+
+    private Machines machines;
+    private StarterProject project;
+
+    @BeforeAll
+    static void needsNamespacesAndTheTarball() throws IOException {
+        Machines.assumePossible();
+        assumeTrue(Files.exists(StarterProject.TARBALL), "mvn package builds the tarball");
+    }
+
+    @BeforeEach
+    void prepare(@TempDir Path folder) {
+        machines = new Machines(folder);
+        project = new StarterProject(machines.home(WORKSTATION).resolve("counter"));
+    }
+
+    @Test
+    void aMemberIsReplacedAndDenied() throws IOException {
+        deploy(WORKSTATION, 1, 2, 3, 4);
+        assertOnlyCertificatesGetIn();
+        operate(block("membership", "balsa cert") + "install_node 4 10.0.0.4");
+        String denial = "balsa.security.denied += member-3";
+        assertThat(operate(block("membership", "member replace"))).contains(denial);
+        assertThat(machines.exitCode(3)).as("a removed member stays down").isEqualTo(2);
+
+        machines.on(4, "echo '" + denial + "' >> /etc/balsa/node.conf");
+        machines.on(4, "until grep member-3 $MACHINE/log; do sleep 0.5; done");
+        assertThat(type("! balsa status ${cluster//admin/member-3} --address 10.0.0.4:9001"))
+                .contains("denied");
+        assertThat(add(4, 1)).contains("the counter is 6\n");
+        assertTheUnitIsValidAndAWrongFileIsNotRestarted();
+    }
+
+    private void assertOnlyCertificatesGetIn() {
+        assertThat(type("! balsa status --address 10.0.0.1:9001")).contains("TLS");
+        assertThat(type("curl -fsS --cacert certs/ca.pem --cert certs/admin.pem --key certs/admin.key"
+                        + " https://10.0.0.2:9187/metrics"))
+                .contains("balsa_tls_mode");
+        assertThat(machines.on(3, "find . /etc/balsa -name '*.key'")).isEqualTo("/etc/balsa/certs/member-3.key\n");
+    }
+
+    private void assertTheUnitIsValidAndAWrongFileIsNotRestarted() {
+        machines.on(2, "echo 'balsa.node.di = 2' >> /etc/balsa/machine.conf; systemctl restart balsa");
+        assertThat(machines.exitCode(2)).isEqualTo(2);
+        if (Program.find("systemd-analyze").isPresent()) {
+            assertThat(machines.on(2, "systemd-analyze verify --man=no /etc/systemd/system/balsa.service"))
+                    .doesNotContain("balsa.service");
+        }
+    }
+
+    @Test
+    void backupsBecomeDrillsAndARenamedCluster() throws IOException {
+        deploy(WORKSTATION, 1, 2, 3);
+        onNode(1, block("backup", "balsa snapshot").replace("data/node-1", "data"));
+        String follow = block("continuous-backup", "--cacert").replace("./balsa backup", "exec balsa backup");
+        try (Program backup = machines.start(WORKSTATION, "cd counter\n" + forTheWorkstation(follow))) {
+            backup.awaitOutput("complete as of");
+        }
+        operate(block("continuous-backup", "--verify"));
+        drillFromTheContinuousBackup();
+        drillFromACopyOfNodeThree();
+
+        machines.on(2, "systemctl stop balsa");
+        type("echo 'balsa.cluster.name = next, " + alone(1, "10.0.0.1:9001") + "' >> deploy/node.conf");
+        operate(block("security", "--dir new-certs --client shop:write\n"));
+        type("cp new-certs/* certs; scp deploy/node.conf certs/{ca.pem,member-1.*} root@10.0.0.1:");
+        machines.on(1, "systemctl stop balsa; cp node.conf /etc/balsa\n" + block("installing", "ca.pem"));
+        onNode(1, "mv data old-data\n" + block("backup", "restore balsa.backup") + "systemctl start balsa");
+        type("sed -i 's/\"app\"/\"next\"/' src/main/java/Shop.java");
+        assertThat(add(1, 3)).contains("the counter is 8\n");
+    }
+
+    private void drillFromTheContinuousBackup() throws IOException {
+        type("(cat deploy/machine.conf; sed '/^include/d; s/certs/drill-certs/' deploy/node.conf; echo '"
+                + alone(1, "10.0.0.100:9001") + "') > drill1.conf");
+        operate(block("drills", "balsa cert") + block("drills", "orders.backup").replace("orders.", "balsa-"));
+        String plainJar = "cd counter; exec java $BALSA_JAVA_OPTS -jar target/my-service.jar drill1.conf";
+        try (Program drill = machines.start(WORKSTATION, plainJar)) {
+            drill.awaitOutput("is LEADER");
+            type("sed 's/certs/drill-certs/g' -i.original src/main/java/Shop.java");
+            assertThat(add(WORKSTATION, 1)).contains("the counter is 6\n");
+            type("mv src/main/java/Shop.java{.original,}");
+        }
+    }
+
+    private void drillFromACopyOfNodeThree() throws IOException {
+        String settings = alone(3, "10.0.0.33:9001") + ", balsa.journal.directory = /var/lib/balsa/copy";
+        machines.awaitReady(3);
+        machines.on(3, "systemctl stop balsa; ip address add 10.0.0.33/16 dev eth0");
+        onNode(3, "cp -a data copy; echo '" + settings + "' >> /etc/balsa/node.conf");
+        onNode(3, block("drills", "balsa recover").replace("drill4", "node1") + "systemctl start balsa");
+        assertThat(add(33, 2)).contains("the counter is 7\n");
+    }
+
+    @Test
+    void theBundledServerIsInstalledAndRestartedUnderAHold() throws IOException {
+        machines.boot(1);
+        Files.copy(StarterProject.TARBALL, machines.home(1).resolve(StarterProject.TARBALL.getFileName()));
+        machines.on(1, block("installing", "useradd") + "sed -i s/127.0.0.1:/10.0.0.1:/ /etc/balsa/node.conf");
+        machines.on(1, "ln -s /opt/balsa/bin/balsa; cp /etc/balsa/node.conf node1.conf\n" + block("security", "cert"));
+        machines.on(1, "echo '" + block("security", "mode = require") + "' >> /etc/balsa/node.conf");
+        machines.on(1, "cd certs\n" + block("installing", "ca.pem"));
+        machines.on(1, block("installing", "daemon-reload").replaceFirst("journalctl.*", ""));
+        machines.awaitReady(1);
+
+        assertThat(machines.on(1, block("security", "status --address"))).contains("node 1 leads", "require");
+        assertThat(onNode(1, block("upgrading", "upgrade hold").replaceFirst("#.*", "systemctl restart balsa")))
+                .contains("upgrades are held", "upgrades are released");
+    }
+
+    /** Without Kubernetes: the Secret becomes a directory, and each pod a machine. */
+    @Test
+    void thePodsOfTheManifestStartWithTheSecret() throws IOException {
+        machines.boot(1, 2, 3);
+        String image = "tar -xzf '" + StarterProject.TARBALL + "' -C /opt; PATH=$(echo /opt/balsa-*/bin):$PATH\n";
+        machines.on(
+                1,
+                image + """
+                        cp /opt/balsa-*/share/kubernetes/balsa.yaml .; ln -s /opt/balsa-*/bin/balsa
+                        kubectl() { local name=$4; shift 4; install -D -t $MACHINES/$name "${@#--from-file=}"; }
+                        """ + block("kubernetes", "create secret")
+                        + "sed -n '/^    balsa {/,/^    }/p' balsa.yaml > $MACHINES/node.conf");
+        for (int id = 1; id <= 3; id++) {
+            machines.on(id, image + "NODE_ID=" + id + "\n" + """
+                for id in 1 2 3; do echo 10.0.0.$id balsa-$id.balsa; done >> /etc/hosts
+                install -D -m 440 -g 10001 -t /etc/balsa-tls $MACHINES/balsa-tls/*
+                install -D -t /etc/balsa $MACHINES/node.conf
+                cd /var/lib/balsa; chown 10001 .
+                sudo -u 10001 balsa node --config /etc/balsa/node.conf > $MACHINE/log 2>&1 &
+                """);
+        }
+        List.of(1, 2, 3).forEach(machines::awaitReady);
+
+        String status = block("kubernetes", "kubectl exec").replace("kubectl exec balsa-1 --", "");
+        assertThat(machines.on(1, "until " + status + " do sleep 2; done"))
+                .contains("all members are healthy", "require");
+    }
+
+    private void boot(int... numbers) throws IOException {
+        machines.boot(numbers);
+        project.create();
+    }
+
+    /** Follows the page until the counter is 5. */
+    private void deploy(int... numbers) throws IOException {
+        boot(numbers);
+        project.save(block("deploying", "class Shop"));
+        for (String step : List.of("tarball=", "balsa cert", "install_node()")) {
+            type(block("deploying", step));
+        }
+        type(block("deploying", "Shop 5").replace(PACKAGE, ""));
+    }
+
+    /** Runs commands in the project on the workstation. This build has made the tarball already. */
+    private String type(String commands) {
+        if (commands.contains(PACKAGE)) {
+            project.build();
+        }
+        String others = commands.replace(PACKAGE, "true").replaceFirst("mvn .* -pl distribution -am", "true");
+        return machines.on(WORKSTATION, "cd counter\n" + others);
+    }
+
+    private String operate(String commands) {
+        return type(forTheWorkstation(commands));
+    }
+
+    /** This and {@link #onNode} adapt the commands of other pages as the end of docs/deploying.md says. */
+    private static String forTheWorkstation(String commands) {
+        return commands.replace("./balsa", "balsa")
+                .replace("cert --config node1.conf", "cert --config deploy/node.conf")
+                .replace("--config node1.conf", "$cluster");
+    }
+
+    private String onNode(int machine, String commands) {
+        String adapted = commands.replace("./balsa", AS_THE_NODE).replace("node1.conf", "/etc/balsa/node.conf");
+        return machines.on(machine, "cd /var/lib/balsa\n" + adapted);
+    }
+
+    /** Runs the page's client with the address of one machine. */
+    private String add(int machine, int amount) {
+        return type("""
+            sed 's/List.of([^)]*)/List.of("10.0.0.%d:9001")/' src/main/java/Shop.java > Shop.java
+            /opt/jdk/bin/javac -J-XX:TieredStopAtLevel=1 -cp target/my-service.jar -d client Shop.java
+            java @jvm.args $BALSA_JAVA_OPTS -cp client:target/my-service.jar Shop %d
+            """.formatted(machine, amount));
+    }
+
+    private static String alone(int id, String address) {
+        return "balsa.node.address = \"\", balsa.cluster.members = [{ id = %d, address = \"%s\" }]"
+                .formatted(id, address);
+    }
+}
