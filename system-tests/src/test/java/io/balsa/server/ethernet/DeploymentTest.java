@@ -38,6 +38,25 @@ class DeploymentTest {
     }
 
     @Test
+    void thePageLeadsFromTheCounterToItsSecondRelease() throws IOException {
+        boot(WORKSTATION, 1, 2, 3);
+        StringBuilder output = new StringBuilder();
+        for (ManualPage.Block block : ManualPage.read("deploying").blocks()) {
+            switch (block.language()) {
+                case "sh" -> output.append(type(block.text()));
+                case "java" -> project.save(block.text());
+                case "diff" -> project.patch("Counter", block.text());
+                default ->
+                    assertThat(project.directory().resolve("deploy/node.conf")).hasContent(block.text());
+            }
+        }
+
+        assertThat(output)
+                .containsSubsequence(
+                        "all members are healthy", "the counter is 5\n", "upgrades are held", "the counter is 0\n");
+    }
+
+    @Test
     void aMemberIsReplacedAndDenied() throws IOException {
         deploy(WORKSTATION, 1, 2, 3, 4);
         assertOnlyCertificatesGetIn();
@@ -69,6 +88,28 @@ class DeploymentTest {
             assertThat(machines.on(2, "systemd-analyze verify --man=no /etc/systemd/system/balsa.service"))
                     .doesNotContain("balsa.service");
         }
+    }
+
+    @Test
+    void aStandbySiteIsSwitchedToAndPromoted() throws IOException {
+        deploy(WORKSTATION, 1, 2, 3, 4);
+        operate(block("membership", "balsa cert") + "install_node 4 10.0.0.4");
+        operate(block("standby", "--learner 4=").replaceFirst("(?s)4=.*", "4=10.0.0.4:9001"));
+        assertThat(operate(block("standby", "conf 4 5 6").replace("5 6", "--fewer-voters")))
+                .containsPattern("4 +leader");
+        operate(block("standby", "conf 1 2 3"));
+        for (int voter : List.of(1, 2, 3)) {
+            machines.on(voter, "kill -9 $(cat $MACHINE/service)");
+        }
+        String promote = block("standby", "promote.sh --yes")
+                .replaceFirst(".*changes nothing", "")
+                .replace("standby-1 standby-2 standby-3", "10.0.0.4");
+        machines.on(4, "while curl -fs http://127.0.0.1:9187/readyz; do sleep 0.5; done");
+        assertThat(type("cd balsa-*/share/standby\n" + promote)).contains("promoted: node 4 leads");
+        assertThat(add(4, 1)).contains("the counter is 6\n");
+
+        machines.on(1, "systemctl start balsa");
+        assertThat(machines.exitCode(1)).as("the older history stays down").isEqualTo(2);
     }
 
     @Test
