@@ -47,6 +47,7 @@ public final class LoadClient implements AutoCloseable {
      */
     public Measured run(Pace pace, long ns) throws IOException, InterruptedException {
         long firstToken = sent();
+        long readsBefore = reads();
         recording.measureFrom(firstToken, !pace.isOpen() && pace.window() >= SAMPLED_FROM_WINDOW);
         long allocatedBefore = cluster.allocatedBytes().orElse(0);
         BusiestThread busiest = new BusiestThread();
@@ -59,7 +60,7 @@ public final class LoadClient implements AutoCloseable {
         List<NodeWork> after = cluster.work();
         long cpuNs = ownNs + cpuNsOf(after) - cpuNsOf(before);
         long commands = sent() - firstToken;
-        ProcessorTime byProcess = ProcessorTime.between(before, after, ownNs, commands);
+        ProcessorTime byProcess = ProcessorTime.between(before, after, ownNs, commands, reads() - readsBefore);
         OptionalLong busiestNs = after.isEmpty() ? busiest.usedNs() : OptionalLong.empty();
         recording.measureTo(sent());
         OptionalLong allocated = cluster.allocatedBytes().stream()
@@ -87,6 +88,11 @@ public final class LoadClient implements AutoCloseable {
     /** Commands sent, ever. */
     public long sent() {
         return sender.sent();
+    }
+
+    /** How many of those were sent as reads. */
+    long reads() {
+        return session instanceof ReadMix mix ? mix.reads() : 0;
     }
 
     @Override

@@ -85,9 +85,17 @@ final class LoadOptions extends PeerOptions {
                     + " on (default: 0).")
     private int coldS;
 
+    @Option(
+            names = "--reads",
+            paramLabel = "PERCENT",
+            description = "For balsa with one client: the share of calls that are linearizable reads instead of"
+                    + " commands. All columns then count both (default: 0).")
+    private int readsPercent;
+
     @Override
     public void check() {
         super.check();
+        checkReads();
         if (!peer().supports(place)) {
             throw new IllegalArgumentException(
                     peer().name() + " cannot be measured with a client that is " + place.word());
@@ -118,6 +126,19 @@ final class LoadOptions extends PeerOptions {
         if (coldS < 0 || (coldS > 0 && largest.isOpen())) {
             throw new IllegalArgumentException("--cold is 0 or more, and needs a --window");
         }
+    }
+
+    private void checkReads() {
+        if (readsPercent < 0 || readsPercent > 100) {
+            throw new IllegalArgumentException("--reads is 0 to 100, not " + readsPercent);
+        }
+        if (readsPercent > 0 && (!peer().supportsReads() || clients != null)) {
+            throw new IllegalArgumentException("--reads needs --peer balsa, and cannot be combined with --clients");
+        }
+    }
+
+    int readsPercent() {
+        return readsPercent;
     }
 
     int coldS() {
@@ -188,7 +209,8 @@ final class LoadOptions extends PeerOptions {
     @Override
     protected String scene() {
         String who = clients == null ? place.word() + " client, " : clients + " remote clients, ";
-        return who + layout() + (tls ? ", TLS" : "");
+        String reads = readsPercent == 0 ? "" : ", " + readsPercent + " % linearizable reads";
+        return who + layout() + (tls ? ", TLS" : "") + reads;
     }
 
     private String layout() {

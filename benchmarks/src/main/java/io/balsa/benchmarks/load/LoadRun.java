@@ -133,7 +133,7 @@ final class LoadRun {
                 break;
             }
         }
-        sent += client.sent();
+        sent += client.sent() - client.reads();
         if (hasLostCommands) {
             requireAlike(cluster);
         } else {
@@ -143,6 +143,10 @@ final class LoadRun {
     }
 
     private LoadClient connect(Cluster cluster, Spec spec) throws Exception {
+        if (options.readsPercent() > 0) {
+            Connector one = replies -> cluster.connect(options.place(), replies);
+            return new LoadClient(cluster, spec.payload(), replies -> new ReadMix(options.readsPercent(), one, replies));
+        }
         return options.clients() == 1
                 ? LoadClient.connect(cluster, options.place(), options.payload())
                 : new LoadClient(

@@ -18,9 +18,10 @@ public record ProcessorTime(
     /**
      * A node's time is divided by the commands that it applied itself, so that a follower does not look cheap by falling behind.
      *
+     * @param reads how many of the commands were reads, which count for every node
      * @return null if the nodes share the client's process, or nothing was sent
      */
-    static @Nullable ProcessorTime between(List<NodeWork> before, List<NodeWork> after, long clientNs, long commands) {
+    static @Nullable ProcessorTime between(List<NodeWork> before, List<NodeWork> after, long clientNs, long commands, long reads) {
         if (before.isEmpty() || commands == 0) {
             return null;
         }
@@ -31,8 +32,9 @@ public record ProcessorTime(
             NodeWork first = before.get(node);
             NodeWork last = after.get(node);
             haveRolesChanged |= first.leaderSinceNs() != last.leaderSinceNs();
-            if (last.applied() > first.applied()) {
-                double us = (last.cpuNs() - first.cpuNs()) / NS_PER_US / (last.applied() - first.applied());
+            long calls = last.applied() - first.applied() + reads;
+            if (calls > 0) {
+                double us = (last.cpuNs() - first.cpuNs()) / NS_PER_US / calls;
                 (last.leaderSinceNs() == 0 ? followers : leaders).add(us);
             }
         }

@@ -26,6 +26,11 @@ public interface Peer {
         return false;
     }
 
+    /** Whether its sessions have {@link Session#offerRead}. */
+    default boolean supportsReads() {
+        return false;
+    }
+
     /** The modes that may be the best in a closed loop, for a quick comparison. */
     default List<String> fastestModes() {
         return modes().subList(0, 1);

@@ -5,6 +5,11 @@ public interface Replies {
     /** That command was committed, and applied by the node that answers. */
     void onReply(long token);
 
+    /** That read was answered from a state in which so many commands were applied. */
+    default void onRead(long token, long applied) {
+        onReply(token);
+    }
+
     /** A command was refused or lost. */
     void onFailure(String why);
 

@@ -12,6 +12,11 @@ public interface Session extends AutoCloseable {
      */
     boolean offer(DirectBuffer command, int length);
 
+    /** As {@link #offer}, for a linearizable read that {@link Replies#onRead} answers. Needs {@link Peer#supportsReads}. */
+    default boolean offerRead(DirectBuffer query, int length) {
+        throw new UnsupportedOperationException("this peer is measured with commands only");
+    }
+
     /** Takes in answers where the peer leaves that to its caller, and keeps the session alive; elsewhere does nothing. */
     void poll();
 

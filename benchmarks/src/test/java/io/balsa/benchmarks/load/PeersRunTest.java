@@ -46,6 +46,18 @@ class PeersRunTest {
         requireAnswers("typed", "balanced", place, "page-cache");
     }
 
+    /** The run fails if a read is stale, or is applied as a command. */
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"100, --processes --tls --mode balanced", "50, --place embedded", "90, --single"})
+    void readsAreAnsweredBesideCommands(int percent, String layout) {
+        int exit = load(("--warmup 0 --seconds 1 --window 4096 --reads " + percent + " " + layout).split(" "));
+
+        assertThat(err.toString()).isEmpty();
+        assertThat(exit).isZero();
+        assertThat(out.toString()).contains(percent + " % linearizable reads").containsPattern("window-4096 +[1-9]");
+    }
+
     /** The run fails unless every node applied every command in the same order. The window is more than a tail holds. */
     @Tag("thorough")
     @Test
@@ -210,6 +222,11 @@ class PeersRunTest {
                 List.of("--clients", "200", "--peer", "ratis"),
                 List.of("--peer", "floor", "--payload", "1000000"),
                 List.of("--peer", "floor", "--set", "a=1"),
+                List.of("--reads", "101"),
+                List.of("--reads", "-1"),
+                List.of("--reads", "50", "--peer", "aeron"),
+                List.of("--reads", "50", "--peer", "typed"),
+                List.of("--reads", "50", "--clients", "2"),
                 List.of("--window", "0"),
                 List.of("--rate", "0"))) {
             err.getBuffer().setLength(0);

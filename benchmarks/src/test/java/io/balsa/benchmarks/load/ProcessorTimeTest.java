@@ -20,7 +20,15 @@ class ProcessorTimeTest {
         List<NodeWork> after =
                 List.of(new NodeWork(205_000, 110, 0), new NodeWork(507_000, 110, 99), new NodeWork(209_000, 60, 0));
 
-        assertThat(ProcessorTime.between(BEFORE, after, 150_000, 100)).isEqualTo(new ProcessorTime(5.0, 3.0, 1.5));
+        assertThat(ProcessorTime.between(BEFORE, after, 150_000, 100, 0)).isEqualTo(new ProcessorTime(5.0, 3.0, 1.5));
+    }
+
+    @Test
+    void readsCountForEveryNode() {
+        List<NodeWork> after =
+                List.of(new NodeWork(105_000, 10, 0), new NodeWork(507_000, 10, 99), new NodeWork(109_000, 10, 0));
+
+        assertThat(ProcessorTime.between(BEFORE, after, 150_000, 100, 100)).isEqualTo(new ProcessorTime(5.0, 1.0, 1.5));
     }
 
     @Test
@@ -28,12 +36,12 @@ class ProcessorTimeTest {
         List<NodeWork> after =
                 List.of(new NodeWork(205_000, 110, 120), new NodeWork(507_000, 110, 0), new NodeWork(209_000, 110, 0));
 
-        assertThat(ProcessorTime.between(BEFORE, after, 150_000, 100)).isEqualTo(new ProcessorTime(null, null, 1.5));
+        assertThat(ProcessorTime.between(BEFORE, after, 150_000, 100, 0)).isEqualTo(new ProcessorTime(null, null, 1.5));
     }
 
     @Test
     void nodesInTheClientsProcessHaveNoTimesOfTheirOwn() {
-        assertThat(ProcessorTime.between(List.of(), List.of(), 150_000, 100)).isNull();
+        assertThat(ProcessorTime.between(List.of(), List.of(), 150_000, 100, 0)).isNull();
     }
 
     @Test

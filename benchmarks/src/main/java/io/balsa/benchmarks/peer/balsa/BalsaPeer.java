@@ -37,6 +37,11 @@ public sealed class BalsaPeer implements DistributedPeer permits TypedPeer {
     }
 
     @Override
+    public boolean supportsReads() {
+        return true;
+    }
+
+    @Override
     public boolean supportsManyClients() {
         return true;
     }

@@ -28,6 +28,7 @@ final class BalsaSession implements Session {
     private final Runnable end;
     private final boolean bringsAnswers;
     private final Outcomes outcomes;
+    private final ReadOutcomes readOutcomes;
     private int idlePolls;
 
     private BalsaSession(
@@ -41,6 +42,7 @@ final class BalsaSession implements Session {
         this.end = end;
         this.bringsAnswers = bringsAnswers;
         this.outcomes = new Outcomes(replies);
+        this.readOutcomes = new ReadOutcomes(replies);
     }
 
     /** In a node's process. The node is not this session's to close. */
@@ -70,7 +72,15 @@ final class BalsaSession implements Session {
 
     @Override
     public boolean offer(DirectBuffer command, int length) {
-        boolean isTaken = cluster.submit(command, 0, length, command.getLong(0, ByteOrder.LITTLE_ENDIAN), outcomes);
+        return offered(cluster.submit(command, 0, length, command.getLong(0, ByteOrder.LITTLE_ENDIAN), outcomes));
+    }
+
+    @Override
+    public boolean offerRead(DirectBuffer query, int length) {
+        return offered(cluster.query(query, 0, length, query.getLong(0, ByteOrder.LITTLE_ENDIAN), readOutcomes));
+    }
+
+    private boolean offered(boolean isTaken) {
         if (isTaken) {
             idlePolls = 0;
         }

@@ -21,6 +21,11 @@ public final class TypedPeer extends BalsaPeer {
     }
 
     @Override
+    public boolean supportsReads() {
+        return false;
+    }
+
+    @Override
     public boolean supportsManyClients() {
         return false;
     }
