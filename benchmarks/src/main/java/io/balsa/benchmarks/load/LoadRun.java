@@ -145,7 +145,8 @@ final class LoadRun {
     private LoadClient connect(Cluster cluster, Spec spec) throws Exception {
         if (options.readsPercent() > 0) {
             Connector one = replies -> cluster.connect(options.place(), replies);
-            return new LoadClient(cluster, spec.payload(), replies -> new ReadMix(options.readsPercent(), one, replies));
+            return new LoadClient(
+                    cluster, spec.payload(), replies -> new ReadMix(options.readsPercent(), one, replies));
         }
         return options.clients() == 1
                 ? LoadClient.connect(cluster, options.place(), options.payload())

@@ -21,7 +21,8 @@ public record ProcessorTime(
      * @param reads how many of the commands were reads, which count for every node
      * @return null if the nodes share the client's process, or nothing was sent
      */
-    static @Nullable ProcessorTime between(List<NodeWork> before, List<NodeWork> after, long clientNs, long commands, long reads) {
+    static @Nullable ProcessorTime between(
+            List<NodeWork> before, List<NodeWork> after, long clientNs, long commands, long reads) {
         if (before.isEmpty() || commands == 0) {
             return null;
         }

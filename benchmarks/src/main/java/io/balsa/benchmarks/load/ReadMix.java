@@ -89,7 +89,8 @@ final class ReadMix implements Session {
         @Override
         public void onRead(long token, long applied) {
             if (applied < required[slot(token)]) {
-                replies.onWrongAnswer("read " + token + " is stale: it saw " + applied + " commands, after " + required[slot(token)] + " were acknowledged");
+                replies.onWrongAnswer("read " + token + " is stale: it saw " + applied + " commands, after "
+                        + required[slot(token)] + " were acknowledged");
             }
             replies.onReply(token);
         }

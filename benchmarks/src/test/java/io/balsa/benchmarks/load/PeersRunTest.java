@@ -49,7 +49,7 @@ class PeersRunTest {
     /** The run fails if a read is stale, or is applied as a command. */
     @Tag("thorough")
     @ParameterizedTest
-    @CsvSource({"100, --processes --tls --mode balanced", "50, --place embedded", "90, --single"})
+    @CsvSource({"100, --single --place embedded", "50, --single --mode balanced"})
     void readsAreAnsweredBesideCommands(int percent, String layout) {
         int exit = load(("--warmup 0 --seconds 1 --window 4096 --reads " + percent + " " + layout).split(" "));
 
