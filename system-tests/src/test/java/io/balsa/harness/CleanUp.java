@@ -47,7 +47,8 @@ public final class CleanUp
     }
 
     private static synchronized void closeAll() {
-        SCOPES.reversed().forEach(CloseHelper::quietCloseAll);
+        // A copy, because closing a resource may run a program, which registers itself.
+        SCOPES.reversed().forEach(scope -> CloseHelper.quietCloseAll(List.copyOf(scope)));
     }
 
     @Override

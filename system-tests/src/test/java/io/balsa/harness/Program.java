@@ -112,6 +112,11 @@ public final class Program extends ChildProcess implements AutoCloseable {
         return with(builder -> builder.redirectErrorStream(false).redirectOutput(ProcessBuilder.Redirect.PIPE));
     }
 
+    /** Appends the standard error of a {@link #piped} program to a file that outlasts the test, instead of its own log. */
+    public Program logTo(Path file) {
+        return with(builder -> builder.redirectError(ProcessBuilder.Redirect.appendTo(file.toFile())));
+    }
+
     @Override
     protected Process launch(ProcessBuilder builder, ProcessBuilder.Redirect toLog) throws IOException {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));

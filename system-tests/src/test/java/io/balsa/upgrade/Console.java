@@ -6,12 +6,12 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.util.function.Function;
 
-/** How {@link Rollout} controls a member or a client: each line of standard input gets one line of answer. */
-final class Console {
+/** How a check controls a member or a client: each line of standard input gets one line of answer. */
+public final class Console {
     private Console() {}
 
     /** Ends the process with its input, so that none outlives a check that was killed, or at the first failure. */
-    static void serve(Function<String[], Object> commands) {
+    public static void serve(Function<String[], Object> commands) {
         Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
             failure.printStackTrace();
             Runtime.getRuntime().halt(1);

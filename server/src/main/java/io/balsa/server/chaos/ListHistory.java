@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Checks that a list with several writers is linearizable. Every append has an element of its own, so a read shows the order of all appends
  * before it, and no search is needed. Each operation is reported before it is sent and after it has ended. Thread-safe.
  */
-final class ListHistory {
+public final class ListHistory {
     /** The key in a {@link HistoryFile}. */
-    final int number;
+    public final int number;
 
     /** For the elements 1, 2 and so on: the size of {@link #acknowledged} when the append began. */
     private final List<Integer> acknowledgedBefore = new ArrayList<>();
@@ -22,9 +22,9 @@ final class ListHistory {
     private List<Integer> longestRead = List.of();
 
     /** What had ended when a read began: so many acknowledged appends, and a read of that length. */
-    record Read(int acknowledged, int length) {}
+    public record Read(int acknowledged, int length) {}
 
-    ListHistory(int number) {
+    public ListHistory(int number) {
         this.number = number;
     }
 
@@ -33,30 +33,30 @@ final class ListHistory {
     }
 
     /** How many appends were or may have been applied. */
-    synchronized int appends() {
+    public synchronized int appends() {
         return acknowledgedBefore.size() - refused.size();
     }
 
     /** @return the element to append. Until its outcome is reported, it may appear at any time or never */
-    synchronized int beginAppend() {
+    public synchronized int beginAppend() {
         acknowledgedBefore.add(acknowledged.size());
         return acknowledgedBefore.size();
     }
 
-    synchronized void onAcknowledged(int element) {
+    public synchronized void onAcknowledged(int element) {
         acknowledged.add(element);
     }
 
-    synchronized void onRefused(int element) {
+    public synchronized void onRefused(int element) {
         refused.add(element);
     }
 
-    synchronized Read beginRead() {
+    public synchronized Read beginRead() {
         return new Read(acknowledged.size(), longestRead.size());
     }
 
     /** @return why the read cannot have this result; null if it can */
-    synchronized @Nullable String endRead(Read read, List<Integer> elements) {
+    public synchronized @Nullable String endRead(Read read, List<Integer> elements) {
         String problem = problemWith(read, elements);
         if (problem != null) {
             return key() + " " + problem + ": " + elements;

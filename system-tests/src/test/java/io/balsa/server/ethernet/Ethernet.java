@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.UUID;
 
 /** Machines, by default four, each a network namespace with a veth device of MTU 1500, on a bridge in a further one. Needs root, {@code ip}, {@code nft}, {@code ethtool} and {@code tcpdump}. */
-final class Ethernet implements AutoCloseable {
-    static final int CLIENT = 4;
+public final class Ethernet implements AutoCloseable {
+    public static final int CLIENT = 4;
 
     private static final String BUILD = """
         ip netns add $0-switch
@@ -35,7 +35,7 @@ final class Ethernet implements AutoCloseable {
     private final String name = "balsa-" + UUID.randomUUID();
     private final int machines;
 
-    Ethernet() {
+    public Ethernet() {
         this(4);
     }
 
@@ -43,7 +43,7 @@ final class Ethernet implements AutoCloseable {
         this.machines = machines;
     }
 
-    static boolean isPossible() {
+    public static boolean isPossible() {
         String probe = "ip link add type bridge && nft list ruleset && ethtool --version && tcpdump --version";
         return Program.of("sh", "-c", "unshare -n sh -c '" + probe + "'")
                         .started()
@@ -51,22 +51,22 @@ final class Ethernet implements AutoCloseable {
                 == 0;
     }
 
-    void build() {
+    public void build() {
         run(BUILD);
     }
 
     /** Gives each machine a second interface with the default route, over which it reaches no other. */
-    void addSecondNetwork() {
+    public void addSecondNetwork() {
         run(SECOND_NETWORK);
     }
 
     /** @return the script's output */
-    String on(int machine, String script) {
+    public String on(int machine, String script) {
         return program(machine, List.of("sh", "-ec", script)).run(0);
     }
 
     /** Applies a rule of nftables to the packets that a machine receives. */
-    void filter(int machine, String rule) {
+    public void filter(int machine, String rule) {
         on(machine, "nft 'table ip firewall { chain input { type filter hook input priority 0; " + rule + "; }; }'");
     }
 
@@ -75,12 +75,12 @@ final class Ethernet implements AutoCloseable {
         onEachMachine("ethtool -K eth0 gso %1$s tx-udp-segmentation %1$s gro %1$s".formatted(areOn ? "on" : "off"));
     }
 
-    void onEachMachine(String command) {
+    public void onEachMachine(String command) {
         run("for id in $(seq $1); do ip netns exec $0-$id sh -ec '" + command + "'; done");
     }
 
     /** @param machine from 1, or "switch" */
-    Program program(Object machine, List<String> command) {
+    public Program program(Object machine, List<String> command) {
         return Program.of("ip", "netns", "exec", name + "-" + machine, command);
     }
 

@@ -1,0 +1,103 @@
+package io.balsa.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
+import io.balsa.simulator.TestDriver;
+import io.balsa.soak.SoakService.Append;
+import io.balsa.soak.SoakService.Elements;
+import io.balsa.soak.SoakService.ReadSummary;
+import io.balsa.soak.SoakService.Reply;
+import io.balsa.soak.SoakService.Summary;
+import io.balsa.typed.Table;
+import io.balsa.typed.TypedOutcome;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import org.junit.jupiter.api.Test;
+
+class OutcomeCheckerTest {
+    private static final int COUNTER = 7;
+
+    private final OutcomeChecker checker = new OutcomeChecker();
+
+    private static TypedOutcome<Reply> applied(Integer... elements) {
+        return new TypedOutcome.Applied<>(1, new Elements(List.of(elements), 0));
+    }
+
+    private boolean append(TypedOutcome<Reply> outcome) {
+        OutcomeChecker.Call call = checker.begin();
+        return checker.endAppend(
+                call, new Append(call.list().number, call.list().beginAppend(), COUNTER, ""), outcome);
+    }
+
+    @Test
+    void onlyAcknowledgedCommandsCountAndOutlastTheirList() {
+        assertThat(append(new TypedOutcome.NotAppended<>(Reason.NO_LEADER))).isFalse();
+        assertThat(append(applied(2))).isTrue();
+        assertThat(checker.retireLists()).hasSize(1);
+
+        Map<Integer, Integer> counters = SoakService.initialCounters(new Table<>());
+        assertThat(checker.expected()).isNotEqualTo(Summary.of(1, counters));
+        assertThat(checker.hasCounters(counters)).isFalse();
+
+        counters.remove(COUNTER); // it has wrapped around
+        assertThat(checker.expected()).isEqualTo(Summary.of(1, counters));
+        assertThat(checker.hasCounters(counters)).isTrue();
+    }
+
+    @Test
+    void aLostCommandIsFoundByTheNextCommandOrRead() {
+        append(applied(1));
+        assertThatThrownBy(() -> append(applied(2))).hasMessageContaining("has lost");
+        assertThatThrownBy(() -> checker.endRead(checker.begin(), applied())).hasMessageContaining("has lost");
+    }
+
+    @Test
+    void thePlantedLossIsFoundInResultsAndInTheState() {
+        var service = TestDriver.of(SoakService.PROTOCOL, () -> new SoakService(0, 2));
+        IntConsumer submit =
+                element -> append(new TypedOutcome.Applied<>(1, service.submit(new Append(0, element, COUNTER, ""))));
+        submit.accept(1);
+        assertThat(service.query(new ReadSummary())).isEqualTo(checker.expected());
+
+        submit.accept(2);
+        assertThat(service.query(new ReadSummary())).isNotEqualTo(checker.expected());
+        assertThatThrownBy(() -> submit.accept(3)).hasMessageContaining("has lost the acknowledged append of 2");
+    }
+
+    @Test
+    void aRepeatedCommandIsFound() {
+        assertThatThrownBy(() -> append(applied(1, 1))).hasMessageContaining("twice");
+    }
+
+    @Test
+    void aRefusedCommandMustNotAppear() {
+        append(new TypedOutcome.NotAppended<>(Reason.DEADLINE));
+        assertThatThrownBy(() -> append(applied(1, 2))).hasMessageContaining("refused");
+    }
+
+    @Test
+    void anotherCommandsResultIsFound() {
+        append(applied(1));
+        assertThatThrownBy(() -> append(applied(1))).hasMessageContaining("the result of an append");
+    }
+
+    @Test
+    void onlyAnOutageExcusesAFailure() {
+        TypedOutcome<Reply> full = new TypedOutcome.NotAppended<>(Reason.TOO_MANY_CLIENTS);
+        assertThatThrownBy(() -> append(full)).hasMessageContaining("TOO_MANY_CLIENTS");
+        assertThatThrownBy(() -> checker.endRead(checker.begin(), full)).hasMessageContaining("TOO_MANY_CLIENTS");
+        assertThatThrownBy(() -> append(new TypedOutcome.Rejected<>(1, "no"))).hasMessageContaining("Rejected");
+    }
+
+    @Test
+    void anUnknownOutcomeMustBeResolved() {
+        assertThatThrownBy(() -> append(new TypedOutcome.Unknown<>(new Outcome.Unknown(Reason.DEADLINE))))
+                .hasMessageContaining("Unknown");
+        assertThatThrownBy(() -> checker.onUnknown(new TypedOutcome.Unknown<>(new Outcome.Unknown(Reason.FORGOTTEN))))
+                .hasMessageContaining("FORGOTTEN");
+    }
+}
