@@ -24,7 +24,7 @@ record Figures(Path directory) {
         String text() {
             int afterColdS = new FigureRow(FigureRow.Part.DEFAULT, isTiny).warmupS(warmupS);
             return """
-                Unless a section says otherwise, figures are of Balsa %s. %s
+                All figures are of Balsa %s. %s
 
                 Each system used its default datagram size between machines, on the loopback interface, so no network card took part. Aeron Cluster's threads poll, which its processor time includes.
 
