@@ -5,13 +5,13 @@ import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** 72: a follower keeps its leader, even if the leader's heartbeat interval is longer than the follower's election timeout. */
 final class FollowersStay implements StepObserver {
     private final long endNs;
-    private final Map<Integer, Following> byFollower = new HashMap<>();
+    private final Map<Integer, Following> byFollower = new LinkedHashMap<>();
 
     private record Following(int leader, long term, long incarnation) {}
 
