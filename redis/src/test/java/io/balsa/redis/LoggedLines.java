@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /** What the server logs from now until this is closed. */
 public final class LoggedLines implements AutoCloseable {
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.server");
+    private final Logger logger;
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
@@ -19,6 +19,11 @@ public final class LoggedLines implements AutoCloseable {
     };
 
     public LoggedLines() {
+        this("io.balsa.server");
+    }
+
+    public LoggedLines(String loggerName) {
+        logger = (Logger) LoggerFactory.getLogger(loggerName);
         appender.start();
         logger.addAppender(appender);
     }

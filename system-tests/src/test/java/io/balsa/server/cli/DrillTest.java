@@ -238,7 +238,7 @@ class DrillTest {
         await().atMost(PATIENCE).until(() -> run(1, LEARNER, "status").contains("balsa.security.denied"));
 
         run(0, LEARNER, "recover", "--standby", "--force", "--yes");
-        try (LoggedLines log = new LoggedLines()) {
+        try (LoggedLines log = new LoggedLines("io.balsa.transport.aeron")) {
             start(LEARNER);
             await().atMost(PATIENCE)
                     .until(() -> log.containing("member 1").toString().contains("denied: the peer"));
