@@ -175,9 +175,14 @@ public final class Program extends ChildProcess implements AutoCloseable {
 
     /** The next line of a {@link #piped} program. */
     public String readLine() {
+        return nextLine().orElseThrow(() -> new AssertionError("its output has ended:\n" + logTail()));
+    }
+
+    /** Empty at the end of its output. */
+    public Optional<String> nextLine() {
         FutureTask<String> line = new FutureTask<>(process().inputReader()::readLine);
         Thread.ofPlatform().daemon().start(line);
-        return Objects.requireNonNull(unchecked(() -> line.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)), this::logTail);
+        return Optional.ofNullable(unchecked(() -> line.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)));
     }
 
     public void writeLine(String line) {

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** A running process that answers questions on its console. Its log is kept after a failure. */
 final class Daemon {
@@ -27,11 +28,14 @@ final class Daemon {
 
     String ask(String question) {
         program.writeLine(question);
+        Optional<String> answer;
         try {
-            return program.readLine();
+            answer = program.nextLine();
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(name + " did not answer \"" + question + "\":\n" + tail(), e);
         }
+        return answer.orElseThrow(
+                () -> new AssertionError(name + " ended before it answered \"" + question + "\":\n" + tail()));
     }
 
     /** Fails if it has ended by itself, or has logged an error. */
