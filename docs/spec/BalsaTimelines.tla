@@ -2,9 +2,9 @@
 (***************************************************************************)
 (* Rules 83 to 85: the comparison of histories, as in Timeline.java. Any   *)
 (* history may be recovered at any time, also from an old copy, by this    *)
-(* release or by one that records no forks. A member may not have learned  *)
-(* the forks of its history. The invariants compare what members conclude  *)
-(* from forks and terms with the true tree of histories.                   *)
+(* release or, until it has a fork, by one that records none. A member may *)
+(* not have learned the forks of its history. The invariants compare what  *)
+(* members conclude from forks and terms with the true tree of histories.  *)
 (*                                                                         *)
 (* Jump stands for the million terms by which a recovery advances, and     *)
 (* recoveries are so far apart that their clocks differ by more than that. *)
@@ -40,9 +40,8 @@ Next ==
     /\ Len(histories) < MaxHistories
     /\ \E p \in Ids, kind \in {"replace", "unconfirmed", "drill", "earlier release"}, isAlone, wasAbsent \in BOOLEAN, elections \in 0..1 :
            /\ wasAbsent => kind = "replace" /\ histories[p].kind = "replace"
-           \* An absent survivor cannot tell whether a release without forks has recovered the others since. It would stop them.
-           /\ \A h \in Ids : histories[h].parent = p =>
-                  ~(wasAbsent /\ histories[h].kind = "earlier release") /\ ~(histories[h].wasAbsent /\ kind = "earlier release")
+           \* A node that has a fork goes by its name, so it would overlook a later recovery by a release that records none.
+           /\ kind = "earlier release" => histories[p].forks = <<>>
            /\ Recover(p, kind, isAlone, elections, wasAbsent)
 
 View(h, forks, elections) == [origin |-> histories[h].origin, forks |-> forks, term |-> histories[h].term + elections]
@@ -54,11 +53,9 @@ After(v, name) == {i \in 1..Len(v.forks) : name = IF i = 1 THEN 0 ELSE v.forks[i
 IsJump(earlier, later) == later >= earlier + Jump
 ByTerms(a, b) == IF IsJump(a, b) THEN "older" ELSE IF IsJump(b, a) THEN "newer" ELSE "same"
 
-HasFollowed(a, next) == IF a.forks = <<>> THEN TRUE ELSE next.lastTerm >= a.forks[Len(a.forks)].firstTerm
-
 WithDescendant(a, next, term) ==
-    IF Mutant = "forks alone decide" THEN "older"
-    ELSE IF a.term < next.firstTerm THEN IF HasFollowed(a, next) /\ IsJump(next.lastTerm, a.term) THEN "unrelated" ELSE "older"
+    IF a.forks # <<>> \/ Mutant = "forks alone decide" THEN "older"
+    ELSE IF a.term < next.firstTerm THEN IF IsJump(next.lastTerm, a.term) THEN "unrelated" ELSE "older"
     ELSE IF ByTerms(a.term, term) = "same" THEN "same" ELSE "unrelated"
 
 Reverse(order) == IF order = "older" THEN "newer" ELSE IF order = "newer" THEN "older" ELSE order
@@ -74,7 +71,7 @@ Compare(a, b) ==
 IsReplacedBy(a, b) ==
     /\ After(b, Name(a)) # {}
     /\ Compare(a, b) = "older"
-    /\ Mutant = "unnamed recovery overlooked" \/ ~IsJump(a.term, b.forks[NextFork(b, a)].lastTerm)
+    /\ a.forks # <<>> \/ Mutant = "unnamed recovery overlooked" \/ ~IsJump(a.term, b.forks[NextFork(b, a)].lastTerm)
     /\ \A i \in NextFork(b, a)..Len(b.forks) :
            b.forks[i].replaces \/ (Mutant = "last recovery decides" /\ i < Len(b.forks))
 
