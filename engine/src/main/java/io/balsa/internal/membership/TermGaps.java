@@ -4,7 +4,7 @@ import io.balsa.spi.RestoredTerms;
 
 /**
  * Infers a recovery or a restore from the distance of two terms. That is a guess, and only for logs, peers and checkpoints of earlier releases, which
- * record no forks. Allocates nothing.
+ * record no forks. The converse is certain: without a gap there is no fork, so a replica knows when it has none left to apply. Allocates nothing.
  */
 public final class TermGaps {
     private TermGaps() {}

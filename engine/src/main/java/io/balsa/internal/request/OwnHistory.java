@@ -6,7 +6,6 @@ import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.membership.TermGaps;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Features;
-import io.balsa.spi.RestoredTerms;
 import org.jspecify.annotations.Nullable;
 
 /** What a replica reports of its history, from its log and the forks that it has applied (Rules 82 and 83). Loop thread. */
@@ -23,7 +22,7 @@ final class OwnHistory {
         if (appliedTerm == 0 && service.clusterVersion() < Features.LINEAGE && !service.isDiscarded()) {
             appliedTerm = termOf(raft, appliedIndex);
         }
-        return RestoredTerms.isJump(appliedTerm, raft.term())
+        return TermGaps.separates(appliedTerm, raft.term())
                 ? Lineage.PENDING
                 : service.forks().lineage();
     }
