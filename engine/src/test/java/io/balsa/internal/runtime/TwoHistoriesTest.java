@@ -54,6 +54,7 @@ class TwoHistoriesTest {
     private static final int[] FIRST_SITE = {1, 2, 3};
     private static final int LEARNER = 4;
     private static final int LONG_MS = 3_000;
+    private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
     private final SessionCluster cluster = new SessionCluster();
     private final TurnedCluster nodes = cluster.nodes;
@@ -533,6 +534,33 @@ class TwoHistoriesTest {
         old.forEach(node -> assertThat(node.removal).hasMessageContaining("up to index " + kept.index() + " "));
         assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(3);
         assertThat(client.losses).singleElement().matches(notice -> notice.includes(lost) && !notice.includes(kept));
+    }
+
+    /** Node 3 is still their member, and a wrong clock has put them beyond the first term of its second recovery. */
+    @Test
+    void survivorsDoNotTakeTheNameOfAMemberThatWasRecoveredAgain() throws IOException {
+        stop(FIRST_SITE);
+        Survivors survivors = new Survivors(List.of(token(1), token(2), token(3)));
+        for (int id : FIRST_SITE) {
+            try (MemoryJournal journal = nodes.open(id)) {
+                new OfflineLog(journal, () -> id == 3 ? wallMs : wallMs + DAY_MS).goOnWith(survivors, id, fileOf(id));
+            }
+        }
+        List<Node> old = start(1, 2);
+        assertServes(1);
+        long name = reported(1, StatusFrames.HISTORY).name();
+        recoverAlone(3, Intent.REPLACE);
+        start(3);
+        awaitStopOf(old);
+
+        resume(true, 1, 2);
+        start(1, 2);
+        cluster.pass(LONG_MS);
+
+        assertThat(reported(1, StatusFrames.HISTORY).name()).isEqualTo(name);
+        assertThat(reported(2, StatusFrames.HISTORY).name()).isEqualTo(name);
+        assertThat(reported(1, StatusFrames.OTHER_HISTORY).name())
+                .isEqualTo(reported(3, StatusFrames.HISTORY).name());
     }
 
     @Test
