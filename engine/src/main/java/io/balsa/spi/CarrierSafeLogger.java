@@ -14,16 +14,36 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CarrierSafeLogger implements System.Logger {
 
-    /** Of the whole process. Each line holds a virtual thread while the log is blocked. */
-    private static final int MAX_WAITING_LINES = 10_000;
+    /** A system property or environment variable, because all nodes and clients of a process share its log. */
+    private static final String MAX_WAITING_LINES = "BALSA_LOG_MAX_WAITING_LINES";
 
-    private static final Semaphore ROOM = new Semaphore(MAX_WAITING_LINES);
+    /** Each line holds a virtual thread while the log is blocked. */
+    private static final int DEFAULT_MAX_WAITING_LINES = 10_000;
+
+    private static final Semaphore ROOM = new Semaphore(maxWaitingLines());
     private static final AtomicLong DROPPED = new AtomicLong();
 
     private final System.Logger delegate;
 
     public CarrierSafeLogger(String name) {
         delegate = new WarmUpAwareLogger(name);
+    }
+
+    /** A wrong value is only logged, because an exception would fail the initialization of every class that has a logger. */
+    private static int maxWaitingLines() {
+        String value = System.getProperty(MAX_WAITING_LINES, System.getenv(MAX_WAITING_LINES));
+        if (value == null || value.isBlank()) {
+            return DEFAULT_MAX_WAITING_LINES;
+        }
+        if (value.strip().matches("[1-9][0-9]{0,8}")) {
+            return Integer.parseInt(value.strip());
+        }
+        String error = MAX_WAITING_LINES + " is '" + value + "': set it to a number from 1 to 999999999. Using "
+                + DEFAULT_MAX_WAITING_LINES;
+        // This thread may be a carrier.
+        Thread.startVirtualThread(
+                () -> System.getLogger(CarrierSafeLogger.class.getName()).log(Level.ERROR, error));
+        return DEFAULT_MAX_WAITING_LINES;
     }
 
     @Override

@@ -18,9 +18,6 @@ final class ConnectPermits {
     /** A new certificate renews all links at once. They have their own permits, so that new links neither wait for them nor starve them. */
     static final ConnectPermits FOR_RENEWALS = new ConnectPermits();
 
-    /** A permit expires, so that a client that is stuck, or no longer polled, delays the others only briefly. */
-    static final long LEASE_NS = 3_000_000_000L;
-
     /** After a needed link had to wait, spare links and repeated attempts yield for so long. */
     static final long YIELD_NS = 200_000_000;
 
@@ -31,14 +28,14 @@ final class ConnectPermits {
     final class Permit {
         private final InetSocketAddress node;
         private final boolean isSpare;
-        private final long grantedAtNs;
+        private final long expiresAtNs;
         private volatile boolean isAnswered;
         private volatile long wantedUntilNs;
 
-        private Permit(InetSocketAddress node, boolean isSpare, long nowNs) {
+        private Permit(InetSocketAddress node, boolean isSpare, long leaseNs, long nowNs) {
             this.node = node;
             this.isSpare = isSpare;
-            grantedAtNs = nowNs;
+            expiresAtNs = nowNs + leaseNs;
             wantedUntilNs = nowNs;
         }
 
@@ -56,9 +53,13 @@ final class ConnectPermits {
         }
     }
 
-    /** Returns null if the link must ask again later. A link that is needed never waits for spare ones. */
+    /**
+     * Returns null if the link must ask again later. A link that is needed never waits for spare ones.
+     *
+     * @param leaseNs the permit expires after this time, so that a client that is stuck, or no longer polled, delays the others only briefly
+     */
     @Nullable
-    Permit tryAcquire(InetSocketAddress node, boolean isSpare, int limit, long nowNs) {
+    Permit tryAcquire(InetSocketAddress node, boolean isSpare, int limit, long leaseNs, long nowNs) {
         // The first check keeps the many that must wait away from the flag.
         if (!hasRoom(node, isSpare, limit, nowNs) || !isGranting.compareAndSet(false, true)) {
             return null;
@@ -67,7 +68,7 @@ final class ConnectPermits {
             if (!hasRoom(node, isSpare, limit, nowNs)) {
                 return null;
             }
-            Permit permit = new Permit(node, isSpare, nowNs);
+            Permit permit = new Permit(node, isSpare, leaseNs, nowNs);
             permits.add(permit);
             return permit;
         } finally {
@@ -78,7 +79,7 @@ final class ConnectPermits {
     private boolean hasRoom(InetSocketAddress node, boolean isSpare, int limit, long nowNs) {
         int ahead = 0;
         for (Permit other : permits) {
-            if (nowNs - other.grantedAtNs >= LEASE_NS) {
+            if (nowNs - other.expiresAtNs >= 0) {
                 other.release();
             } else if (isSpare && other.isAnswered && nowNs - other.wantedUntilNs < 0) {
                 return false;

@@ -278,16 +278,17 @@ final class NodeLink implements ClientTransport {
 
     private boolean acquirePermit(InetSocketAddress to, long nowNs) {
         ConnectPermits permits = ConnectPermits.OF_PROCESS;
+        TransportSettings settings = config.settings();
         // Each driver has its own clock.
         long systemNs = System.nanoTime();
         if (systemNs - yieldsUntilNs >= 0) {
-            permit = permits.tryAcquire(to, uplink.isSpare, config.settings().maxOpening(), systemNs);
+            permit = permits.tryAcquire(to, uplink.isSpare, settings.maxOpening(), settings.openingLeaseNs(), systemNs);
         }
         // No link is answered for a round trip after the permits have changed hands.
         if (permits.isAnswering(to)) {
             isQueued = true;
             queueMovedAtNs = nowNs;
-        } else if (nowNs - queueMovedAtNs > ConnectPermits.LEASE_NS) {
+        } else if (nowNs - queueMovedAtNs > settings.openingLeaseNs()) {
             isQueued = false;
         }
         node = to;

@@ -322,8 +322,10 @@ final class Uplink {
         if (members != null || session == null) {
             return new Dial(to, null);
         }
-        int limit = Math.ceilDiv(security.config.settings().maxOpening(), RENEWAL_SHARE);
-        ConnectPermits.Permit permit = ConnectPermits.FOR_RENEWALS.tryAcquire(to, false, limit, System.nanoTime());
+        TransportSettings settings = security.config.settings();
+        int limit = Math.ceilDiv(settings.maxOpening(), RENEWAL_SHARE);
+        ConnectPermits.Permit permit =
+                ConnectPermits.FOR_RENEWALS.tryAcquire(to, false, limit, settings.openingLeaseNs(), System.nanoTime());
         return permit == null ? null : new Dial(to, permit);
     }
 

@@ -66,6 +66,17 @@ class AeronConfigTest extends ReferenceKeys {
     }
 
     @Test
+    void theOpeningLeaseIsReadAndChecked() {
+        assertThat(AeronConfig.of("balsa.transport.links.opening-lease = 20s")
+                        .settings()
+                        .openingLeaseNs())
+                .isEqualTo(20_000_000_000L);
+        assertThatThrownBy(() -> config("balsa.transport.links.opening-lease = 1ms"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("balsa.transport.links.opening-lease");
+    }
+
+    @Test
     void anExternalDriverNeedsADirectory() {
         assertThatThrownBy(() -> config("balsa.transport.driver.mode = external"))
                 .isInstanceOf(ConfigException.class)

@@ -16,35 +16,43 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConnectPermitsTest {
     private static final InetSocketAddress NODE = at(1);
     private static final InetSocketAddress OTHER = at(2);
+    private static final long LEASE_NS = 7_000_000_000L;
 
     private final ConnectPermits permits = new ConnectPermits();
 
     @Test
     void aLinkWaitsUntilAPermitForItsNodeIsReleasedOrExpires() {
-        Permit first = requireNonNull(permits.tryAcquire(NODE, false, 1, 0));
-        assertThat(permits.tryAcquire(NODE, false, 1, 0)).isNull();
-        assertThat(permits.tryAcquire(OTHER, false, 1, 0)).isNotNull();
+        Permit first = requireNonNull(permits.tryAcquire(NODE, false, 1, LEASE_NS, 0));
+        assertThat(permits.tryAcquire(NODE, false, 1, LEASE_NS, 0)).isNull();
+        assertThat(permits.tryAcquire(OTHER, false, 1, LEASE_NS, 0)).isNotNull();
 
         assertThat(first.wantedUntilNs()).isEqualTo(ConnectPermits.YIELD_NS);
         first.release();
-        assertThat(permits.tryAcquire(NODE, false, 1, 0)).isNotNull();
-        assertThat(permits.tryAcquire(NODE, false, 1, ConnectPermits.LEASE_NS - 1))
-                .isNull();
-        assertThat(permits.tryAcquire(NODE, false, 1, ConnectPermits.LEASE_NS)).isNotNull();
+        assertThat(permits.tryAcquire(NODE, false, 1, LEASE_NS, 0)).isNotNull();
+        assertThat(permits.tryAcquire(NODE, false, 1, LEASE_NS, LEASE_NS - 1)).isNull();
+        assertThat(permits.tryAcquire(NODE, false, 1, LEASE_NS, LEASE_NS)).isNotNull();
+    }
+
+    @Test
+    void aPermitExpiresByTheLeaseOfItsOwnClient() {
+        assertThat(permits.tryAcquire(NODE, false, 1, LEASE_NS, 0)).isNotNull();
+        assertThat(permits.tryAcquire(NODE, false, 1, 1, LEASE_NS - 1)).isNull();
+        assertThat(permits.tryAcquire(NODE, false, 1, 2 * LEASE_NS, LEASE_NS)).isNotNull();
     }
 
     @Test
     void spareLinksYieldToNeededOnesUnlessThoseWaitForASilentNode() {
-        assertThat(permits.tryAcquire(NODE, true, 1, 0)).isNotNull();
-        Permit needed = requireNonNull(permits.tryAcquire(NODE, false, 1, 0));
-        assertThat(permits.tryAcquire(NODE, false, 1, 0)).isNull();
+        assertThat(permits.tryAcquire(NODE, true, 1, LEASE_NS, 0)).isNotNull();
+        Permit needed = requireNonNull(permits.tryAcquire(NODE, false, 1, LEASE_NS, 0));
+        assertThat(permits.tryAcquire(NODE, false, 1, LEASE_NS, 0)).isNull();
         assertThat(permits.isAnswering(NODE)).isFalse();
-        requireNonNull(permits.tryAcquire(OTHER, true, 1, 0)).release();
+        requireNonNull(permits.tryAcquire(OTHER, true, 1, LEASE_NS, 0)).release();
 
         needed.onAnswered();
         assertThat(permits.isAnswering(NODE)).isTrue();
-        assertThat(permits.tryAcquire(OTHER, true, 1, 0)).isNull();
-        assertThat(permits.tryAcquire(OTHER, true, 1, ConnectPermits.YIELD_NS)).isNotNull();
+        assertThat(permits.tryAcquire(OTHER, true, 1, LEASE_NS, 0)).isNull();
+        assertThat(permits.tryAcquire(OTHER, true, 1, LEASE_NS, ConnectPermits.YIELD_NS))
+                .isNotNull();
     }
 
     @ParameterizedTest
@@ -72,7 +80,7 @@ class ConnectPermitsTest {
     private static Permit holdForAnHour(InetSocketAddress node) {
         Permit permit = null;
         while (permit == null) {
-            permit = ConnectPermits.OF_PROCESS.tryAcquire(node, false, 1, System.nanoTime() + 3_600_000_000_000L);
+            permit = ConnectPermits.OF_PROCESS.tryAcquire(node, false, 1, 3_600_000_000_000L, System.nanoTime());
         }
         return permit;
     }
