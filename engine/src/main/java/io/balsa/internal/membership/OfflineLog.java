@@ -105,8 +105,7 @@ public final class OfflineLog {
         if (intent == Intent.DRILL) {
             History.assign(journal, survivors.drillId());
         }
-        if (journal.note(Ancestry.NOTE) == null || (isShared && command == null)) {
-            // The journal keeps no notes, or is of a group on a host, whose catalogue stands for it.
+        if (!recordsForks()) {
             return;
         }
         Survivor.Entry last = survivors.best().last();
@@ -118,6 +117,11 @@ public final class OfflineLog {
         journal.keepNote(
                 Ancestry.NOTE, before.with(fork, survivors, log, wall.time()).note());
         journal.awaitNotes();
+    }
+
+    /** Not if the journal keeps no notes, or is of a group on a host, whose catalogue stands for it. */
+    private boolean recordsForks() {
+        return journal.note(Ancestry.NOTE) != null && !(isShared && command == null);
     }
 
     /** A node that another recovery had stopped has a history of its own now. */
@@ -290,7 +294,7 @@ public final class OfflineLog {
     }
 
     /**
-     * The first step of every restore: gives the journal the history id that follows from what is restored, and from the voters.
+     * The first step of every restore: gives the journal its first fork, and the history id that follows from what is restored, and from the voters.
      *
      * @throws IllegalArgumentException when the journal holds something, or keeps no snapshots
      */
@@ -298,6 +302,10 @@ public final class OfflineLog {
         Recovered held = journal.recovered();
         if (!requireSnapshots().list().isEmpty() || held.term() > 0 || held.lastIndex() > 0) {
             throw new IllegalArgumentException("the journal is in use already");
+        }
+        if (recordsForks()) {
+            var fork = new Timeline.Fork(Timeline.Fork.RESTORE, index, term, RestoredTerms.termAfter(term, 0), true);
+            journal.keepNote(Ancestry.NOTE, new Ancestry(List.of(fork), List.of(), 0).note());
         }
         History.assign(journal, historyOf(backupId, index, term, members));
     }

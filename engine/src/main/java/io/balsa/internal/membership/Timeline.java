@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of a history, and the comparison of two (Rule 83). A bootstrap, a restore or a drill gives a log its origin. Each recovery keeps
- * that, and adds a fork. Members go by this, and clients by the {@link Lineage}. Releases before 0.7.0 recorded no forks, so {@link TermGaps} stand in for them.
+ * that, and adds a fork. A restore is the first fork of its log, because it also takes the terms from clocks.
+ * Members go by this, and clients by the {@link Lineage}. Releases before 0.7.0 recorded no forks, so {@link TermGaps} stand in for them.
  *
  * @param origin a {@link HistoryId}
  * @param forks  oldest first, so the parent of each is the one before it
@@ -26,7 +27,7 @@ public record Timeline(long origin, List<Fork> forks, long term) {
     }
 
     /**
-     * One recovery.
+     * One recovery, or the restore that began the log.
      *
      * @param name      above 0
      * @param lastIndex of the last entry that it shares with its parent, which has {@code lastTerm}
@@ -35,6 +36,9 @@ public record Timeline(long origin, List<Fork> forks, long term) {
      */
     public record Fork(long name, long lastIndex, long lastTerm, long firstTerm, boolean replacesParent) {
         private static final int PARTS = 5;
+
+        /** The name of every restore, which its origin identifies. Those of recoveries have 32 bits. */
+        static final long RESTORE = 1L << Integer.SIZE;
 
         public Fork {
             if (name <= 0 || !Plausible.isCount(lastIndex) || lastTerm < 0 || firstTerm <= lastTerm) {
@@ -159,13 +163,17 @@ public record Timeline(long origin, List<Fork> forks, long term) {
     /** For people: the origin, and the name of the last recovery. */
     public String text() {
         String root = HistoryId.isNamed(origin) ? HistoryId.text(origin) : "unnamed";
-        return forks.isEmpty() ? root : root + "/" + Long.toHexString(name());
+        return isRecovered() ? root + "/" + Long.toHexString(name()) : root;
+    }
+
+    private boolean isRecovered() {
+        return !forks.isEmpty() && name() != Fork.RESTORE;
     }
 
     /** The {@link #text}, and how the history began. */
     public String describe() {
         String drill = HistoryId.isDrill(origin) ? "a drill, " : "";
-        if (forks.isEmpty()) {
+        if (!isRecovered()) {
             return text()
                     + (TermGaps.separates(0, term)
                             ? " (" + drill + "restored, or recovered before 0.7.0; now in term " + term + ")"

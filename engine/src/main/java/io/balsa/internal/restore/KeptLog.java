@@ -39,6 +39,7 @@ public final class KeptLog {
     private final Membership members;
     private final byte[] configuration;
     private final LongConsumer sync;
+    private final boolean isOfGroup;
 
     private final EntryFrame.Writer writer = new EntryFrame.Writer();
     private final ExpandableArrayBuffer chunk = new ExpandableArrayBuffer();
@@ -48,11 +49,16 @@ public final class KeptLog {
 
     /** For the journal of a node. The caller closes it afterwards. */
     public KeptLog(RestorePoint point, Journal journal, Membership members) {
-        this(point, journal, members, new OfflineLog(journal)::awaitDurable);
+        this(point, journal, members, new OfflineLog(journal)::awaitDurable, false);
     }
 
-    /** @param sync gets a position after each few megabytes and at the end, and drives the journal */
+    /** For a group on a host. {@code sync} gets a position after each few megabytes and at the end, and drives the journal */
     public KeptLog(RestorePoint point, Journal journal, Membership members, LongConsumer sync) {
+        this(point, journal, members, sync, true);
+    }
+
+    private KeptLog(RestorePoint point, Journal journal, Membership members, LongConsumer sync, boolean isOfGroup) {
+        this.isOfGroup = isOfGroup;
         this.point = point;
         this.journal = journal;
         this.members = members;
@@ -73,7 +79,7 @@ public final class KeptLog {
                     + " bytes; raise balsa.limits.max-command-length, which is " + maxCommandLength
                     + ", to the old cluster's value");
         }
-        OfflineLog offline = new OfflineLog(journal, wall);
+        OfflineLog offline = isOfGroup ? OfflineLog.ofGroup(journal, wall, null) : new OfflineLog(journal, wall);
         offline.beginHistory(origin ^ point.id(), point.index(), point.term(), members);
         point.schemas.keepIn(journal, maxCommandLength);
         journal.awaitNotes();

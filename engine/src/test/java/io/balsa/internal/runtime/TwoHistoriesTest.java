@@ -563,6 +563,55 @@ class TwoHistoriesTest {
                 .isEqualTo(reported(3, StatusFrames.HISTORY).name());
     }
 
+    /** Node 3 is not started, and its clock is so far ahead of the others'. */
+    private List<Node> restoreAndStartTwo(long aheadMs) throws IOException {
+        cluster.snapshotAll();
+        var backups = nodes.store(1);
+        var backup = backups.list().getFirst();
+        stop(FIRST_SITE);
+        for (int id : FIRST_SITE) {
+            nodes.empty(id);
+            try (var content = backups.open(backup);
+                    MemoryJournal journal = nodes.open(id)) {
+                new OfflineLog(journal, () -> id == 3 ? wallMs + aheadMs : wallMs)
+                        .beginWith(backup, content, fileOf(id));
+            }
+        }
+        List<Node> started = start(1, 2);
+        assertServes(1);
+        return started;
+    }
+
+    private void assertRecoveryStops(int survivor, List<Node> old) throws IOException {
+        recoverAlone(survivor, Intent.REPLACE);
+        start(survivor);
+
+        awaitStopOf(old);
+        old.forEach(node -> assertThat(node.removal).hasMessageContaining("a recovery has replaced its history"));
+        assertServes(survivor);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 1})
+    void aRestoredClusterStopsForTheRecoveryOfAMemberThatNeverStarted(int daysAhead) throws IOException {
+        List<Node> old = restoreAndStartTwo(daysAhead * DAY_MS);
+        wallMs += daysAhead * DAY_MS;
+
+        assertRecoveryStops(3, old);
+    }
+
+    /** It also has the later configuration, which the survivor must not believe. */
+    @Test
+    void aRestoredClusterStopsAlthoughAClockHasRaisedItsTermBeyondTheRecovery() throws IOException {
+        restoreAndStartTwo(DAY_MS);
+        stop(2);
+        start(3);
+        clientOf(1, 20, 1);
+        addLearners(LEARNER);
+
+        assertRecoveryStops(2, List.of(node(1), node(3)));
+    }
+
     @Test
     void anUnconfirmedAttemptDoesNotKeepAForcedRecoveryFromStoppingTheOriginal() throws IOException {
         stop(3);

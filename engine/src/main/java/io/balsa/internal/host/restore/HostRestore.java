@@ -249,7 +249,7 @@ public final class HostRestore {
             }
             case FromSnapshot(SnapshotHead head, Snapshots snapshots) -> {
                 try (SnapshotStore.Content content = snapshots.open(spec.id())) {
-                    new OfflineLog(view, wall).writeBeginning(headOf(head, fingerprint), content, members);
+                    OfflineLog.ofGroup(view, wall, null).writeBeginning(headOf(head, fingerprint), content, members);
                     mayHaveTimers |= RestorePoint.hasTimers(content);
                 }
             }
