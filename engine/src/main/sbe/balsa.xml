@@ -695,11 +695,11 @@
         <field name="bound" id="3" type="int64" description="From the leader. BEGIN, RESUME: most sessions, ended ones included. RESOLVE: most bytes of kept answers"/>
     </sbe:message>
 
-    <sbe:message name="SessionOpening" id="120" sinceVersion="17" description="Follows `SessionTerms` in a request to open a session, and in its entry from the cluster's version 17 on">
+    <sbe:message name="SessionOpening" id="120" sinceVersion="17" description="Follows `SessionTerms` in a request to open a session, and in its entry from the cluster's version 17 on. From 18 on also in RESUME, where it only varies the check">
         <field name="token" id="1" type="int64" description="Drawn by the client, and the same in each repetition; not 0. A session with this token is answered instead of a new one"/>
     </sbe:message>
 
-    <sbe:message name="SessionReply" id="68" sinceVersion="8" description="Result of BEGIN, KEEP_ALIVE, CLOSE and RESUME">
+    <sbe:message name="SessionReply" id="68" sinceVersion="8" description="Result of BEGIN, KEEP_ALIVE, CLOSE and RESUME. If the session was resumed with a token, its own check follows as an int32">
         <field name="holder" id="1" type="int64" description="The id that commands of the session have now; 0: the session has ended"/>
         <field name="idleMs" id="2" type="int64" description="As granted"/>
         <field name="messages" id="3" type="int64" description="Number of the newest message to the session"/>

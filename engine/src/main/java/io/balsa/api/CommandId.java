@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  *
  * @param session the session in which the command was sent. Each resumption of a session has a number of its own here
  * @param number of the command in that session, from 1
- * @param check a random value of the session, so that an id from another cluster or group matches no command; 0 if the session
+ * @param check a random value of the session, so that an id from another cluster, group or history matches no command; 0 if the session
  *     opened before session events were on
  * @see Outcome.Unknown#id()
  * @see OutcomeHandler#onUnknown(long, Reason, CommandId)

@@ -68,6 +68,9 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
     /** Of the present session, or the last. */
     private long publicId;
 
+    private int publicCheck;
+
+    /** Goes with {@link #id}, in requests and in the ids of commands. */
     private int check;
 
     /** Lower numbers are of a cluster that another has replaced. */
@@ -211,7 +214,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
 
     @Override
     public SessionCalls.Name name() {
-        return new SessionCalls.Name(publicId, check);
+        return new SessionCalls.Name(publicId, publicCheck);
     }
 
     @Override
@@ -357,6 +360,13 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         return SessionCalls.withToken(encode(change, 0, calls.numbers().lowest(), calls.check(), idleMs), token);
     }
 
+    /** Each request has a token of its own, because each may begin a session. */
+    private DirectBuffer resumption(SessionCalls.Name name, long replaced, long idleMs) {
+        long own = token;
+        token += TOKEN_STEP;
+        return SessionCalls.withToken(encode(SessionChange.RESUME, name.id(), replaced, name.check(), idleMs), own);
+    }
+
     /**
      * Uses up the token.
      *
@@ -380,7 +390,8 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         openAtNs = nowNs;
         id = index;
         publicId = name.id();
-        check = name.check();
+        publicCheck = name.check();
+        check = publicCheck;
         firstNumber = calls.numbers().next();
         upgrade = new OrderUpgrade(level);
         onUpgraded();
@@ -748,9 +759,9 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             if (version < Features.SESSION_EVENTS) {
                 warn();
             } else if (last != 0) {
-                send(SessionChange.KEEP_ALIVE, last, 0, check);
+                send(SessionChange.KEEP_ALIVE, encode(SessionChange.KEEP_ALIVE, last, 0, check, wanted.timeoutMs()));
             } else if (replaced != 0 && resumed != null) {
-                send(SessionChange.RESUME, resumed.id(), replaced, resumed.check());
+                send(SessionChange.RESUME, resumption(resumed, replaced, wanted.timeoutMs()));
             } else if (nowNs - openAtNs >= 0) {
                 send(SessionChange.BEGIN, opening(SessionChange.BEGIN, wanted.timeoutMs()));
             }
@@ -763,10 +774,6 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         /** Skips the pause before the next request, for instance to learn whether a lost session has ended or was resumed. */
         void askAtOnce() {
             pauseNs = 0;
-        }
-
-        private void send(SessionChange change, long session, long command, int sessionCheck) {
-            send(change, encode(change, session, command, sessionCheck, wanted.timeoutMs()));
         }
 
         private void send(SessionChange change, DirectBuffer request) {
@@ -802,6 +809,9 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
                 boolean isForeign = wanted.lastMessage() > reply.messages() && wanted.lastMessage() != Long.MAX_VALUE;
                 heardBefore = isForeign ? ~reply.messages() : Math.min(wanted.lastMessage(), reply.messages());
                 onKept(index, resumed, level);
+                if (length >= SessionReplyDecoder.BLOCK_LENGTH + Integer.BYTES) {
+                    check = result.getInt(offset + SessionReplyDecoder.BLOCK_LENGTH, SessionReplyDecoder.BYTE_ORDER);
+                }
             } else {
                 replaced = reply.holder();
                 heardBefore = replaced == 0 ? -1 : 0;

@@ -91,7 +91,7 @@ public final class SessionCalls {
         return request;
     }
 
-    /** A request for a new session. A leader of an earlier release ignores the token. */
+    /** A request to open or resume a session. A leader of an earlier release ignores the token. */
     static DirectBuffer withToken(DirectBuffer opening, long token) {
         UnsafeBuffer request = new UnsafeBuffer(new byte[opening.capacity() + SessionOpeningEncoder.BLOCK_LENGTH]);
         request.putBytes(0, opening, 0, opening.capacity());

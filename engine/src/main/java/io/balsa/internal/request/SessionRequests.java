@@ -102,13 +102,14 @@ final class SessionRequests {
             return refusalOfOrder();
         }
         boolean opens = raw == SessionChange.OPEN.value() || raw == SessionChange.BEGIN.value();
-        if (opens && length >= WITH_TOKEN) {
+        boolean resumes = raw == SessionChange.RESUME.value() && version.has(Features.LINEAGE);
+        if ((opens || resumes) && length >= WITH_TOKEN) {
             entry.putBytes(WITH_TERMS, payload, offset + WITH_TERMS, WITH_TOKEN - WITH_TERMS);
         }
         return opens ? prepareOpening(request, isMember) : prepare(request);
     }
 
-    /** Of a request to open a session; 0 for none. A member of an earlier release would ignore it, and open another session. */
+    /** Of a request to open or resume a session; 0 for none. A member of an earlier release would ignore it, and open another session. */
     private long token() {
         return version.has(Features.OPENING_TOKENS) ? entry.getLong(WITH_TERMS, SessionOpeningDecoder.BYTE_ORDER) : 0;
     }

@@ -42,7 +42,7 @@ final class Session {
     /** Tells it from a session with the same id in another cluster; 0 for one that an entry {@code OPEN} began. */
     int check;
 
-    /** Of the request that opened it, by which a repetition finds it; 0 for none. */
+    /** Of the request that opened it, by which a repetition finds it, or that resumed it; 0 for none. */
     long token;
 
     /** The timeout of a session that its client keeps alive; 0 for any other. At most {@link #timeoutMs}. */
@@ -89,6 +89,11 @@ final class Session {
     /** Whether it takes commands. One that does not only answers what became of them. */
     boolean isOpen() {
         return holder == id;
+    }
+
+    /** The check that goes with {@link #id}. Two histories can resume a session at the same index, so each resumption has its own. */
+    int ownCheck() {
+        return id == publicId ? check : check ^ Long.hashCode(token);
     }
 
     boolean isKeptAlive() {

@@ -98,19 +98,23 @@ final class SessionChanges {
 
     /** A check of 0 is no wildcard: an id from another cluster must not match a session that began before events were on. */
     private boolean matches(Session session) {
-        return !hasTerms || session.check == check;
+        return !hasTerms || check == (change.change() == SessionChange.RESUME ? session.check : session.ownCheck());
     }
 
     /** A repeated request gets the session of the first. If that has ended, the client asks again with another token. */
     private @Nullable Session begin() {
-        long token = entry.length() < WITH_TERMS + SessionOpeningDecoder.BLOCK_LENGTH
-                ? 0
-                : entry.buffer().getLong(entry.offset() + WITH_TERMS, SessionOpeningDecoder.BYTE_ORDER);
+        long token = token();
         Session earlier = sessions.findOpenedBy(token);
         if (earlier == null) {
             return open(token);
         }
         return earlier.isOpen() ? keepAlive(claim(earlier)) : null;
+    }
+
+    private long token() {
+        return entry.length() < WITH_TERMS + SessionOpeningDecoder.BLOCK_LENGTH
+                ? 0
+                : entry.buffer().getLong(entry.offset() + WITH_TERMS, SessionOpeningDecoder.BYTE_ORDER);
     }
 
     private Session open(long token) {
@@ -172,6 +176,7 @@ final class SessionChanges {
         session.publicId = earlier.publicId;
         session.owner = earlier.owner;
         session.check = earlier.check;
+        session.token = token();
         session.messages(earlier.messages());
         sessions.end(earlier, session.id, nowMs);
         sessions.open(session, nowMs);
@@ -190,6 +195,9 @@ final class SessionChanges {
         }
         if (sessions.has(Features.STRICT_ORDER)) {
             result.putBoolean(true);
+        }
+        if (session != null && session.ownCheck() != session.check) {
+            result.putInt(session.ownCheck());
         }
     }
 

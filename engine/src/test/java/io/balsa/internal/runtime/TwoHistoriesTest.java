@@ -3,12 +3,14 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.CapturedLog;
+import io.balsa.api.CommandId;
 import io.balsa.api.Freshness;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.RaftListener;
+import io.balsa.api.Reason;
 import io.balsa.api.Refusal;
 import io.balsa.config.SecurityConfig;
 import io.balsa.internal.client.CallForms;
@@ -610,6 +612,54 @@ class TwoHistoriesTest {
         addLearners(LEARNER);
 
         assertRecoveryStops(2, List.of(node(1), node(3)));
+    }
+
+    private CommandId addWithId(Remote client, long number) {
+        CommandId id = client.answer(client.calls.session().reserveId(SessionCluster.TIMEOUT_NS));
+        var call = client.calls.commands(CallForms.SUBMIT).submit(id, Adder.add(number), SessionCluster.TIMEOUT_NS);
+        assertThat(cluster.await(call).isApplied()).isTrue();
+        return id;
+    }
+
+    private Outcome lookUp(CommandId id) {
+        return cluster.await(cluster.client().calls.session().whatBecameOf(id, SessionCluster.TIMEOUT_NS));
+    }
+
+    @Test
+    void aSessionThatIsResumedAtTheIndexOfALostResumptionHasOtherCommandIds() throws IOException {
+        cluster.sessionMs = 60_000;
+        Remote original = cluster.keptAlive();
+        SessionCalls.Name session = original.session();
+        cluster.pass(100);
+        original.crash();
+        stop(1);
+        // More entries than the recovery writes.
+        clientOf(2, 30, 0).crash();
+        Remote before = cluster.resume(session, 0);
+        CommandId lost = addWithId(before, 10);
+        before.isPaused = true;
+        stop(2, 3);
+        recoverAlone(1, Intent.REPLACE);
+        Node survivor = start(1).getFirst();
+        assertServes(1);
+        cluster.pass(LONG_MS);
+        while (survivor.loop.raft().lastIndex() < lost.session() - 1) {
+            cluster.await(survivor.add(0));
+        }
+
+        Remote after = cluster.resume(session, 0);
+        CommandId applied = addWithId(after, 100);
+        cluster.snapshotAll();
+        cluster.restartAll();
+        before.isPaused = false;
+        cluster.pass(LONG_MS);
+
+        assertThat(applied.session()).isEqualTo(lost.session());
+        assertThat(lookUp(lost)).isEqualTo(new Outcome.Unknown(Reason.FORGOTTEN));
+        assertThat(lookUp(applied).asLong()).isEqualTo(102);
+        assertThat(before.losses).hasSize(1);
+        assertThat(after.submit(Adder.add(1)).asLong()).isEqualTo(103);
+        assertThat(after.session()).isEqualTo(session);
     }
 
     @Test

@@ -55,11 +55,13 @@ final class Ledger {
                     batch == null ? frame.frameLength() : batch.firstIndex() == frame.index() ? batch.length() : 0;
             this.batch = batch;
             this.settled = SentFrame.settledBy(frame);
-            this.sessionCheck = SentFrame.sessionCheckOf(frame);
             this.openingToken = SentFrame.openingTokenOf(frame);
             this.resumedSession = SessionRenewal.of(frame) instanceof SessionRenewal renewal && renewal.isResumption()
                     ? renewal.session()
                     : 0;
+            OptionalInt named = SentFrame.sessionCheckOf(frame);
+            this.sessionCheck =
+                    resumedSession == 0 ? named : OptionalInt.of(named.orElseThrow() ^ Long.hashCode(openingToken));
             this.versionSet = WireVersions.versionSetBy(frame);
             this.isOnce = frame.isOnce();
             this.isCommand = frame.isCommand();
