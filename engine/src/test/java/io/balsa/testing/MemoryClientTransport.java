@@ -24,6 +24,7 @@ public final class MemoryClientTransport implements ClientTransport {
     private long delayNs;
     private long handshakeNs;
     private long dialedAtNs;
+    private boolean reportsHandshake = true;
     private boolean isStuck;
     private boolean isSpare;
     private boolean isPortClosed;
@@ -50,9 +51,15 @@ public final class MemoryClientTransport implements ClientTransport {
         return this;
     }
 
+    /** With false, the client sees no answer until the link is up, as if the node were distant. */
+    public MemoryClientTransport reportingHandshake(boolean reports) {
+        reportsHandshake = reports;
+        return this;
+    }
+
     @Override
     public boolean isHandshaking() {
-        return handshakeNs > 0 && node == null && address != null && network.node(address) != null;
+        return reportsHandshake && handshakeNs > 0 && node == null && address != null && network.node(address) != null;
     }
 
     /** From now on, the node's machine seems to refuse datagrams, whether or not the node runs. */
@@ -81,6 +88,11 @@ public final class MemoryClientTransport implements ClientTransport {
     /** The present link stays up, but delivers nothing more to the client. */
     public void getStuck() {
         isStuck = true;
+    }
+
+    /** Delivers what was held back since {@link #getStuck}. */
+    public void resume() {
+        isStuck = false;
     }
 
     @Override

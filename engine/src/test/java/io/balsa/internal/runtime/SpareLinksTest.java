@@ -31,6 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients whose links share a driver, and take long to come up. A turn is a millisecond of simulated time. */
@@ -50,11 +51,13 @@ class SpareLinksTest {
     private @Nullable SessionTerms kept;
     private int roundTripMs;
     private int handshakeMs = HANDSHAKE_MS;
+    private boolean reportsHandshake = true;
 
     private final class Client {
         final MemoryClientDriver driver = new MemoryClientDriver(() -> cluster.network
                 .client()
                 .monitored()
+                .reportingHandshake(reportsHandshake)
                 .delayed(roundTripMs * MS, cluster.clock::nowNs)
                 .withHandshake(handshakeMs * MS, cluster.clock::nowNs));
         final PendingCalls calls =
@@ -290,6 +293,53 @@ class SpareLinksTest {
 
         assertThat(msUntil(call::isDone)).isLessThan(HELLOS_MS);
         assertThat(leader.isLeader()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "450, true",
+        "600, true",
+        "750, true",
+        "900, true",
+        "1400, true",
+        "600, false",
+        "750, false",
+        "1400, false"
+    })
+    void aClosedMemberDoesNotKeepTheClientFromASlowSuccessor(int slowMs, boolean linkEnds) {
+        Client client = withSpares();
+        MemoryClientTransport toSuccessor = client.driver.linkTo(follower.id);
+        toSuccessor.getStuck();
+        leader.cluster.transfer(follower.id, TIMEOUT);
+        cluster.until("the successor leads", follower::isLeader);
+        cluster.nodes.remove(leader.id);
+        leader.loop.parts.clients.sayGoodbyeToAll();
+        leader.transport.flush();
+        pass(1);
+        if (linkEnds) {
+            cluster.kill(leader);
+        }
+        CompletableFuture<Outcome> call = client.add();
+        pass(slowMs);
+
+        toSuccessor.resume();
+
+        assertThat(msUntil(call::isDone)).as("a fifth of the connect timeout").isLessThan(100 + HELLOS_MS);
+        assertThat(call.join().isApplied()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1500, true", "400, false", "900, false"})
+    void aReadyLinkToAnIsolatedMemberDoesNotStarveNewLinks(int ms, boolean isAnswered) {
+        cluster.network.isolate(follower.id);
+        pass(2_000);
+        Client client = new Client(true, follower);
+        msUntil(() -> client.driver.isLinkedTo(follower.id));
+        handshakeMs = ms;
+        reportsHandshake = isAnswered;
+
+        assertThat(client.msToAdd()).as("two links, and a connect timeout").isLessThan(2 * ms + 500);
+        assertThat(client.driver.opened).hasSizeLessThanOrEqualTo(3);
     }
 
     @Test

@@ -25,7 +25,7 @@ final class LeaderSearch {
     /** After so long among fallbacks a member is tried again. */
     private static final long FALLBACK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A dispensable address gets this part of the time to answer. */
+    /** A dispensable address, or a guess with a ready alternative, gets this part of the time to answer. */
     private static final int HASTE_DIVISOR = 5;
 
     private final NodeAddresses addresses;
@@ -46,6 +46,9 @@ final class LeaderSearch {
     /** Whether the address was known to be down when it was chosen, for lack of a better one. */
     private boolean isLastResort;
 
+    /** Whether the address is that of a member in its turn, which no node has named as the leader. */
+    private boolean isGuess;
+
     /** Whether the address may be that of a dead voter, without which the others elect. */
     private boolean isDispensable;
 
@@ -53,7 +56,7 @@ final class LeaderSearch {
      * An address that could not be reached.
      *
      * @param term known then: a node that is elected in a later one can be reached by others
-     * @param wasSilent whether its link was down. If that link is ready again, the node was only slow
+     * @param wasSilent whether its link was down then or later. If that link is ready again, the node was only slow
      */
     private record Avoided(long sinceNs, long term, boolean wasSilent) {}
 
@@ -95,7 +98,8 @@ final class LeaderSearch {
         addresses.skipLearners(needsLeader);
         String leader = isLeaderElsewhere(nowNs) ? addresses.of(leaderId) : null;
         aimAt(leader != null ? leader : next(nowNs));
-        isDispensable = leader == null && !isAtFallback && !hasFailed(aimedAt) && mayAnotherVoterBeDown();
+        isGuess = leader == null && !isAtFallback;
+        isDispensable = isGuess && !hasFailed(aimedAt) && mayAnotherVoterBeDown();
         return aimedAt;
     }
 
@@ -110,9 +114,33 @@ final class LeaderSearch {
         return isDispensable ? connectNs / HASTE_DIVISOR : connectNs;
     }
 
+    /**
+     * The member to turn to while the present one has not answered; null to keep waiting. Any member can name the leader, so a guess is not
+     * worth a whole timeout if another costs only a hello. The guess has not failed: its link goes on connecting, and it gets its next turn.
+     */
+    @Nullable
+    String readyAlternative(long waitedNs, long connectNs, long nowNs) {
+        if (!isGuess || waitedNs < connectNs / HASTE_DIVISOR || isLikelyToAnswer(aimedAt, nowNs)) {
+            return null;
+        }
+        for (String member : addresses.members()) {
+            if (isLikelyToAnswer(member, nowNs)) {
+                addresses.moveToEnd(member);
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /** A link may stay ready for a while after its node has said goodbye. */
+    private boolean isLikelyToAnswer(String address, long nowNs) {
+        return ageNs(address, nowNs) >= AVOID_NS && isReady.test(address);
+    }
+
     /** As {@link #aim}, for a given address. */
     String aimAt(String address) {
         aimedAt = address;
+        isGuess = false;
         isDispensable = false;
         isLastResort = shared.isDown(address);
         nodeId = 0;
@@ -202,8 +230,23 @@ final class LeaderSearch {
 
     /** For how long that address is avoided by now; endless when it is not. */
     private long ageNs(String address, long nowNs) {
-        Avoided known = avoided.get(address);
+        Avoided known = avoidance(address);
         return known == null ? Long.MAX_VALUE : nowNs - known.sinceNs;
+    }
+
+    /** Null if that address is not avoided, or its link has recovered. A link may time out a little later than the client that used it. */
+    private @Nullable Avoided avoidance(String address) {
+        Avoided known = avoided.get(address);
+        if (known == null) {
+            return null;
+        }
+        if (isReady.test(address)) {
+            return known.wasSilent ? null : known;
+        }
+        if (!known.wasSilent) {
+            avoided.put(address, new Avoided(known.sinceNs, known.term, true));
+        }
+        return known;
     }
 
     /** Another cluster answers from now on, whose terms may be lower. */
@@ -236,13 +279,10 @@ final class LeaderSearch {
             return false;
         }
         String address = addresses.of(leaderId);
-        Avoided known = avoided.get(address);
+        Avoided known = address == null ? null : avoidance(address);
         return address != null
                 && !shared.isDown(address)
-                && (known == null
-                        || nowNs - known.sinceNs >= avoidLeaderNs()
-                        || known.term < term
-                        || (known.wasSilent && isReady.test(address)));
+                && (known == null || nowNs - known.sinceNs >= avoidLeaderNs() || known.term < term);
     }
 
     /** How long a node is avoided even when others name it as the leader: as long as they may take to notice its death and elect. */

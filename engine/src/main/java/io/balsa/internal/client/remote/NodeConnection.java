@@ -440,7 +440,13 @@ final class NodeConnection implements Sender.Listener {
             return sayHello(nowNs);
         }
         long timeoutNs = transport.isHandshaking() ? handshakeNs() : search.firstAnswerNs(times.connectNs());
-        return nowNs - sinceNs >= timeoutNs ? timeOut(nowNs) : 0;
+        return nowNs - sinceNs >= timeoutNs ? timeOut(nowNs) : turnToReadyMember(nowNs);
+    }
+
+    private int turnToReadyMember(long nowNs) {
+        String member =
+                transport.isHandshaking() ? null : search.readyAlternative(nowNs - sinceNs, times.connectNs(), nowNs);
+        return member == null ? 0 : connect(search.aimAt(member), nowNs);
     }
 
     private long handshakeNs() {
@@ -450,6 +456,9 @@ final class NodeConnection implements Sender.Listener {
     private int greeting(long nowNs) {
         if (!transport.isConnected() || untilTimeoutNs(sinceNs) <= 0) {
             return timeOut(nowNs);
+        }
+        if (turnToReadyMember(nowNs) > 0) {
+            return 1;
         }
         // A node cannot answer before the way back is up, which takes a moment longer.
         // Over a monitored link it is up, so the node is only slow, and the interval doubles.

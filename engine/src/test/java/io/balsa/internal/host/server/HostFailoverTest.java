@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The simulated time that callers wait after host 1 has failed, which led all groups. */
@@ -61,6 +62,31 @@ class HostFailoverTest {
         hosts.kill(1);
 
         assertThat(msToCall(groups)).isLessThan(FAILOVER_MS + (sharesDriver ? 0 : handshakeMs));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"520, 0", "700, 0", "900, 0", "1400, 0", "520, 60", "700, 60"})
+    void aClosedHostDoesNotKeepTheClientFromASlowSuccessor(int slowMs, int idleMs) {
+        List<ClientHandle> groups = openAndUse(create(1));
+        hosts.pass(1_500);
+        hosts.kill(1);
+        msToCall(groups);
+        MemoryClientTransport toSuccessor = linkTo(hosts.host(2).summary().leaders() == 1 ? 2 : 3);
+        hosts.pass(idleMs);
+        toSuccessor.getStuck();
+        CompletableFuture<Outcome> call = groups.getFirst()
+                .pendingCalls()
+                .forms()
+                .call(CallForms.SUBMIT, new UnsafeBuffer(new byte[] {ADD}), 0, 1);
+        hosts.pass(slowMs);
+
+        toSuccessor.resume();
+        long resumedMs = hosts.nowMs();
+        awaitApplied(List.of(call));
+
+        assertThat(hosts.nowMs() - resumedMs)
+                .as("a fifth of the connect timeout")
+                .isLessThan(100 + CALL_MS);
     }
 
     @Test
