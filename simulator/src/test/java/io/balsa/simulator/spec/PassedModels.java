@@ -24,6 +24,9 @@ record PassedModels(
     /** Any word may name a module, so a name in a comment only causes a needless check. */
     private static final Pattern WORD = Pattern.compile("\\w+");
 
+    /** A line that is only a comment. One with a further asterisk counts, because it may open or close a block comment. */
+    private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^ *\\\\\\*[^*\n]*\n");
+
     /** As {@code spec.released} and {@code spec.passed} say. Without them, every model is checked. */
     static PassedModels ofProperties() {
         return new PassedModels(Tlc.SPEC, path("spec.released"), path("spec.passed"));
@@ -58,7 +61,7 @@ record PassedModels(
     private static void addModule(Path root, String module, Map<String, String> texts) throws IOException {
         Path file = root.resolve(module + ".tla");
         if (!texts.containsKey(module) && Files.exists(file)) {
-            String text = Files.readString(file);
+            String text = COMMENT_LINE.matcher(Files.readString(file)).replaceAll("");
             texts.put(module, text);
             for (Matcher word = WORD.matcher(text); word.find(); ) {
                 addModule(root, word.group(), texts);

@@ -54,4 +54,13 @@ class PassedModelsTest {
         assertThat(new PassedModels(spec, released, records).contains("Top", added))
                 .isFalse();
     }
+
+    @ParameterizedTest
+    @CsvSource({"\\* a remark, true", "\\* a remark *), false", "X == 1 \\* a remark, false"})
+    void onlyALineOfCommentIsNoChange(String line, boolean isSkipped) throws IOException {
+        Files.writeString(spec.resolve("Bottom.tla"), line + "\nInit == TRUE");
+
+        assertThat(new PassedModels(spec, released, null).contains("Top", model))
+                .isEqualTo(isSkipped);
+    }
 }
