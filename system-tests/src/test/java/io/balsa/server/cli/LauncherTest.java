@@ -82,6 +82,12 @@ class LauncherTest {
     }
 
     @Test
+    void itRunsWithoutAHomeDirectory() {
+        assertThat(Program.of("env", "-u", "HOME", LAUNCHER, "bench", "--help").run(0))
+                .startsWith("usage: ");
+    }
+
+    @Test
     void formatTakesNothing() throws Exception {
         assertThat(run(2, "format", "foo"))
                 .startsWith("balsa: format takes nothing, not 'foo'")
