@@ -20,6 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 class DeploymentTest {
     private static final int WORKSTATION = 100;
     private static final String PACKAGE = "mvn -q package";
+    private static final String UNPACK = "tar -xzf '" + StarterProject.TARBALL + "' --strip-components=1\n";
+    private static final String HOSTS = "hosts/operating-hosts";
+    private static final String ROLLBACK = "cp $backup.jar";
+    private static final String AWAIT_HEALTH = "until balsa status $cluster; do sleep 2; done";
     private static final String AS_THE_NODE = "sudo -u balsa /opt/balsa/bin/balsa";
 
     private Machines machines;
@@ -43,7 +47,7 @@ class DeploymentTest {
         StringBuilder output = new StringBuilder();
         for (ManualPage.Block block : ManualPage.read("deploying").blocks()) {
             switch (block.language()) {
-                case "sh" -> output.append(type(block.text()));
+                case "sh" -> output.append(block.text().startsWith(ROLLBACK) ? "" : type(block.text()));
                 case "java" -> project.save(block.text());
                 case "diff" -> project.patch("Counter", block.text());
                 default ->
@@ -54,6 +58,49 @@ class DeploymentTest {
         assertThat(output)
                 .containsSubsequence(
                         "all members are healthy", "the counter is 5\n", "upgrades are held", "the counter is 0\n");
+    }
+
+    @Test
+    void aReleaseIsRolledBackAfterASecondAttemptThatDoesNotStart() throws IOException {
+        deploy(WORKSTATION, 1, 2, 3);
+        type(block("deploying", "backup="));
+        project.patch("Counter", block("deploying", "highestVersion"));
+        type(block("deploying", "release_node()"));
+        machines.on(1, "echo broken > my-service.jar; install my-service.jar /opt/my-service; systemctl restart balsa");
+        assertThat(machines.exitCode(1)).isEqualTo(1);
+
+        type(block("deploying", ROLLBACK));
+
+        assertThat(type(block("deploying", "upgrade release")))
+                .contains("the counter is -95\n")
+                .doesNotContain("waits for");
+    }
+
+    @Test
+    void oneAddressChangesAndThenAll() throws IOException {
+        deploy(WORKSTATION, 1, 2, 3);
+        operate(block("membership", "3=10.0.0.33:9001"));
+        machines.on(3, "sed -i s/10.0.0.3:/10.0.0.33:/ /etc/balsa/*.conf");
+        machines.on(3, changeAddress("10.0.0.33") + "systemctl restart balsa");
+        assertThat(type(AWAIT_HEALTH)).containsPattern("10.0.0.33:9001 .* ok");
+
+        String scrape = "curl -fsS --cacert certs/ca.pem --cert certs/admin.pem --key certs/admin.key"
+                + " https://10.0.0.33:9187/metrics";
+        assertThat(type("! " + scrape)).contains("subject name");
+        operate(block("membership", "--out moved") + "scp moved/member-3.* root@10.0.0.3:");
+        machines.on(3, "cp member-3.* /etc/balsa/certs");
+        type("until " + scrape + " -o /dev/null; do sleep 1; done");
+
+        String renumber = "sed -i -E 's/10.0.0.(.)3?:/10.0.1.\\1:/' ";
+        List.of(1, 2, 3).forEach(id -> machines.on(id, "systemctl stop balsa;" + renumber + "/etc/balsa/*.conf"));
+        List.of(1, 2, 3).forEach(id -> machines.on(id, changeAddress("10.0.1." + id) + "systemctl start balsa"));
+        type(renumber + "deploy/node.conf;" + AWAIT_HEALTH);
+        assertThat(operate(block("membership", "member list"))).contains("10.0.1.1:", "10.0.1.2:", "10.0.1.3:");
+        assertThat(add("10.0.1.3", 1)).contains("the counter is 6\n");
+    }
+
+    private static String changeAddress(String address) {
+        return "ip address flush dev eth0; ip address add " + address + "/16 dev eth0\n";
     }
 
     @Test
@@ -91,7 +138,7 @@ class DeploymentTest {
     }
 
     @Test
-    void aStandbySiteIsSwitchedToAndPromoted() throws IOException {
+    void aStandbySiteIsSwitchedToPromotedAndLeftAgain() throws IOException {
         deploy(WORKSTATION, 1, 2, 3, 4);
         operate(block("membership", "balsa cert") + "install_node 4 10.0.0.4");
         operate(block("standby", "--learner 4=").replaceFirst("(?s)4=.*", "4=10.0.0.4:9001"));
@@ -110,6 +157,24 @@ class DeploymentTest {
 
         machines.on(1, "systemctl start balsa");
         assertThat(machines.exitCode(1)).as("the older history stays down").isEqualTo(2);
+        returnToTheFirstSite();
+    }
+
+    private void returnToTheFirstSite() throws IOException {
+        String deny = "printf 'balsa.security.denied += member-%s\\n' 1 2 3 >> ";
+        List.of(1, 2, 3).forEach(id -> machines.on(id, "mv /var/lib/balsa/{data,old-data}"));
+        machines.on(4, deny + "/etc/balsa/node.conf");
+        type(deny + "deploy/node.conf; sed -i '/id = [23]/d; s/id = 1/id = 4/; s/0.1:/0.4:/' deploy/*.conf");
+        for (int machine : List.of(1, 2, 3)) {
+            String member = (machine + 6) + "=10.0.0." + machine;
+            operate(block("membership", "balsa cert").replace("4=10.0.0.4", member));
+            type("install_node " + member.replace('=', ' '));
+        }
+        operate(block("standby", "--learner 7="));
+        assertThat(operate(block("standby", "conf 7 8 9")))
+                .containsPattern("[789] +leader")
+                .containsPattern("4 +learner");
+        assertThat(add(1, 1)).contains("the counter is 7\n");
     }
 
     @Test
@@ -172,6 +237,69 @@ class DeploymentTest {
                 .contains("upgrades are held", "upgrades are released");
     }
 
+    @Test
+    void aHostIsReplacedAndDenied() throws IOException {
+        machines.boot(1);
+        machines.on(1, UNPACK + block("security", "cert").replace("./", "bin/").replace("node1", "conf/host1"));
+        machines.on(1, "ln -s ../certs conf; echo '" + block("security", "mode = require") + "' >> conf/hosts.conf");
+        onHosts(block(HOSTS, "host3.conf &"));
+        onHosts("for id in 1 2 3; do until curl -fs http://127.0.0.1:711$id/readyz; do sleep 1; done; done");
+        onHosts(block(HOSTS, "group create"));
+        onHosts(block("membership", "balsa cert").replace("node1", "conf/host1"));
+
+        String denial = "balsa.security.denied += member-3";
+        assertThat(onHosts(block(HOSTS, "host replace"))).contains(denial);
+        onHosts("while curl -s http://127.0.0.1:7113/livez; do sleep 1; done");
+        onHosts("sed -i 's/id = 3/id = 4/; s/9013/9014/' conf/hosts.conf; echo '" + denial + "' >> conf/hosts.conf");
+        onHosts("until [ $(grep -c member-3 $MACHINE/log) -ge 3 ]; do sleep 1; done");
+
+        String status = "./balsa status --config conf/host4.conf";
+        onHosts("until " + status + "; do sleep 2; done");
+        assertThat(onHosts("./balsa group list --config conf/host4.conf")).containsPattern("orders-1 .*\\b4\\b");
+        assertThat(onHosts("! " + status + " --cert certs/member-3.pem --key certs/member-3.key"))
+                .contains("denied");
+    }
+
+    /** Adapts the commands to the tarball, as docs/installing.md says. */
+    private String onHosts(String commands) {
+        String adapted = commands.replace("./balsa", "bin/balsa").replace("server/examples", "conf");
+        return machines.on(1, adapted.replace(" &\n", " >> $MACHINE/log 2>&1 &\n"));
+    }
+
+    @Test
+    void theContainerServesRedisOnItsOwnInterface() throws IOException {
+        machines.boot(1);
+        machines.on(1, UNPACK + block("installing", "docker build"));
+        machines.awaitReady(1);
+
+        assertThat(machines.on(1, "exec 3<> /dev/tcp/10.0.0.1/6379; printf 'incr n\\r\\n' >&3; head -1 <&3"))
+                .startsWith(":1");
+    }
+
+    @Test
+    void containersFormAClusterWithMountedCertificates() throws IOException {
+        machines.boot(1, 2, 3);
+        List<String> docker = block("installing", "docker build").lines().toList();
+        for (int id = 1; id <= 3; id++) {
+            machines.on(id, UNPACK + "id=" + id + "\n" + docker.getFirst() + """
+
+                sed "/127.0.0.1:9001/d; /members = /d; s/# For a real.*/members = [/; s/#   {/{/; s/node.id = 1/node.id = $id/" conf/service.conf > node.conf
+                [ $id != 1 ] || bin/balsa cert --config node.conf --dir $MACHINES/certs
+                install -D -m 600 -o 10001 -t certs $MACHINES/certs/{ca.pem,member-$id.*}
+                mkdir /etc/balsa/certs
+                for path in node.conf certs; do mount --bind -o ro $path /etc/balsa/$path; done
+                """);
+            machines.on(id, "echo '" + block("security", "mode = require") + "' >> node.conf\n" + docker.getLast());
+        }
+        List.of(1, 2, 3).forEach(machines::awaitReady);
+
+        assertThat(machines.on(
+                        1,
+                        "until sudo -u 10001 /opt/balsa/bin/balsa status --config /etc/balsa/node.conf; do"
+                                + " sleep 2; done"))
+                .containsPattern("3 +require");
+    }
+
     /** Without Kubernetes: the Secret becomes a directory, and each pod a machine. */
     @Test
     void thePodsOfTheManifestStartWithTheSecret() throws IOException {
@@ -232,7 +360,7 @@ class DeploymentTest {
     private static String forTheWorkstation(String commands) {
         return commands.replace("./balsa", "balsa")
                 .replace("cert --config node1.conf", "cert --config deploy/node.conf")
-                .replace("--config node1.conf", "$cluster");
+                .replaceAll("--config node\\d.conf", "\\$cluster");
     }
 
     private String onNode(int machine, String commands) {
@@ -242,11 +370,15 @@ class DeploymentTest {
 
     /** Runs the page's client with the address of one machine. */
     private String add(int machine, int amount) {
+        return add("10.0.0." + machine, amount);
+    }
+
+    private String add(String address, int amount) {
         return type("""
-            sed 's/List.of([^)]*)/List.of("10.0.0.%d:9001")/' src/main/java/Shop.java > Shop.java
+            sed 's/List.of([^)]*)/List.of("%s:9001")/' src/main/java/Shop.java > Shop.java
             /opt/jdk/bin/javac -J-XX:TieredStopAtLevel=1 -cp target/my-service.jar -d client Shop.java
             java @jvm.args $BALSA_JAVA_OPTS -cp client:target/my-service.jar Shop %d
-            """.formatted(machine, amount));
+            """.formatted(address, amount));
     }
 
     private static String alone(int id, String address) {

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Machines on an {@link Ethernet}, with the manual's addresses 10.0.0.N, and each with its own users and system directories. The scripts
- * in the test resources stand in for ssh, scp, sudo and systemctl. Everything ends with the test.
+ * in the test resources stand in for docker, ssh, scp, sudo and systemctl. Everything ends with the test.
  */
 final class Machines {
     private static final Path SCRIPTS = ManualPage.ROOT.resolve("system-tests/src/test/resources/machine");
