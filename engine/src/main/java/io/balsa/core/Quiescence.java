@@ -192,6 +192,11 @@ public final class Quiescence {
         }
     }
 
+    /** Follower: whether its leader counts as heard within that time. */
+    public boolean hasHeardLeaderWithin(long nowNs, long ns) {
+        return state.timer.hasContactWithin(nowNs, ns);
+    }
+
     /** Follower: the leader counts as heard when its host was. */
     public void resumeFollower() {
         long heardAtNs = hosts.heardAtNs(state.leaderId());

@@ -28,6 +28,9 @@ final class GroupSleep {
     /** Election timeouts between a sleeping leader's probes of a voter that is behind. */
     private static final int PROBE_TIMEOUTS = 10;
 
+    /** A follower with a call in flight wakes its leader after this part of an election timeout. */
+    private static final int WAKES_PER_TIMEOUT = 4;
+
     final HostedLoop hosted;
 
     private final Raft raft;
@@ -35,6 +38,7 @@ final class GroupSleep {
     private final HostLinks hosts;
     private final long sleepAfterNs;
     private final long probeIntervalNs;
+    private final long wakeIntervalNs;
     private final IntPredicate hasCaughtUp = this::hasCaughtUp;
 
     private boolean isQuiescent;
@@ -50,6 +54,7 @@ final class GroupSleep {
     private boolean hasProbed;
 
     private long probeAtNs;
+    private long wakeAtNs;
     private long busyAtNs;
     private long awaitedUntilNs;
     // Follower: what the leader said when it went to sleep. 0 for no leader.
@@ -65,6 +70,8 @@ final class GroupSleep {
         this.hosts = hosts;
         this.sleepAfterNs = sleepAfterNs;
         this.probeIntervalNs = PROBE_TIMEOUTS * config.electionTimeoutNs();
+        this.wakeIntervalNs = config.electionTimeoutNs() / WAKES_PER_TIMEOUT;
+        this.wakeAtNs = nowNs;
         this.busyAtNs = nowNs;
         this.awaitedUntilNs = nowNs;
     }
@@ -153,11 +160,25 @@ final class GroupSleep {
         }
         resumeFollower();
         excuse(nowNs);
+        wakeLeaderForCall(nowNs);
         // Only the answer to a probe tells a new replica that it may vote.
         if ((isQuiescent && !core.awaitsAcceptance()) || isHeld || isBusy) {
             hosted.onHostsHeard(hosts);
         }
         isCalled = false;
+    }
+
+    /** The timer of a follower with a call in flight runs. Its leader may not know of the call, and must not be given up for sleeping. */
+    private void wakeLeaderForCall(long nowNs) {
+        if (leader != 0
+                && leader == raft.leaderId()
+                && !isQuiescent
+                && nowNs - wakeAtNs >= 0
+                && !hosted.loop().pendingCalls().isQuiet()
+                && !core.hasHeardLeaderWithin(nowNs, wakeIntervalNs)) {
+            wakeAtNs = nowNs + wakeIntervalNs;
+            hosted.probe(leader);
+        }
     }
 
     /** A voter that has missed its own promotion never campaigns, so only its answer to a probe wakes the leader. */
