@@ -75,6 +75,13 @@ public record Lineage(List<Fork> forks) {
                 .orElse(null);
     }
 
+    /** The last entry up to the given one that no recorded fork separates from the root, and so from what precedes that. */
+    public Entry lastUnforked(Entry upTo) {
+        return forks.size() > 1 && forks.get(1).lastIndex() < upTo.index()
+                ? forks.get(1).last()
+                : upTo;
+    }
+
     /** Whether that entry is not from before the root, so that {@link #lastKept} can judge it. */
     public boolean covers(long index, long term) {
         return !forks.isEmpty()

@@ -55,11 +55,12 @@ final class OwnHistory {
         if (lineage.covers(seen.index(), seen.term())) {
             return lineage.lastKept(seen, committedByTerm, purged);
         }
-        // A leader from before the recovery wrote the purged entry, so its log had all that was committed by its term.
-        boolean isKept = seen.index() < purged.index()
+        // A leader from before the recovery wrote this entry, so its log had all that was committed by its term.
+        Entry later = lineage.lastUnforked(purged);
+        boolean isKept = seen.index() < later.index()
                 && seen.term() > 0
-                && committedByTerm <= purged.term()
-                && !TermGaps.separatesLive(seen.term(), purged.term());
+                && committedByTerm <= later.term()
+                && !TermGaps.separatesLive(seen.term(), later.term());
         return isKept ? seen : null;
     }
 }

@@ -91,6 +91,29 @@ class ClusterVersionTest {
     }
 
     @Test
+    void aResultFromBeforeItRoseIsNoLossAfterARecovery() throws IOException {
+        beginUpgrade();
+        SessionCluster.Remote client = cluster.client();
+        client.submit(Adder.add(1));
+        client.isPaused = true;
+        cluster.restartAll();
+        cluster.until("the version", () -> nodes.leader().loop.service().clusterVersion() == OWN);
+
+        nodes.recover(nodes.leader().id);
+        long recoveredIndex = nodes.leader().loop.raft().lastIndex();
+        for (int i = 0; i < 3; i++) {
+            cluster.await(nodes.leader().add(0));
+            cluster.snapshotAll();
+        }
+        cluster.restartAll();
+        assertThat(nodes.leader().loop.raft().firstIndex()).isGreaterThan(recoveredIndex);
+        client.isPaused = false;
+
+        assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(2);
+        assertThat(client.losses).isEmpty();
+    }
+
+    @Test
     void aSnapshotMayHavePagesOnlyOnceItHasRisen() {
         beginUpgrade();
         hold(true);
