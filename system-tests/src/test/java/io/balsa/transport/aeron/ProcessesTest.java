@@ -39,6 +39,7 @@ class ProcessesTest {
             untilEchoed(one);
             // As another container would that shares the directory: here the ids of processes are no help.
             DriverDirectory.deleteStale(parent, "test.0.2");
+            DriverDirectory.deleteStale(parent, "test.0.4");
             assertThat(parent.toFile().list()).hasSize(1);
             two.stop();
             Turns.until(() -> Turns.turn(one, heard) && !Turns.send(one, 2));

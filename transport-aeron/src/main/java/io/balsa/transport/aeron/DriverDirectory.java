@@ -15,18 +15,21 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.agrona.IoUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Where an own driver keeps its buffers: a directory that belongs to one transport of one process, and is gone after close.
- * What a killed process left is deleted when the same node starts again. Whoever lives holds a lock in its directory: the
+ * What a killed process left is deleted when any transport starts beside it. Whoever lives holds a lock in its directory: the
  * operating system gives it up with the process, and knows of it in every container that shares the directory, where ids of
  * processes mean nothing.
  */
 final class DriverDirectory implements AutoCloseable {
     private static final String LOCK = "in-use";
     private static final List<String> BUFFERS = List.of("publications", "images");
+    private static final Pattern LOCKED_NAME = Pattern.compile("balsa-[\\w.]+-((?:\\d+_){3})\\d+");
     private static final int PARTS_OF_UNLOCKED = 4;
     private static final long UNLOCKED_SILENT_MS = 5_000;
     private static final AtomicInteger NEXT = new AtomicInteger();
@@ -169,20 +172,24 @@ final class DriverDirectory implements AutoCloseable {
             Files.deleteIfExists(path);
         } catch (IOException e) {
             ErrorLog.report(
-                    Level.WARNING, "cannot delete " + path + ", which takes memory until this node starts again: " + e);
+                    Level.WARNING,
+                    "cannot delete " + path + ", which takes memory until the next start of a node or client: " + e);
         }
     }
 
-    /** Deletes what dead processes left of the same owner. */
+    /**
+     * Deletes what dead processes left, also of other owners, because a replaced member never starts again. A directory without a lock may be
+     * of a process that is only paused, so it is deleted only for this owner.
+     */
     static void deleteStale(Path parent, String owner) {
         String prefix = prefix(owner);
-        File[] found = parent.toFile().listFiles((directory, name) -> name.startsWith(prefix));
-        for (File directory : found == null ? new File[0] : found) {
-            String rest = directory.getName().substring(prefix.length());
-            if (rest.split("-").length == PARTS_OF_UNLOCKED) {
-                deleteIfSilent(directory);
-            } else if (!rest.startsWith(ME)) {
-                deleteIfUnlocked(directory);
+        for (String name : Objects.requireNonNullElse(parent.toFile().list(), new String[0])) {
+            Matcher locked = LOCKED_NAME.matcher(name);
+            if (locked.matches() && !locked.group(1).equals(ME)) {
+                deleteIfUnlocked(new File(parent.toFile(), name));
+            } else if (name.startsWith(prefix)
+                    && name.substring(prefix.length()).split("-").length == PARTS_OF_UNLOCKED) {
+                deleteIfSilent(new File(parent.toFile(), name));
             }
         }
     }

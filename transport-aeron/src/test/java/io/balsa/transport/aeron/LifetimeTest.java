@@ -128,11 +128,14 @@ class LifetimeTest {
         Path killed = parent.resolve("balsa-test.0.1-1_4194999_1_1");
         Path killedEarly = parent.resolve("balsa-test.0.1-1_4194999_1_2");
         Path ofReleaseWithoutLocks = parent.resolve("balsa-test.0.1-1-4194999-1-1");
-        Path others = parent.resolve("balsa-test.0.2-1_4194999_1_1");
-        for (Path directory : List.of(killed, killedEarly, ofReleaseWithoutLocks, others)) {
+        Path replaced = parent.resolve("balsa-test.0.2-1_4194999_1_1");
+        Path others = parent.resolve("balsa-backup-2027_01_03");
+        for (Path directory : List.of(killed, killedEarly, ofReleaseWithoutLocks, replaced, others)) {
             Files.createDirectories(directory);
         }
         Files.createFile(killed.resolve("in-use"));
+        Files.createFile(replaced.resolve("in-use"));
+        Files.createFile(others.resolve("in-use"));
         Files.createDirectories(killed.resolve("driver"));
         try (AeronFixture fixture = new AeronFixture(Configs.with(DriverMode.EMBEDDED, parent.toString()))) {
             fixture.open(1);
