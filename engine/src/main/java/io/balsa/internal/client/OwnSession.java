@@ -68,8 +68,6 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
     /** Of the present session, or the last. */
     private long publicId;
 
-    private int publicCheck;
-
     /** Goes with {@link #id}, in requests and in the ids of commands. */
     private int check;
 
@@ -214,7 +212,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
 
     @Override
     public SessionCalls.Name name() {
-        return new SessionCalls.Name(publicId, publicCheck);
+        return new SessionCalls.Name(publicId, kept == null ? check : kept.publicCheck);
     }
 
     @Override
@@ -390,8 +388,10 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         openAtNs = nowNs;
         id = index;
         publicId = name.id();
-        publicCheck = name.check();
-        check = publicCheck;
+        check = name.check();
+        if (kept != null) {
+            kept.publicCheck = check;
+        }
         firstNumber = calls.numbers().next();
         upgrade = new OrderUpgrade(level);
         onUpgraded();
@@ -711,6 +711,9 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
      * resumed it (Rule 44). Such a client never sends a command without a session. One request is in flight at a time.
      */
     private final class KeptSession implements Repeatable {
+        /** In the session's name. After a resumption, commands have another check. */
+        private int publicCheck = check;
+
         private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.client");
 
         /** Keep-alives in one timeout. */

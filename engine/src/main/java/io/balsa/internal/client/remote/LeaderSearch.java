@@ -28,6 +28,15 @@ final class LeaderSearch {
     /** A dispensable address, or a guess with a ready alternative, gets this part of the time to answer. */
     private static final int HASTE_DIVISOR = 5;
 
+    /** The address is that of the leader, or a fallback, or the caller has named it. */
+    private static final byte GIVEN = 0;
+
+    /** It is that of a member in its turn, which no node has named as the leader. */
+    private static final byte GUESS = 1;
+
+    /** It is a guess, and may be that of a dead voter, without which the others elect. */
+    private static final byte DISPENSABLE = 2;
+
     private final NodeAddresses addresses;
     private final SharedLinks shared;
     private final Predicate<String> isReady;
@@ -46,11 +55,8 @@ final class LeaderSearch {
     /** Whether the address was known to be down when it was chosen, for lack of a better one. */
     private boolean isLastResort;
 
-    /** Whether the address is that of a member in its turn, which no node has named as the leader. */
-    private boolean isGuess;
-
-    /** Whether the address may be that of a dead voter, without which the others elect. */
-    private boolean isDispensable;
+    /** How the address was chosen. One byte, because a process can have a client for each of many groups. */
+    private byte choice = GIVEN;
 
     /**
      * An address that could not be reached.
@@ -98,8 +104,9 @@ final class LeaderSearch {
         addresses.skipLearners(needsLeader);
         String leader = isLeaderElsewhere(nowNs) ? addresses.of(leaderId) : null;
         aimAt(leader != null ? leader : next(nowNs));
-        isGuess = leader == null && !isAtFallback;
-        isDispensable = isGuess && !hasFailed(aimedAt) && mayAnotherVoterBeDown();
+        if (leader == null && !isAtFallback) {
+            choice = !hasFailed(aimedAt) && mayAnotherVoterBeDown() ? DISPENSABLE : GUESS;
+        }
         return aimedAt;
     }
 
@@ -111,7 +118,7 @@ final class LeaderSearch {
 
     /** How long the present address may be silent before the next one is tried. */
     long firstAnswerNs(long connectNs) {
-        return isDispensable ? connectNs / HASTE_DIVISOR : connectNs;
+        return choice == DISPENSABLE ? connectNs / HASTE_DIVISOR : connectNs;
     }
 
     /**
@@ -120,7 +127,7 @@ final class LeaderSearch {
      */
     @Nullable
     String readyAlternative(long waitedNs, long connectNs, long nowNs) {
-        if (!isGuess || waitedNs < connectNs / HASTE_DIVISOR || isLikelyToAnswer(aimedAt, nowNs)) {
+        if (choice == GIVEN || waitedNs < connectNs / HASTE_DIVISOR || isLikelyToAnswer(aimedAt, nowNs)) {
             return null;
         }
         for (String member : addresses.members()) {
@@ -140,8 +147,7 @@ final class LeaderSearch {
     /** As {@link #aim}, for a given address. */
     String aimAt(String address) {
         aimedAt = address;
-        isGuess = false;
-        isDispensable = false;
+        choice = GIVEN;
         isLastResort = shared.isDown(address);
         nodeId = 0;
         leaderId = 0;
