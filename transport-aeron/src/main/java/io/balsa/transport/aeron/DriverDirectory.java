@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where an own driver keeps its buffers: a directory that belongs to one transport of one process, and is gone after close.
- * What a killed process left is deleted when any transport starts beside it. Whoever lives holds a lock in its directory: the
+ * What a killed process left is deleted when any transport starts beside it. A running process holds a lock in its directory: the
  * operating system gives it up with the process, and knows of it in every container that shares the directory, where ids of
  * processes mean nothing.
  */
