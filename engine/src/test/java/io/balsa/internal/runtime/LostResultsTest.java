@@ -84,6 +84,63 @@ class LostResultsTest {
         });
     }
 
+    /** Raft, Figure 8: the survivor has led between the term of a command and the term that has committed it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aResultIsLostIfTheSurvivorHasAnEntryOfALaterTermInItsPlace(boolean isReplicated) throws IOException {
+        Remote client = cluster.client();
+        var kept = (Outcome.Applied) client.submit(Adder.add(1));
+        cluster.pass(100);
+        Node old = nodes.leader();
+        if (!isReplicated) {
+            nodes.network.isolate(old.id);
+        }
+        long before = old.loop.raft().lastIndex();
+        var call = client.calls.call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(10)), 0, Long.BYTES);
+        cluster.until("the entry", () -> old.loop.raft().lastIndex() > before);
+        client.isPaused = true;
+        cluster.pass(10);
+        client.transport.poll((frame, offset, length) -> {}, 100);
+        nodes.kill(old);
+        Node survivor = electWithoutReplicating();
+        long lastIndex = survivor.loop.raft().lastIndex();
+        nodes.kill(survivor);
+        nodes.network.heal();
+        nodes.start(old.id);
+        nodes.leader();
+        client.isPaused = false;
+        var delayed = (Outcome.Applied) cluster.await(call);
+        var later = (Outcome.Applied) client.submit(Adder.add(100));
+        assertThat(delayed.term()).isEqualTo(kept.term());
+        assertThat(later.term()).isGreaterThan(kept.term() + 1);
+
+        nodes.recover(survivor.id);
+
+        assertThat(client.submit(Adder.add(0)).asLong()).isEqualTo(isReplicated ? 11 : 1);
+        assertThat(client.losses).singleElement().satisfies(notice -> {
+            assertThat(notice.includes(kept)).isFalse();
+            assertThat(notice.includes(delayed)).isEqualTo(!isReplicated);
+            assertThat(notice.includes(later)).isTrue();
+            assertThat(notice.lastIndex()).isEqualTo(isReplicated ? lastIndex : before);
+        });
+    }
+
+    /** @return a leader whose first entry is durable only in its own log */
+    private Node electWithoutReplicating() {
+        cluster.until("a leader", () -> nodes.nodes.values().stream().anyMatch(Node::isLeader));
+        Node leader =
+                nodes.nodes.values().stream().filter(Node::isLeader).findFirst().orElseThrow();
+        Node voter = nodes.nodes.values().stream()
+                .filter(node -> node != leader)
+                .findFirst()
+                .orElseThrow();
+        nodes.network.isolate(leader.id);
+        nodes.kill(voter);
+        nodes.start(voter.id);
+        cluster.pass(10);
+        return leader;
+    }
+
     @Test
     void aNoticeIncludesNoResultFromAfterIt() throws IOException {
         Remote client = cluster.client();

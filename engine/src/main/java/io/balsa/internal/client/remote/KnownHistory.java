@@ -7,6 +7,7 @@ import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.Lineage;
+import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.membership.TermGaps;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.Plausible;
@@ -140,11 +141,11 @@ final class KnownHistory {
         seen.doubt(lineage, search.term());
     }
 
-    /** The log has survived up to that entry. An index beyond the question answers an earlier one. */
+    /** The leader's answer to the question of the {@link SeenLog}, which may have another. */
     void endDoubt(long index, long term) {
-        if (seen.isInDoubt() && index <= seen.question().index()) {
-            session.onRecovered(greeting.isCoveredBy(index, term));
-            seen.continueFrom(index, term);
+        if (seen.onAnswer(new Entry(term, index)) instanceof Entry kept) {
+            session.onRecovered(greeting.isCoveredBy(kept.index(), kept.term()));
+            seen.continueFrom(kept.index(), kept.term(), nodeTerm);
         }
     }
 

@@ -4,6 +4,7 @@ import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Plausible;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +20,28 @@ public final class SeenLog {
     /** Of the node that gave it. An entry can be committed in a later term than its own. */
     private long inTerm;
 
-    private boolean isInDoubt;
+    /** By term, the newest entry that may have been committed more than one term after its own. Null while there is none. */
+    private @Nullable TreeMap<Long, Delayed> delayed;
+
+    /** Null unless the client waits for the leader's answer. */
+    private @Nullable Doubt doubt;
 
     /** The history that has the entry. */
     private Lineage seenIn = Lineage.NONE;
 
     private Lineage present = Lineage.NONE;
 
-    /** The highest term that a result from before the recovery can have. */
-    private long formerTerm;
+    /** The leaders between the entry's term and {@code inTerm} may have lacked it, and written another at its index (Raft, Figure 8). */
+    private record Delayed(Entry entry, long inTerm) {}
+
+    /**
+     * @param formerTerm the highest term that a result from before the recovery can have
+     * @param answer the leader's, which holds only if the {@code suspect} has survived too
+     */
+    private record Doubt(
+            long formerTerm,
+            @Nullable Entry answer,
+            @Nullable Delayed suspect) {}
 
     /** Receives the values of a {@code RaftClient.LostResults}. No lost result has a term above {@code seenTerm}. */
     @FunctionalInterface
@@ -41,13 +55,24 @@ public final class SeenLog {
 
     /** An earlier release reports a query or a message with the node's term, which can be above that of its entry. */
     void add(long seenIndex, long seenTerm, long nodeTerm) {
-        if (!isInDoubt
-                && Plausible.isCount(seenIndex)
-                && Plausible.isCount(seenTerm)
-                && (seenIndex > index || (seenIndex == index && seenTerm < term))) {
+        if (isInDoubt() || !Plausible.isCount(seenIndex) || !Plausible.isCount(seenTerm)) {
+            return;
+        }
+        if (seenIndex > index || (seenIndex == index && seenTerm < term)) {
             index = seenIndex;
             term = seenTerm;
             inTerm = Math.max(seenTerm, nodeTerm);
+        }
+        addIfDelayed(seenIndex, seenTerm, nodeTerm);
+    }
+
+    private void addIfDelayed(long seenIndex, long seenTerm, long nodeTerm) {
+        if (seenTerm > 0 && nodeTerm > seenTerm + 1) {
+            delayed = delayed == null ? new TreeMap<>() : delayed;
+            Delayed known = delayed.get(seenTerm);
+            if (known == null || seenIndex > known.entry().index()) {
+                delayed.put(seenTerm, new Delayed(new Entry(seenTerm, seenIndex), nodeTerm));
+            }
         }
     }
 
@@ -58,17 +83,55 @@ public final class SeenLog {
 
     void follow(Lineage lineage) {
         present = lineage;
-        seenIn = isInDoubt ? seenIn : lineage;
+        seenIn = isInDoubt() ? seenIn : lineage;
     }
 
     /** The entry to ask the leader for. After two separate recoveries, equal indexes and terms prove nothing beyond the point where they part. */
     Entry question() {
+        if (doubt != null && doubt.suspect() != null) {
+            return doubt.suspect().entry();
+        }
         Entry shared = seenIn.lastSharedWith(present);
         return shared != null && shared.index() < index ? shared : new Entry(term, index);
     }
 
+    /** The entry of the {@link #question} was committed in this term at the latest. */
     long inTerm() {
-        return inTerm;
+        return doubt != null && doubt.suspect() != null ? doubt.suspect().inTerm() : inTerm;
+    }
+
+    /**
+     * Takes the leader's last entry whose index and term are at most those of the {@link #question}. If its term is lower, it may stand in the place
+     * of a delayed entry of a still lower term. That entry is then the next question.
+     *
+     * @return the entry up to which all that this client has seen has survived; null while that is not known
+     */
+    @Nullable
+    Entry onAnswer(Entry answer) {
+        Entry question = question();
+        // A later entry answers an earlier question.
+        if (doubt == null || answer.index() > question.index() || answer.term() > question.term()) {
+            return null;
+        }
+        if (doubt.answer() != null && answer.equals(question)) {
+            return doubt.answer();
+        }
+        Delayed suspect = answer.term() < question.term() ? delayedBeyond(answer.term()) : null;
+        if (suspect == null) {
+            return answer;
+        }
+        doubt = new Doubt(doubt.formerTerm(), answer, suspect);
+        return null;
+    }
+
+    /** The newest entry from before that term which its leader may have lacked. */
+    private @Nullable Delayed delayedBeyond(long laterTerm) {
+        return delayed == null
+                ? null
+                : delayed.headMap(laterTerm, false).reversed().values().stream()
+                        .filter(earlier -> earlier.inTerm() > laterTerm)
+                        .findFirst()
+                        .orElse(null);
     }
 
     /** Whether the present history is known to descend from that of the entry, and so continues above all its message numbers. */
@@ -78,13 +141,12 @@ public final class SeenLog {
 
     /** The cluster goes on with another history. @param knownTerm the highest of the one before */
     void doubt(Lineage next, long knownTerm) {
-        formerTerm = isInDoubt ? formerTerm : Math.max(inTerm, knownTerm);
-        isInDoubt = true;
+        doubt = new Doubt(doubt == null ? Math.max(inTerm, knownTerm) : doubt.formerTerm(), null, null);
         follow(next);
     }
 
     boolean isInDoubt() {
-        return isInDoubt;
+        return doubt != null;
     }
 
     boolean endsAt(long lastIndex, long lastTerm) {
@@ -92,17 +154,22 @@ public final class SeenLog {
     }
 
     /** Ends the doubt, and reports a loss if the entry that has survived is not the newest that was seen. */
-    void continueFrom(long lastIndex, long lastTerm) {
-        if (!endsAt(lastIndex, lastTerm)) {
-            report(lastIndex, lastTerm);
+    void continueFrom(long lastIndex, long lastTerm, long leaderTerm) {
+        if (doubt != null && !endsAt(lastIndex, lastTerm)) {
+            report(doubt.formerTerm(), lastIndex, lastTerm);
         }
-        isInDoubt = false;
+        if (delayed != null) {
+            delayed.tailMap(lastTerm).clear();
+        }
+        // A survivor with a shorter log has the recovery's configuration in the place of a kept entry.
+        addIfDelayed(lastIndex, lastTerm, leaderTerm);
+        doubt = null;
         seenIn = present;
         index = lastIndex;
         term = lastTerm;
     }
 
-    private void report(long lastIndex, long lastTerm) {
+    private void report(long formerTerm, long lastIndex, long lastTerm) {
         String lost = lastIndex == 0
                 ? "any of them may be lost"
                 : "those after index " + lastIndex + " of term " + lastTerm + " are lost";
