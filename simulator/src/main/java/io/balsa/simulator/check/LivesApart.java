@@ -15,7 +15,7 @@ import java.util.Map;
 final class LivesApart extends Checker {
     /** Highest index that each readmitted life acknowledged. */
     private final Map<Life, Long> acknowledged = new LinkedHashMap<>();
-    /** In which term a leader first knew each generation to be committed; the term of the key is 0. */
+    /** The lowest term whose leader knew each generation to be committed, which a deposed one may learn last. The term of the key is 0. */
     private final Map<Life, Long> committedIn = new LinkedHashMap<>();
 
     LivesApart(ClusterView cluster) {
@@ -90,7 +90,7 @@ final class LivesApart extends Checker {
     private void noteCommitted(NodeView leader, Raft raft) {
         if (raft.members().configurationIndex() <= raft.commitIndex()) {
             for (Member member : raft.membership().all()) {
-                committedIn.putIfAbsent(new Life(member.id(), leader.generationOf(member.id()), 0), raft.term());
+                committedIn.merge(new Life(member.id(), leader.generationOf(member.id()), 0), raft.term(), Math::min);
             }
         }
     }

@@ -6,16 +6,34 @@ import org.agrona.collections.Int2ObjectHashMap;
 final class Stretches {
     private final Int2ObjectHashMap<Stretch> open = new Int2ObjectHashMap<>();
 
-    private record Stretch(long term, long what, long sinceNs) {}
+    private static final class Stretch {
+        final long term;
+        final long what;
+        long seenAtNs;
+        long forNs;
+
+        Stretch(long term, long what, long nowNs) {
+            this.term = term;
+            this.what = what;
+            seenAtNs = nowNs;
+        }
+    }
 
     /** It is so now. @param what another number begins anew. @return for how long, ns */
     long last(NodeView node, long what, long nowNs) {
+        return last(node, what, nowNs, Long.MAX_VALUE);
+    }
+
+    /** As {@link #last(NodeView, long, long)}, but the time since the previous call counts only up to {@code longestGapNs}. */
+    long last(NodeView node, long what, long nowNs, long longestGapNs) {
         Stretch stretch = open.get(node.id());
-        if (stretch == null || stretch.term() != node.now().term() || stretch.what() != what) {
+        if (stretch == null || stretch.term != node.now().term() || stretch.what != what) {
             stretch = new Stretch(node.now().term(), what, nowNs);
             open.put(node.id(), stretch);
         }
-        return nowNs - stretch.sinceNs();
+        stretch.forNs += Math.min(nowNs - stretch.seenAtNs, longestGapNs);
+        stretch.seenAtNs = nowNs;
+        return stretch.forNs;
     }
 
     /** It is so no more. */

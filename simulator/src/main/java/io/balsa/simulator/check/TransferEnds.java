@@ -43,8 +43,11 @@ final class TransferEnds extends Checker {
             return;
         }
         require(!view.becameLeader(), view, "begins to lead, and hands over since an earlier leadership");
-        long forNs = transfers.last(view, 0, node.monotonicNs());
-        long mostNs = MOST_TIMEOUTS * node.options().raft().electionTimeoutNs();
+        long timeoutNs = node.options().raft().electionTimeoutNs();
+        // A paused leader ends its transfer in the next turn, and may begin one in the same turn that was requested
+        // meanwhile.
+        long forNs = transfers.last(view, 0, node.monotonicNs(), timeoutNs);
+        long mostNs = MOST_TIMEOUTS * timeoutNs;
         require(forNs <= mostNs, view, "hands over for %d ns, limit %d", forNs, mostNs);
     }
 }
