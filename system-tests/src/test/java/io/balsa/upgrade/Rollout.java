@@ -82,7 +82,9 @@ final class Rollout {
             replace(1, old, "rolling member 1 back");
             catchUpFromSnapshot(1, old);
             replace(1, current, "upgrading member 1 again");
+            Map<String, String> checkpoints = takeOldCheckpoints();
             release();
+            checkpoints.forEach(this::resume);
             if (raisesVersion()) {
                 rollBackTooLate();
             } else {
@@ -277,6 +279,23 @@ final class Rollout {
         assertThat(member(id).output().lines())
                 .as("the alarms of member " + id)
                 .noneMatch(line -> ALARMS.stream().anyMatch(line::contains));
+    }
+
+    /** By group: a checkpoint from before the cluster's version rises, and the index of the next command. */
+    private Map<String, String> takeOldCheckpoints() {
+        step = "taking checkpoints with the feed of the old client";
+        Program client = Objects.requireNonNull(clients.get(old.name()));
+        Map<String, String> checkpoints = new TreeMap<>();
+        groups.forEach(group -> checkpoints.put(group, ask(client, "checkpoint " + group)));
+        return checkpoints;
+    }
+
+    private void resume(String group, String checkpointAndNextIndex) {
+        String[] words = checkpointAndNextIndex.split(" ", -1);
+        clients.forEach((build, client) -> {
+            step = "resuming from a checkpoint of the old client in the " + build + " client";
+            assertThat(ask(client, "resume " + group + " " + words[0])).isEqualTo(words[1]);
+        });
     }
 
     private void checkFeedReaders() {

@@ -78,6 +78,8 @@ final class TicketClient {
             return switch (words[0]) {
                 case "stop" -> writer.stop();
                 case "restore" -> writer.restore();
+                case "checkpoint" -> writer.checkpointAndNextIndex();
+                case "resume" -> writer.indexAfter(words[2]);
                 default -> writer.awaitProgress();
             };
         });
@@ -130,6 +132,29 @@ final class TicketClient {
         return states.getFirst().times().keySet().stream()
                 .filter(ticket -> ticket.writer().equals("first"))
                 .count();
+    }
+
+    private String checkpointAndNextIndex() {
+        try (CommandFeed feed = client.tail(CommandFeed.END)) {
+            List<Read> read = read(feed, 2);
+            return read.getFirst().checkpoint() + " " + read.get(1).index();
+        }
+    }
+
+    private long indexAfter(String checkpoint) {
+        try (CommandFeed feed = client.tail(CommandFeed.Checkpoint.parse(checkpoint))) {
+            return read(feed, 1).getFirst().index();
+        }
+    }
+
+    private record Read(long index, CommandFeed.Checkpoint checkpoint) {}
+
+    private static List<Read> read(CommandFeed feed, int atLeast) {
+        List<Read> read = new ArrayList<>();
+        while (read.size() < atLeast) {
+            feed.poll(command -> read.add(new Read(command.index(), feed.checkpoint())), PAUSE);
+        }
+        return read;
     }
 
     private int awaitProgress() {
