@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -251,14 +252,19 @@ final class Standing {
                 () -> load.open() == null && others.stream().noneMatch(Operation::isOpen));
         for (Node member : members) {
             SimClient client = simulation.client(member.id());
-            Demand.A_WRITE_THROUGH_A_MEMBER.in(simulation).judge();
-            Demand.A_READ_THROUGH_A_MEMBER.in(simulation).judge();
-            within(
-                    commitNs() + lossNs(),
-                    Demand.A_WRITE_THROUGH_A_MEMBER,
-                    Liveness.succeeds(() -> judge.write(client, OWN_KEY)));
-            within(commitNs(), Demand.A_READ_THROUGH_A_MEMBER, Liveness.succeeds(() -> judge.read(client, OWN_KEY)));
+            BooleanSupplier isCutOff = () -> stage.leading() instanceof Node successor
+                    && successor != leader
+                    && !majority.seeEachOther(successor, member);
+            serve(commitNs() + lossNs(), Demand.A_WRITE_THROUGH_A_MEMBER, () -> judge.write(client, OWN_KEY), isCutOff);
+            serve(commitNs(), Demand.A_READ_THROUGH_A_MEMBER, () -> judge.read(client, OWN_KEY), isCutOff);
         }
+    }
+
+    /** A leader that stands may still hand over, as to a higher priority, and a member may have no link to its successor. */
+    private void serve(long ns, Demand demand, Supplier<Operation> call, BooleanSupplier isCutOff) {
+        BooleanSupplier succeeds = Liveness.succeeds(call);
+        within(ns, demand, () -> isCutOff.getAsBoolean() || succeeds.getAsBoolean());
+        demand.in(simulation).judgeUnless(isCutOff.getAsBoolean());
     }
 
     /**
