@@ -72,7 +72,7 @@ final class ReadyMajority extends Checker {
         final NodeView view;
         final Node node;
         final int position;
-        /** For how long it has run without a frame from each voter. On the leader only replies to appends count. */
+        /** For how long it has run without a frame from each voter. On the leader only replies to appends count, and long frames that delay those. */
         final long[] silentNs;
         /** How often it was told that a long frame of each voter is arriving. */
         final long[] parts;
@@ -132,7 +132,7 @@ final class ReadyMajority extends Checker {
         if (present == null || receiver == null || sender == null) {
             return;
         }
-        if (receiver != present.leader || frame.isAppendReply()) {
+        if (receiver != present.leader || frame.isAppendReply() || frame.isLongRequests()) {
             onHeard(present, receiver, sender);
         }
         if (frame.term() != present.term) {

@@ -21,6 +21,7 @@ import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
+import io.balsa.internal.runtime.LongFrames;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReportedLimits;
 import io.balsa.internal.wire.SilentMembers;
@@ -333,6 +334,11 @@ public final class SentFrame {
     public Iterable<EntryFrame> entries() {
         int first = append.limit() + AppendEntriesDecoder.framesHeaderLength();
         return entries.wrap(append.buffer(), first, append.entryCount());
+    }
+
+    /** Whether it has so many forwarded calls that replies may have waited behind it (Rule 31). */
+    public boolean isLongRequests() {
+        return frameLength >= LongFrames.MIN_LENGTH && envelope.template() == RequestsDecoder.TEMPLATE_ID;
     }
 
     // Replies to AppendEntries.
