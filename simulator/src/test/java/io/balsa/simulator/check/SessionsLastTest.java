@@ -53,6 +53,22 @@ class SessionsLastTest {
         assertThat(checker.count.exempted()).isZero();
     }
 
+    /** A leader that may have a member of an earlier release leaves out the terms of a session. */
+    @Test
+    void anOpeningWithoutTermsHasItsTimeout() {
+        NodeView view = cluster.add(leader.id(), leader, withLearner);
+        checker.onStart(view, Recovered.empty(leader.incarnation()));
+        turn(view, RoleName.FOLLOWER, 0);
+        UnsafeBuffer opening = new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH]);
+        new SessionEntryEncoder().wrap(opening, 0).change(SessionChange.OPEN).timeoutMs(10_000);
+        append(view, 1, EntryType.SESSION, opening);
+        append(view, 2, EntryType.NO_OP, new UnsafeBuffer(new byte[0]));
+
+        assertThatExceptionOfType(Violation.class)
+                .isThrownBy(() -> checker.onSessionEvent(view, 1, SessionEnd.EXPIRED, 2))
+                .withMessageContaining("its timeout is 10000 ms");
+    }
+
     private void expireAtOnce(NodeView view) {
         UnsafeBuffer opening =
                 new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH + SessionTermsEncoder.BLOCK_LENGTH]);
