@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,10 +44,12 @@ final class CompareOptions extends MeasureOptions {
     @Option(
             names = "--figures",
             description =
-                    "Measures the figures of docs/performance.md into target/figures, in about two hours. It has its"
-                        + " own rows: ledger, default and ledger-uuid with 5 repetitions; failover, rolling-restart,"
-                        + " hosts and tls with a fifth as many; and on request cold, typed, idle-clients, page-cache"
-                        + " and many-groups. The same command again repeats the runs that were still compiling.")
+                    "Measures the figures of docs/performance.md into target/figures, in up to three hours. It has its"
+                            + " own rows, in two sections that --rows can name. main has ledger, default, ledger-uuid,"
+                            + " rolling-restart and hosts. deployment has failover, failover-timeout, crowd-transfer,"
+                            + " crowd-close, crowd-kill, reads, plain, tls and page-cache. On request there are cold,"
+                            + " typed, idle-clients and many-groups. The same command again repeats the runs that were"
+                            + " still compiling.")
     private boolean figures;
 
     @Option(
@@ -54,7 +57,8 @@ final class CompareOptions extends MeasureOptions {
             paramLabel = "CHECKOUT",
             description =
                     "With --figures: measures nothing, and writes the saved results into the README and the manual of"
-                            + " that checkout. It refuses runs that were still compiling (default: none).")
+                        + " that checkout. A section without results stays. It refuses runs that were still compiling"
+                        + " (default: none).")
     private @Nullable Path checkout;
 
     @Option(
@@ -357,17 +361,23 @@ final class CompareOptions extends MeasureOptions {
 
     private List<Row> selectedRows() {
         List<Row> known = figures ? FigureRow.all(rough) : Matrix.rows(quick);
+        Stream<String> sections =
+                figures ? Stream.of(FigureRow.Section.values()).map(FigureRow.Section::id) : Stream.empty();
+        List<String> names =
+                Stream.concat(known.stream().map(Row::id), sections).toList();
         for (String id : rows) {
-            if (known.stream().noneMatch(row -> row.id().equals(id))) {
-                throw new IllegalArgumentException("--rows: there is no row '" + id + "'; "
-                        + Spelling.advice(id, known.stream().map(Row::id).toList()));
+            if (!names.contains(id)) {
+                throw new IllegalArgumentException(
+                        "--rows: there is no row '" + id + "'; " + Spelling.advice(id, names));
             }
         }
         if (rows.isEmpty()) {
             return (quick ? Matrix.quick() : known)
                     .stream().filter(this::runsByDefault).toList();
         }
-        return known.stream().filter(row -> rows.contains(row.id())).toList();
+        return known.stream()
+                .filter(row -> rows.contains(row.id()) || (row instanceof FigureRow figure && figure.isIn(rows)))
+                .toList();
     }
 
     private boolean runsByDefault(Row row) {

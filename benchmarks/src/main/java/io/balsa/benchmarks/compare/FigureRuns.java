@@ -4,6 +4,7 @@ import io.balsa.benchmarks.command.FindingsReport;
 import io.balsa.benchmarks.command.ReportFiles;
 import io.balsa.benchmarks.command.Spread;
 import io.balsa.benchmarks.compare.FigureRow.Part;
+import io.balsa.benchmarks.failover.FailoverCommand;
 import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadReport;
 import io.balsa.benchmarks.load.LoadReport.PaceReport;
@@ -33,7 +34,7 @@ import java.util.function.DoubleBinaryOperator;
 /**
  * The saved runs of one system in some {@link FigureRow}s, as named values: a column of a table.
  *
- * @param byMode the runs of each mode, by their row and repetition
+ * @param byMode the runs of each mode, by the position of their row and their repetition
  * @param aborted runs that ended without a report, even if they were repeated later
  */
 record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> byMode, int aborted) {
@@ -60,7 +61,7 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
                         String name = file.getFileName().toString().replace(".json", "");
                         int dash = name.lastIndexOf('-');
                         byMode.computeIfAbsent(name.substring(0, dash), _ -> new TreeMap<>())
-                                .put(part.id() + name.substring(dash), read(part, file));
+                                .put(parts.indexOf(part) + name.substring(dash), read(part, file));
                     } else {
                         aborted += Files.readAllLines(file).size();
                     }
@@ -78,8 +79,11 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
         return switch (part) {
             case LEDGER, LEDGER_UUID, ROLLING_RESTART -> ledger(ReportFiles.read(file, LedgerCommand.Report.class));
             case COLD -> cold(ReportFiles.read(file, LoadReport.class));
-            case HOSTS, MANY_GROUPS, FAILOVER -> findings(ReportFiles.read(file, FindingsReport.class));
-            case DEFAULT, TYPED, TLS, IDLE_CLIENTS, PAGE_CACHE -> load(ReportFiles.read(file, LoadReport.class));
+            case HOSTS, MANY_GROUPS -> findings(ReportFiles.read(file, FindingsReport.class));
+            case FAILOVER, FAILOVER_TIMEOUT, CROWD_TRANSFER, CROWD_CLOSE, CROWD_KILL ->
+                changes(part, ReportFiles.read(file, FindingsReport.class));
+            case DEFAULT, TYPED, PLAIN, TLS, READS, IDLE_CLIENTS, PAGE_CACHE ->
+                load(ReportFiles.read(file, LoadReport.class));
         };
     }
 
@@ -106,6 +110,23 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
                             Double::sum));
         }
         return new FindingsReport.Found(values, Map.of());
+    }
+
+    /** Named after the row, because a table has several. A value is the median of all changes of leader, which are its samples. */
+    private static FindingsReport.Found changes(Part part, FindingsReport report) {
+        FindingsReport.Found found = report.rows().values().iterator().next();
+        Map<String, List<Double>> samples = new HashMap<>();
+        samples.put(
+                part.id() + " first commit",
+                Objects.requireNonNull(found.samples().get(FailoverCommand.FIRST_COMMIT)));
+        for (String name :
+                List.of(FailoverCommand.MEDIAN_CLIENT, FailoverCommand.LAST_CLIENT, FailoverCommand.ELECTIONS)) {
+            samples.put(part.id() + " " + name, FailoverCommand.ofAllChanges(found, name));
+        }
+        Map<String, Double> values = new HashMap<>();
+        values.put(FAILED, Objects.requireNonNull(found.values().get(FailoverCommand.FAILED_CALLS)));
+        samples.forEach((name, all) -> values.put(name, Spread.of(all).median()));
+        return new FindingsReport.Found(values, samples);
     }
 
     private static FindingsReport.Found load(LoadReport report) {
@@ -159,9 +180,13 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
                 .toList();
     }
 
-    /** Of the best mode for that value: the median, and the range unless all runs agree. */
+    /** Of the best mode for that value: the median, and the range unless all runs agree. If the runs have samples of it, those count. */
     String spread(String name) {
-        return text(values(best(name).values(), name));
+        Collection<FindingsReport.Found> runs = best(name).values();
+        List<Double> samples = runs.stream()
+                .flatMap(run -> run.samples().getOrDefault(name, List.of()).stream())
+                .toList();
+        return text(samples.isEmpty() ? values(runs, name) : samples);
     }
 
     /** Of the best mode for that value; empty if no run has it. */

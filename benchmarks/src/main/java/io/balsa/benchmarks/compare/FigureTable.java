@@ -1,11 +1,13 @@
 package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.compare.FigureRow.Part;
+import io.balsa.benchmarks.compare.FigureRow.Section;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -16,8 +18,6 @@ import java.util.stream.Stream;
  */
 record FigureTable(String page, String name, String title, List<Column> columns, String lines) {
     static final String PERFORMANCE = "docs/performance.md";
-
-    static final String README = "README.md";
 
     /** The page of a table that is only in {@code figures.md}. */
     static final String UNPUBLISHED = "";
@@ -32,6 +32,12 @@ record FigureTable(String page, String name, String title, List<Column> columns,
         p50 with one in flight, ms = window-1 p50
         p50 at 20,000/s, ms = rate-20000 p50
         p99 at 20,000/s, ms = rate-20000 p99
+        """;
+
+    private static final String PROCESSOR_TIMES = """
+        processor time of the leader with 4096 in flight, µs per command = window-4096 leader
+        processor time of a follower, µs per command = window-4096 follower
+        processor time of the client, µs per command = window-4096 client
         """;
 
     private static final String LEDGER_LINES = """
@@ -61,14 +67,6 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                 """);
 
     static final List<FigureTable> ALL = List.of(
-            new FigureTable(README, "headline", "with `fsync`", both(Part.LEDGER, Part.DEFAULT), """
-                ledger: transfers/s between snapshots = commands/s
-                ledger: p99 at 20,000/s, ms = no snapshot, p99 ms
-                ledger: longest latency through a snapshot, ms = through a snapshot, max ms
-                ledger: heap, MiB = heap, MiB
-                ledger: restart of a follower, s = restart, s
-                256 bytes: commands/s = window-4096 throughput
-                """),
             LEDGER,
             new FigureTable(
                     PERFORMANCE,
@@ -76,32 +74,75 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                     "a million accounts with `UUID`s",
                     both(Part.LEDGER_UUID),
                     LEDGER_LINES),
-            new FigureTable(PERFORMANCE, "default", "256 bytes with `fsync`", both(Part.DEFAULT), LOAD_HEADLINE + """
-                p99.9 at 20,000/s, ms = rate-20000 p99.9
-                bytes written per command at 20,000/s, all nodes = rate-20000 written
-                syncs per command at 20,000/s, all nodes = rate-20000 syncs
-                processor time of the leader with 4096 in flight, µs per command = window-4096 leader
-                processor time of a follower, µs per command = window-4096 follower
-                processor time of the client, µs per command = window-4096 client
-                """),
+            new FigureTable(
+                    PERFORMANCE,
+                    "default",
+                    "256 bytes with `fsync`",
+                    both(Part.DEFAULT),
+                    LOAD_HEADLINE + """
+                        p99.9 at 20,000/s, ms = rate-20000 p99.9
+                        bytes written per command at 20,000/s, all nodes = rate-20000 written
+                        syncs per command at 20,000/s, all nodes = rate-20000 syncs
+                        """ + PROCESSOR_TIMES),
             new FigureTable(
                     PERFORMANCE,
                     "cold",
                     "256 bytes in new processes",
                     both(Part.DEFAULT, Part.COLD),
                     "commands/s in the first ten seconds, 4096 in flight = cold throughput"),
-            new FigureTable(PERFORMANCE, "tls", "`fsync` and TLS", ours(Part.TLS), PEAK),
-            new FigureTable(PERFORMANCE, "failover", "seven kills of the leader", ours(Part.FAILOVER), """
-                until its successor answers, median, ms = first commit, ms, p50
-                shortest, ms = first commit, ms, least
-                longest, ms = first commit, ms, most
-                """),
+            new FigureTable(
+                    PERFORMANCE,
+                    "tls",
+                    "256 bytes with `fsync`",
+                    List.of(
+                            new Column(List.of(Part.TLS), Results.OURS, "TLS"),
+                            new Column(List.of(Part.PLAIN), Results.OURS, "plain text")),
+                    """
+                        commands/s, 4096 in flight = window-4096 throughput
+                        p50 with one in flight, ms = window-1 p50
+                        """ + PROCESSOR_TIMES),
+            new FigureTable(
+                    PERFORMANCE,
+                    "page-cache",
+                    "256 bytes with `page-cache`",
+                    both(Part.PAGE_CACHE),
+                    LOAD_HEADLINE + "p99.9 at 20,000/s, ms = rate-20000 p99.9"),
+            new FigureTable(
+                    PERFORMANCE,
+                    "reads",
+                    "linearizable reads",
+                    ours(Part.READS),
+                    LOAD_HEADLINE.replace("commands", "reads")),
+            new FigureTable(
+                    PERFORMANCE,
+                    "failover",
+                    "seven kills of the leader",
+                    both(Part.FAILOVER, Part.FAILOVER_TIMEOUT),
+                    """
+                    until its successor answers with the defaults, ms = failover first commit
+                    until it answers after a timeout of 500 ms, ms = failover-timeout first commit
+                    """),
+            new FigureTable(
+                    PERFORMANCE,
+                    "crowd",
+                    "50 clients with TLS",
+                    ours(Part.CROWD_TRANSFER, Part.CROWD_CLOSE, Part.CROWD_KILL),
+                    """
+                    transfer: wait of the median client, ms = crowd-transfer median client, ms
+                    transfer: wait of the last client, ms = crowd-transfer last client, ms
+                    transfer: elections = crowd-transfer elections
+                    close: wait of the median client, ms = crowd-close median client, ms
+                    close: wait of the last client, ms = crowd-close last client, ms
+                    close: elections = crowd-close elections
+                    kill: wait of the median client, ms = crowd-kill median client, ms
+                    kill: wait of the last client, ms = crowd-kill last client, ms
+                    kill: elections = crowd-kill elections
+                    """),
             new FigureTable(PERFORMANCE, "rolling-restart", "a rolling restart", ours(Part.ROLLING_RESTART), """
                 longest wait, ms = waits, max ms
                 p99, ms = waits, p99 ms
                 """),
             new FigureTable(UNPUBLISHED, "typed", "typed, with futures", ours(Part.TYPED), PEAK),
-            new FigureTable(UNPUBLISHED, "page-cache", "`page-cache`", both(Part.PAGE_CACHE), LOAD_HEADLINE),
             new FigureTable(UNPUBLISHED, "idle-clients", "200 idle clients", ours(Part.IDLE_CLIENTS), """
                 all three nodes without commands, % of a processor = idle nodes
                 the clients' process, % of a processor = idle clients
@@ -126,14 +167,18 @@ record FigureTable(String page, String name, String title, List<Column> columns,
 
     record Column(List<Part> parts, String peer, String title) {}
 
-    private static List<Column> ours(Part part) {
-        return both(part).subList(0, 1);
+    private static List<Column> ours(Part... parts) {
+        return both(parts).subList(0, 1);
     }
 
-    private static List<Column> both(Part... parts) {
+    static List<Column> both(Part... parts) {
         return List.of(
                 new Column(List.of(parts), Results.OURS, "Balsa"),
                 new Column(List.of(parts), FigureRow.AERON, "Aeron Cluster"));
+    }
+
+    Section section() {
+        return columns.getFirst().parts.getFirst().section();
     }
 
     List<FigureRuns> read(Path directory) throws IOException {
@@ -150,46 +195,49 @@ record FigureTable(String page, String name, String title, List<Column> columns,
         if (all.stream().noneMatch(FigureRuns::wasRun)) {
             return "";
         }
-        FigureRuns ours = all.getFirst();
-        FigureRuns rival = all.getLast();
-        StringBuilder text = new StringBuilder(line(title, all, FigureRuns::title, "Balsa / Aeron Cluster"));
-        text.append("|---".repeat(hasRival() ? all.size() + 2 : all.size() + 1)).append("|\n");
-        labelsAndNames()
-                .forEach(line ->
-                        text.append(line(line[0], all, runs -> runs.spread(line[1]), ours.ratio(rival, line[1]))));
-        if (page.equals(README)) {
-            return text + losses(directory);
-        }
+        StringBuilder text = new StringBuilder(head()).append(figures(all));
         if (all.stream().anyMatch(FigureRuns::reportsFailures)) {
             text.append(line("failed commands, all runs", all, FigureRuns::failures, ""));
         }
         return text + line("runs", all, FigureRuns::count, "");
     }
 
-    private boolean hasRival() {
+    String head() {
+        List<String> titles = columns.stream().map(Column::title).toList();
+        return "| " + title + " | " + String.join(" | ", titles)
+                + (hasRatio() ? " | " + String.join(" / ", titles) : "") + " |\n"
+                + "|---".repeat(hasRatio() ? titles.size() + 2 : titles.size() + 1) + "|\n";
+    }
+
+    /** The lines below the head, without those that count failures and runs. */
+    String figures(List<FigureRuns> all) {
+        return labelsAndNames()
+                .map(line -> line(
+                        line[0],
+                        all,
+                        runs -> runs.spread(line[1]),
+                        all.getFirst().ratio(all.getLast(), line[1])))
+                .collect(Collectors.joining());
+    }
+
+    List<String> labels() {
+        return labelsAndNames().map(line -> line[0]).toList();
+    }
+
+    private boolean hasRatio() {
         return columns.size() > 1;
+    }
+
+    boolean hasRival() {
+        return columns.getLast().peer.equals(FigureRow.AERON);
     }
 
     private Stream<String[]> labelsAndNames() {
         return lines.lines().map(line -> line.split(" = ", 2));
     }
 
-    /** Of all published tables. Generated, because a sentence in the page would outlive the run that it describes. */
-    private static String losses(Path directory) throws IOException {
-        StringBuilder list = new StringBuilder();
-        for (FigureTable table : ALL) {
-            List<String> lost = table.page.equals(PERFORMANCE) && table.hasRival() ? table.lost(directory) : List.of();
-            if (!lost.isEmpty()) {
-                list.append("- %s: %s.\n".formatted(table.title, String.join("; ", lost)));
-            }
-        }
-        return list.isEmpty()
-                ? ""
-                : "\nOf all comparisons in [Performance](" + PERFORMANCE
-                        + "), Balsa loses these in the median pair:\n\n" + list;
-    }
-
-    private List<String> lost(Path directory) throws IOException {
+    /** The lines in which Balsa is behind its rival. */
+    List<String> lost(Path directory) throws IOException {
         List<FigureRuns> all = read(directory);
         Stream<String> behind = labelsAndNames()
                 .filter(line -> !line[1].equals(NO_COMPARISON))
@@ -201,6 +249,6 @@ record FigureTable(String page, String name, String title, List<Column> columns,
 
     private String line(String label, List<FigureRuns> all, Function<FigureRuns, String> cell, String ratio) {
         return "| " + label + " | " + String.join(" | ", all.stream().map(cell).toList())
-                + (hasRival() ? " | " + ratio : "") + " |\n";
+                + (hasRatio() ? " | " + ratio : "") + " |\n";
     }
 }

@@ -3,14 +3,17 @@ package io.balsa.benchmarks.compare;
 import io.balsa.benchmarks.command.Machine;
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.command.ReportFiles;
+import io.balsa.benchmarks.compare.FigureRow.Section;
 import io.balsa.benchmarks.load.Plateau;
 import io.balsa.benchmarks.peer.Network;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** Makes the manual's tables and plot from the results that {@code compare --figures} saved in a directory. */
 record Figures(Path directory) {
@@ -21,10 +24,16 @@ record Figures(Path directory) {
 
     /** Saved with the results, which may be published on another day or machine. */
     record Setup(String machine, String version, int warmupS, int seconds, boolean isTiny, boolean isEthernet) {
-        String text() {
+        String text(Section section) {
+            if (section == Section.DEPLOYMENT) {
+                return """
+                    The figures of this section are of Balsa %s. %s
+                    Each load was measured for %d s, after a warm-up of at most %d s.
+                    """.formatted(version, machine, seconds, Plateau.MOST_WARMUPS * warmupS);
+            }
             int afterColdS = new FigureRow(FigureRow.Part.DEFAULT, isTiny).warmupS(warmupS);
             return """
-                All figures are of Balsa %s. %s
+                The results are of Balsa %s. %s
 
                 Each system used its default datagram size between machines, on the loopback interface, so no network card took part. Aeron Cluster's threads poll, which its processor time includes.
 
@@ -53,7 +62,7 @@ record Figures(Path directory) {
         StringBuilder tables = new StringBuilder();
         for (FigureTable table : FigureTable.ALL) {
             String text = table.markdown(directory);
-            if (!table.page().equals(FigureTable.README) && !text.isEmpty()) {
+            if (!text.isEmpty()) {
                 tables.append('\n').append(text);
             }
         }
@@ -65,16 +74,21 @@ record Figures(Path directory) {
         return tables.toString();
     }
 
-    /** Replaces all marked tables in a checkout's pages, also those without results, so that no figure of another run remains. */
+    /**
+     * Replaces the marked tables of each section that has results. Its tables without results are emptied, so that no section mixes two runs.
+     */
     void publish(Path checkout, PrintWriter out) throws IOException {
         Setup setup = setup();
+        Set<Section> measured = measuredSections();
         Map<Path, String> pages = new LinkedHashMap<>();
-        replace(pages, checkout.resolve(FigureTable.PERFORMANCE), "machine", setup.text());
+        for (Section section : measured) {
+            replace(pages, checkout.resolve(FigureTable.PERFORMANCE), section.marker, _ -> setup.text(section));
+        }
         for (FigureTable table : FigureTable.ALL) {
-            String text = table.markdown(directory);
-            if (table.page().equals(FigureTable.UNPUBLISHED)) {
+            if (table.page().equals(FigureTable.UNPUBLISHED) || !measured.contains(table.section())) {
                 continue;
             }
+            String text = table.markdown(directory);
             if (text.isEmpty()) {
                 out.println("no results, so emptied: " + table.name() + " in " + table.page());
             } else if (table.read(directory).stream().anyMatch(runs -> runs.compiling() > 0)) {
@@ -82,13 +96,40 @@ record Figures(Path directory) {
                         "a run of the table " + table.name() + " was still compiling; run --figures"
                                 + " again to repeat it, or begin anew with a longer --warmup");
             }
-            replace(pages, checkout.resolve(table.page()), table.name(), text.isEmpty() ? NOT_MEASURED : text);
+            replace(pages, checkout.resolve(table.page()), table.name(), _ -> text.isEmpty() ? NOT_MEASURED : text);
         }
-        replace(pages, checkout.resolve(RestartTable.PAGE), RestartTable.NAME, RestartTable.markdown(ownLedger()));
+        replace(
+                pages,
+                checkout.resolve(Headline.PAGE),
+                Headline.NAME,
+                published -> new Headline(directory, measured, published).markdown());
+        if (measured.contains(Section.MAIN)) {
+            replace(
+                    pages,
+                    checkout.resolve(RestartTable.PAGE),
+                    RestartTable.NAME,
+                    _ -> RestartTable.markdown(ownLedger()));
+        }
         for (Map.Entry<Path, String> page : pages.entrySet()) {
             out.println("wrote " + Files.writeString(page.getKey(), page.getValue()));
         }
         plot(checkout.resolve("docs"));
+    }
+
+    private Set<Section> measuredSections() throws IOException {
+        Set<Section> measured = EnumSet.noneOf(Section.class);
+        for (FigureTable table : FigureTable.ALL) {
+            if (!table.page().equals(FigureTable.UNPUBLISHED)
+                    && !table.markdown(directory).isEmpty()) {
+                measured.add(table.section());
+            }
+        }
+        boolean hasPlot = FigureTable.LEDGER.read(directory).stream()
+                .anyMatch(system -> !system.runs().isEmpty());
+        if (!hasPlot && !measured.equals(Set.of(Section.DEPLOYMENT))) {
+            throw new IllegalArgumentException("the plot needs a run of the row ledger; run --figures again");
+        }
+        return measured;
     }
 
     private FigureRuns ownLedger() throws IOException {
@@ -107,14 +148,14 @@ record Figures(Path directory) {
         if (!setup.isEthernet) {
             throw new IllegalArgumentException("only the results of --network ethernet can be published");
         }
-        if (FigureTable.LEDGER.read(directory).stream()
-                .allMatch(system -> system.runs().isEmpty())) {
-            throw new IllegalArgumentException("the plot needs a run of the row ledger; run --figures again");
-        }
         return setup;
     }
 
-    private static void replace(Map<Path, String> pages, Path page, String name, String content) throws IOException {
+    private interface Content {
+        String insteadOf(String published) throws IOException;
+    }
+
+    private static void replace(Map<Path, String> pages, Path page, String name, Content content) throws IOException {
         String text = pages.getOrDefault(page, Files.exists(page) ? Files.readString(page) : "");
         String begin = "<!-- figures: " + name + " -->";
         int from = text.indexOf(begin);
@@ -123,7 +164,10 @@ record Figures(Path directory) {
             throw new IllegalArgumentException(
                     page + " lacks " + begin + " or its " + END + "; --publish takes the root of a checkout");
         }
-        pages.put(page, text.substring(0, from) + begin + "\n\n" + content + "\n" + text.substring(to));
+        pages.put(
+                page,
+                text.substring(0, from) + begin + "\n\n" + content.insteadOf(text.substring(from, to)) + "\n"
+                        + text.substring(to));
     }
 
     private void plot(Path folder) throws IOException {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -26,8 +27,16 @@ public final class FailoverCommand extends MeasureCommand {
     /** Names of what is found; their medians and ranges have endings. */
     public static final String FIRST_COMMIT = "first commit, ms";
 
+    public static final String MEDIAN_CLIENT = "median client, ms";
+    public static final String LAST_CLIENT = "last client, ms";
+    public static final String ELECTIONS = "elections";
+    public static final String FAILED_CALLS = "failed calls in all";
+
     /** As configured. */
     public static final String ELECTION_TIMEOUT = "election timeout, ms";
+
+    private static final String FIRST = "first change, ";
+    private static final String LATER = "later changes, ";
 
     @Mixin
     private FailoverOptions options = new FailoverOptions();
@@ -46,16 +55,11 @@ public final class FailoverCommand extends MeasureCommand {
         findings.find(FIRST_COMMIT, trials.stream().map(Trial::firstCommitMs).toList());
         findings.find("elected, ms", trials.stream().map(Trial::electedMs).toList());
         findings.find("silence, ms", trials.stream().map(Trial::silenceMs).toList());
-        findApart(
-                findings,
-                "median client, ms",
-                changes,
-                change -> change.waitsMs().median());
-        findApart(
-                findings, "last client, ms", changes, change -> change.waitsMs().most());
+        findApart(findings, MEDIAN_CLIENT, changes, change -> change.waitsMs().median());
+        findApart(findings, LAST_CLIENT, changes, change -> change.waitsMs().most());
         findApart(findings, "failed calls", changes, Change::failedCalls);
-        findApart(findings, "elections", changes, Change::elections);
-        findings.find("failed calls in all", (double) run.failedCalls());
+        findApart(findings, ELECTIONS, changes, Change::elections);
+        findings.find(FAILED_CALLS, (double) run.failedCalls());
         findings.find(ELECTION_TIMEOUT, options.electionTimeoutMs());
         findings.find("ended by themselves and started again", run.startedAgain());
         Path report = options.report();
@@ -81,13 +85,21 @@ public final class FailoverCommand extends MeasureCommand {
         out.flush();
     }
 
+    /** The values of a finding that a report lists apart for the first change. */
+    public static List<Double> ofAllChanges(FindingsReport.Found found, String what) {
+        return Stream.concat(
+                        Stream.ofNullable(found.values().get(FIRST + what)),
+                        found.samples().getOrDefault(LATER + what, List.of()).stream())
+                .toList();
+    }
+
     /** The first change runs code that no process has compiled yet, as after a release, so it is listed apart. */
     private static void findApart(
             Findings findings, String what, List<Change> changes, ToDoubleFunction<Change> value) {
-        findings.find("first change, " + what, value.applyAsDouble(changes.getFirst()));
+        findings.find(FIRST + what, value.applyAsDouble(changes.getFirst()));
         if (changes.size() > 1) {
             findings.find(
-                    "later changes, " + what,
+                    LATER + what,
                     changes.stream().skip(1).map(value::applyAsDouble).toList());
         }
     }

@@ -2,10 +2,12 @@ package io.balsa.benchmarks.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.benchmarks.command.FindingsReport;
 import io.balsa.benchmarks.command.ReportFiles;
 import io.balsa.benchmarks.command.Subject;
 import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadReport;
+import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Network;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -25,10 +27,15 @@ import picocli.CommandLine;
 
 class FiguresTest {
     private static final Subject SUBJECT = new Subject("balsa", "1", "balanced", "", "fsync", 256);
+    private static final String MARKERS = """
+        <!-- figures: machine --><!-- end -->
+        <!-- figures: deployment-machine --><!-- end -->
+        <!-- figures: headline -->outdated<!-- end -->
+        """;
     private static final String PAGE = FigureTable.ALL.stream()
             .filter(table -> !table.page().equals(FigureTable.UNPUBLISHED))
             .map(table -> "<!-- figures: " + table.name() + " -->outdated<!-- end -->")
-            .collect(Collectors.joining("\nprose\n", "<!-- figures: machine --><!-- end -->\n", "\n"));
+            .collect(Collectors.joining("\nprose\n", MARKERS, "\n"));
 
     @TempDir
     private Path directory;
@@ -85,9 +92,37 @@ class FiguresTest {
                 new LoadReport(SUBJECT, "remote", List.of(pace), null, List.of(), null));
     }
 
+    private void peak(String row, int repetition, double throughput) throws IOException {
+        var pace = new LoadReport.PaceReport(
+                "window-4096", 0, throughput, true, true, 1, null, 1, 1, 1, 1, null, null, null, List.of(), null);
+        ReportFiles.write(
+                directory.resolve(row + "/balsa-balanced-" + repetition + ".json"),
+                new LoadReport(SUBJECT, "remote", List.of(pace), null, List.of(), null));
+    }
+
+    private void changes(String row, String peer, double firstMs, double secondMs, double thirdMs) throws IOException {
+        var found = new FindingsReport.Found(
+                Map.of(
+                        "failed calls in all",
+                        0.0,
+                        "first change, median client, ms",
+                        firstMs,
+                        "first change, last client, ms",
+                        firstMs,
+                        "first change, elections",
+                        1.0),
+                Map.of(
+                        "first commit, ms", List.of(firstMs, secondMs, thirdMs),
+                        "later changes, median client, ms", List.of(secondMs, thirdMs)));
+        ReportFiles.write(
+                directory.resolve(row + "/" + peer + "-usual-1.json"),
+                new FindingsReport(SUBJECT, Map.of("kill", found)));
+    }
+
     private Path prepare(String readme) throws IOException {
         new Figures(directory).begin(5, 10, false, Network.ETHERNET);
         ledger(1, 42, 0);
+        changes("crowd-close", "balsa", 70, 50, 60);
         Files.writeString(checkout.resolve("README.md"), readme);
         Files.createDirectory(checkout.resolve("docs"));
         Files.copy(Path.of("..", RestartTable.PAGE), checkout.resolve(RestartTable.PAGE));
@@ -99,8 +134,8 @@ class FiguresTest {
         CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--figures");
         List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
 
-        assertThat(jobs).hasSize(49).extracting(job -> job.row().id()).endsWith("hosts", "tls");
-        assertThat(jobs.subList(0, 47)).extracting(Job::repetition).isSorted();
+        assertThat(jobs).hasSize(80).extracting(job -> job.row().id()).endsWith("hosts");
+        assertThat(jobs.subList(0, 79)).extracting(Job::repetition).isSorted();
         assertThat(jobs)
                 .filteredOn(job -> job.arguments(directory, 1, 1).contains("--sustain"))
                 .containsExactly(jobs.getFirst());
@@ -114,6 +149,68 @@ class FiguresTest {
         assertThat(jobs.getFirst().arguments(directory, options.warmupS(), options.seconds()))
                 .containsSequence("--accounts", "10000000")
                 .containsSequence("--sustain", "60");
+    }
+
+    @Test
+    void aSectionIsMeasuredByItsNameAndTlsRunsBesidePlainText() {
+        CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--figures", "--rows=deployment");
+        List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
+
+        String rows = jobs.stream().map(job -> job.row().id()).collect(Collectors.joining(" "));
+        assertThat(rows).doesNotContain("ledger", "default").containsPattern("(plain tls( page-cache){3} ?){5}$");
+        assertThat(jobs)
+                .filteredOn(job -> job.row().id().equals("failover-timeout"))
+                .extracting(job -> job.row().settings(job.peer()))
+                .satisfiesExactly(
+                        ours -> assertThat(ours)
+                                .contains(
+                                        "election-timeout = 500ms, heartbeat-interval = 50ms",
+                                        "detect-closed-ports = false"),
+                        theirs -> assertThat(theirs).contains("heartbeat.timeout=500ms", "heartbeat.interval=50ms"));
+    }
+
+    @Test
+    void tlsIsDividedByThePlainRunOfItsRepetition() throws IOException {
+        peak("plain", 1, 100);
+        peak("tls", 1, 90);
+        peak("plain", 2, 200);
+        peak("tls", 2, 100);
+
+        assertThat(new Figures(directory).report())
+                .contains("| TLS | plain text | TLS / plain text |", "| 95 (90–100) | 150 (100–200) | 0.7 (0.5–0.9) |");
+    }
+
+    @Test
+    void theRangeOfAFailoverIsThatOfAllItsChanges() throws IOException {
+        changes("failover", "balsa", 300, 100, 200);
+        changes("failover", "aeron", 1000, 2000, 3000);
+        changes("crowd-kill", "balsa", 90, 10, 20);
+
+        assertThat(new Figures(directory).report())
+                .contains("with the defaults, ms | 200 (100–300) | 2,000 (1,000–3,000) | 0.1 |")
+                .contains("| kill: wait of the median client, ms | 20 (10–90) |");
+    }
+
+    @Test
+    void publishingOneSectionKeepsTheOther() throws IOException {
+        Path page = prepare(PAGE);
+        rivalsLedger("shared", 1, 5);
+        changes("failover", "balsa", 2, 2, 2);
+        changes("failover", "aeron", 1, 1, 1);
+        assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
+        assertThat(checkout.resolve("README.md")).content().contains("- seven kills of the leader:");
+        Directories.delete(directory.resolve("ledger"));
+        Directories.delete(directory.resolve("failover"));
+        changes("crowd-close", "balsa", 7, 5, 6);
+
+        assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
+
+        assertThat(page).content().contains("| 42 |", "| 6 (5–7) |").doesNotContain("(50–70)", "seven kills");
+        assertThat(checkout.resolve("README.md"))
+                .content()
+                .contains("| 42 | 5 |", "- ten million accounts: commands/s", "closes, ms | 6 (5–7) |")
+                .doesNotContain("(50–70)", "seven kills");
+        assertThat(checkout.resolve("docs/snapshot.svg")).isNotEmptyFile();
     }
 
     @Test
@@ -210,16 +307,17 @@ class FiguresTest {
 
     @Test
     void theRealPagesKeepNoMeasuredRangeOutsideTheirMarkers() throws IOException {
-        Path page = prepare(Files.readString(Path.of("..", FigureTable.README)));
+        Path page = prepare(Files.readString(Path.of("..", Headline.PAGE)));
+        changes("crowd-close", "balsa", 1, 1, 1);
         Files.writeString(page, Files.readString(Path.of("..", FigureTable.PERFORMANCE)));
 
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
-        assertThat(Files.readString(page) + Files.readString(checkout.resolve(FigureTable.README)))
+        assertThat(Files.readString(page) + Files.readString(checkout.resolve(Headline.PAGE)))
                 .doesNotContainPattern("\\d–\\d");
     }
 
     @Test
-    void theReadmeHasSixRowsAndNamesEveryLoss() throws IOException {
+    void theReadmeHasEightRowsAndNamesEveryLoss() throws IOException {
         prepare(PAGE);
         rivalsLedger("shared", 1, 50);
         Path uuid = Files.createDirectory(directory.resolve("ledger-uuid"));
@@ -234,7 +332,7 @@ class FiguresTest {
                 .contains("- a million accounts with `UUID`s: longest latency through a snapshot; failed commands.");
         assertThat(Files.readAllLines(checkout.resolve("README.md")))
                 .filteredOn(line -> line.startsWith("| "))
-                .hasSize(1 + 6);
+                .hasSize(1 + 8);
     }
 
     @Test
@@ -299,13 +397,20 @@ class FiguresTest {
 
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(strings = {"ledger", "failover", "rolling-restart", "hosts"})
+    @ValueSource(
+            strings = {
+                "ledger",
+                "failover,failover-timeout",
+                "crowd-transfer,crowd-close,crowd-kill",
+                "rolling-restart",
+                "hosts"
+            })
     void aRunFillsEveryLineOfItsTable(String row) {
         assertThat(figures("--rough --reps 1 --warmup 1 --seconds 1 --peers balsa --rows " + row))
                 .as("%s", out)
                 .isZero();
         assertThat(out.toString())
-                .containsPattern("\\| runs \\| 1(, 1 still compiling)? \\|")
+                .containsPattern("\\| runs \\| " + row.split(",", -1).length + "(, 1 still compiling)? \\|")
                 .doesNotContainPattern("(?m)^\\|[^|]+\\| – ");
         if (row.equals("ledger")) {
             assertThat(out.toString().lines())
