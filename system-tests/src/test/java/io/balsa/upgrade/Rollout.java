@@ -82,9 +82,7 @@ final class Rollout {
             replace(1, old, "rolling member 1 back");
             catchUpFromSnapshot(1, old);
             replace(1, current, "upgrading member 1 again");
-            Map<String, String> checkpoints = takeOldCheckpoints();
             release();
-            checkpoints.forEach(this::resume);
             if (raisesVersion()) {
                 rollBackTooLate();
             } else {
@@ -216,10 +214,12 @@ final class Rollout {
     }
 
     private void release() {
+        Map<String, String> checkpoints = takeOldCheckpoints();
         step = "releasing the hold";
         operate("upgrade", "release");
         await().untilAsserted(
                         () -> assertThat(operate("status")).contains(RAISED).doesNotContain(NOT_RAISED));
+        checkpoints.forEach(this::resume);
     }
 
     /** The old build stops at the entry that raised the version, or is refused. It leaves the data intact. */
