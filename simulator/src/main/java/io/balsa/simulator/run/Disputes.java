@@ -1,6 +1,7 @@
 package io.balsa.simulator.run;
 
 import io.balsa.api.NodeStatus.Divergence.State;
+import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.wire.Decision;
 import io.balsa.simulator.DisputeOperator;
 import io.balsa.simulator.Divergences;
@@ -9,20 +10,26 @@ import io.balsa.simulator.Simulation;
 import java.util.Comparator;
 import java.util.List;
 
-/** Plays the operator of docs/divergence.md, who knows the right state. It acts only in a dispute that the nodes must not decide. */
+/**
+ * Plays the operator of docs/divergence.md, who knows the right state. It acts only in a dispute that the nodes must not decide.
+ *
+ * <p>Only members count. A node that runs outside the configuration takes part in no comparison, and hears of no decision.
+ */
 final class Disputes {
     /** A command can time out, for instance while a failed snapshot waits for its retry. */
     private static final int MAX_INTERVENTIONS = 3;
 
     private final Simulation simulation;
+    private final Electorate electorate;
     private final DisputeOperator operator;
     private final long delayNs;
     private long decidableAtNs;
     private int interventions;
 
     /** @param delayNs how long a dispute lasts before the operator acts, so that a wrong decision of the nodes would show */
-    Disputes(Simulation simulation, long delayNs) {
+    Disputes(Simulation simulation, Electorate electorate, long delayNs) {
         this.simulation = simulation;
+        this.electorate = electorate;
         this.operator = simulation.divergences.operator;
         this.delayNs = delayNs;
         this.decidableAtNs = simulation.nowNs();
@@ -44,7 +51,7 @@ final class Disputes {
                 && !operator.isRunning()
                 && up.stream().allMatch(this::followsNewestDecision)
                 && up.stream().noneMatch(Divergences::isFenced)
-                && (up.size() < members() || up.stream().allMatch(Disputes::isConfirmed));
+                && (up.size() < electorate.members().size() || up.stream().allMatch(Disputes::isConfirmed));
     }
 
     /** Names a node with the right state. If the state that was chosen before is lost, any other will do. */
@@ -70,8 +77,9 @@ final class Disputes {
         List<Node> right = up.stream()
                 .filter(node -> !Divergences.hasDiverged(node) && !Divergences.isFenced(node) && !node.isMissingState())
                 .toList();
-        return 2 * right.stream().filter(Disputes::hasOwnVote).count() <= members()
-                && right.stream().anyMatch(this::canCatchUp);
+        long majority = new Quorum(electorate.inForce())
+                .reached(id -> right.contains(simulation.node(id)) && hasOwnVote(simulation.node(id)) ? 1 : 0);
+        return majority < 1 && right.stream().anyMatch(this::canCatchUp);
     }
 
     private boolean isChosenStateLost() {
@@ -89,9 +97,8 @@ final class Disputes {
         return up().stream().noneMatch(other -> DisputeOperator.newest(other).isAfter(followed));
     }
 
-    /** No member compares its state with that of a node that has left, so its copy stays unconfirmed. */
     private static boolean isConfirmed(Node node) {
-        return (hasOwnVote(node) || node.membership().find(node.id()) == null) && !isDisputed(node);
+        return hasOwnVote(node) && !isDisputed(node);
     }
 
     private static boolean hasOwnVote(Node node) {
@@ -102,11 +109,7 @@ final class Disputes {
         return Divergences.stateOf(node) == State.DISPUTED;
     }
 
-    private long members() {
-        return simulation.nodes().stream().filter(node -> !node.isApart()).count();
-    }
-
     private List<Node> up() {
-        return simulation.nodes().stream().filter(Node::isUp).toList();
+        return electorate.members().stream().filter(Node::isUp).toList();
     }
 }

@@ -197,7 +197,7 @@ final class Liveness {
                 + REPAIRED_WITHIN * checkNs
                 + backlog.repairNs();
         judged(Demand.A_DIVERGED_NODE_REPAIRED);
-        Disputes disputes = new Disputes(simulation, 2 * electionNs + 4 * checkNs);
+        Disputes disputes = new Disputes(simulation, electorate, 2 * electionNs + 4 * checkNs);
         within(() -> (1 + disputes.interventions()) * patienceNs.getAsLong(), () -> {
             disputes.interveneIfUndecidable();
             boolean isWell = disputes.areSettled();
