@@ -11,7 +11,7 @@ public enum Condition {
     PENALIZED,
     /** It would serve, but worse than a fit member. */
     SLOW,
-    /** An operator wants it to lead only if no other member can. */
+    /** It should lead only if no other member can: an operator wants that, or it would not keep the lead. */
     AVOIDED,
     /** It would not serve. */
     UNFIT;

@@ -19,6 +19,7 @@ final class Ranks {
     static final int FASTER_FACTOR = 2;
 
     private final Quorum.Score electors = this::elects;
+    private final Quorum.Score room = this::mayHaveRoom;
     private final RaftState state;
     private final ProgressTracker progress;
 
@@ -57,12 +58,22 @@ final class Ranks {
         if (peer.applyState != ApplyState.READY || isAsFarBehind(peer) || peer.syncNs > stallNs) {
             return Condition.UNFIT;
         }
+        // As the leader it would hand the lead back once that majority answers, also to a drained host.
+        if (peer.isDiskFull() && state.quorum().reached(room) >= 1) {
+            return onHost(peer.id, Condition.AVOIDED);
+        }
         boolean isSlow = (peer.hasSlowDisk(state.config) && !syncsFaster(peer)) || peer.isDiskFull();
         // A member that has not led since it failed to take over has not shown that this fault is past.
         if (isSlow || peer.failedTakeovers.leftNs(state.nowNs()) > 0) {
             return onHost(peer.id, Condition.SLOW);
         }
         return onHost(peer.id, peer.penaltyNs(state.nowNs()) > 0 ? Condition.PENALIZED : Condition.FIT);
+    }
+
+    /** A silent member counts as it last reported. */
+    private long mayHaveRoom(int id) {
+        Progress peer = progress.find(id);
+        return (peer == null ? state.log.isDiskFull() : peer.isDiskFull()) ? 0 : 1;
     }
 
     /** The worse of a member's own condition and its host's. */
