@@ -58,7 +58,7 @@ final class Ranks {
         if (peer.applyState != ApplyState.READY || isAsFarBehind(peer) || peer.syncNs > stallNs) {
             return Condition.UNFIT;
         }
-        // As the leader it would hand the lead back once that majority answers, also to a drained host.
+        // A full leader hands over once a majority with room answers, so it must not outrank a drained host.
         if (peer.isDiskFull() && state.quorum().reached(room) >= 1) {
             return onHost(peer.id, Condition.AVOIDED);
         }
