@@ -108,7 +108,8 @@ class TwoHistoriesTest {
     private Survivor token(int id) {
         try (MemoryJournal journal = nodes.open(id)) {
             byte[] directory = journal.note(OwnIncarnation.NOTE);
-            return new SurvivingLog(id, fileOf(id), journal.recovered(), null, directory, journal.note(History.NOTE))
+            var newest = nodes.store(id).list().stream().findFirst().orElse(null);
+            return new SurvivingLog(id, fileOf(id), journal.recovered(), newest, directory, journal.note(History.NOTE))
                     .survivor();
         }
     }
@@ -483,6 +484,28 @@ class TwoHistoriesTest {
         assertThat(reader.read(Freshness.since(1)).isApplied()).isFalse();
         start(2);
         assertThat(reader.submit(Adder.add(1)).asLong()).isEqualTo(2);
+        assertThat(reader.losses).isEmpty();
+    }
+
+    /** The client could not say later in which history it has seen that state, and would move to the twin without a notice. */
+    @Test
+    void aNewClientReadsNothingFromASurvivorThatNamesNoHistoryYet() throws IOException {
+        stop(3);
+        cluster.pass(LONG_MS);
+        assertServes(1);
+        cluster.snapshotAll();
+        stop(1, 2);
+        promote(1, 2);
+        wallMs -= 60_000;
+        recoverAlone(3, Intent.REPLACE);
+        start(1);
+        Remote reader = cluster.reader(node(1));
+
+        assertThat(reader.read(Freshness.since(1))).isInstanceOf(Outcome.NotAppended.class);
+
+        stop(1);
+        start(3);
+        assertThat(reader.submit(Adder.add(10)).asLong()).isEqualTo(11);
         assertThat(reader.losses).isEmpty();
     }
 

@@ -64,11 +64,12 @@ final class KnownHistory {
      * @return false for a node of an earlier history, whose state and messages may be those of lost entries
      */
     boolean onWelcome(WelcomeDecoder welcome, long origin, Lineage lineage) {
-        isOfOtherHistory = !followOrigin(origin, welcome.leaderId())
-                || (lineage.isPending() && seen.lineage().isNamed());
+        isOfOtherHistory = !followOrigin(origin, welcome.leaderId()) || lineage.isPending();
         boolean areNamed = lineage.isNamed() && seen.lineage().isNamed();
         if (isOfOtherHistory || !(areNamed ? followByName(lineage) : followByTerms(welcome, lineage))) {
-            search.arrived(welcome.nodeId(), 0, 0, welcome.electionTimeoutNs());
+            // A new client may know no other address. The leader's own welcome decides whether it is used.
+            boolean takesHint = search.term() == 0 && welcome.leaderId() != welcome.nodeId();
+            search.arrived(welcome.nodeId(), takesHint ? welcome.leaderId() : 0, 0, welcome.electionTimeoutNs());
             if (!isOfOtherHistory && welcome.leaderId() != 0) {
                 refusals.onOlderHistory(welcome.nodeId(), welcome.term(), search.term());
             }
