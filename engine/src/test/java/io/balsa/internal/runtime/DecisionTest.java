@@ -7,6 +7,7 @@ import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
@@ -143,6 +144,27 @@ class DecisionTest extends DisputeFixture {
         start(1);
 
         assertAllHave(rightSum);
+    }
+
+    /** It applies nothing, and so names no history. The command that names it needs the members first. */
+    @Test
+    void aFencedSurvivorReportsItsMembersAndCanBeNamed() throws IOException {
+        disputeWithCopy(true);
+        choose(1);
+        cluster.until("the fences", () -> fenced.size() == 2);
+        cluster.kill(node(1));
+        cluster.turns(2_000);
+        cluster.recover(2);
+        enableChecks(node(2));
+        SessionCluster clients = new SessionCluster(cluster);
+        SessionCluster.Remote client = clients.client(2);
+
+        var members = clients.await(new ClusterCalls(client.calls).members(TIMEOUT));
+
+        assertThat(members.isDone()).isTrue();
+        assertThat(stateOf(2)).isEqualTo(State.FENCED);
+        choose(2);
+        assertThat(client.submit(Adder.add(0)).asLong()).isEqualTo(rightSum);
     }
 
     @Test

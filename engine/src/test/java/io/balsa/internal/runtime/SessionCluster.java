@@ -123,6 +123,11 @@ final class SessionCluster {
         restartAll();
     }
 
+    /** Clients for the nodes of another fixture. */
+    SessionCluster(TurnedCluster nodes) {
+        this.nodes = nodes;
+    }
+
     void restartAll() {
         List<Node> all = List.copyOf(nodes.nodes.values());
         all.forEach(nodes::kill);

@@ -30,7 +30,7 @@ final class KnownHistory {
     private long frameTerm;
 
     private final RefusedHistories refusals = new RefusedHistories();
-    private boolean isOfOtherHistory;
+    private boolean acceptsState = true;
 
     KnownHistory(LeaderSearch search, Greeting greeting, Sender requests, OwnSession session) {
         this.search = search;
@@ -40,9 +40,12 @@ final class KnownHistory {
         this.session = session;
     }
 
-    /** Whether the last welcome came from a node that may have another history, which cannot be followed yet. */
-    boolean isNodeOfOther() {
-        return isOfOtherHistory;
+    /**
+     * Whether the node of the last welcome may serve stale reads and messages. One that names no history yet may not, because the client could
+     * not say later where it has seen them. A new client still sends it requests: a fenced survivor names none until an operator has chosen it.
+     */
+    boolean acceptsState() {
+        return acceptsState;
     }
 
     boolean differsFrom(long reported) {
@@ -64,12 +67,12 @@ final class KnownHistory {
      * @return false for a node of an earlier history, whose state and messages may be those of lost entries
      */
     boolean onWelcome(WelcomeDecoder welcome, long origin, Lineage lineage) {
-        isOfOtherHistory = !followOrigin(origin, welcome.leaderId()) || lineage.isPending();
+        boolean isOfOtherHistory = !followOrigin(origin, welcome.leaderId())
+                || (lineage.isPending() && seen.lineage().isNamed());
+        acceptsState = !isOfOtherHistory && !lineage.isPending();
         boolean areNamed = lineage.isNamed() && seen.lineage().isNamed();
         if (isOfOtherHistory || !(areNamed ? followByName(lineage) : followByTerms(welcome, lineage))) {
-            // A new client may know no other address. The leader's own welcome decides whether it is used.
-            boolean takesHint = search.term() == 0 && welcome.leaderId() != welcome.nodeId();
-            search.arrived(welcome.nodeId(), takesHint ? welcome.leaderId() : 0, 0, welcome.electionTimeoutNs());
+            search.arrived(welcome.nodeId(), 0, 0, welcome.electionTimeoutNs());
             if (!isOfOtherHistory && welcome.leaderId() != 0) {
                 refusals.onOlderHistory(welcome.nodeId(), welcome.term(), search.term());
             }

@@ -226,7 +226,7 @@ final class NodeConnection implements Sender.Listener {
         return state == State.OPEN
                 && !isMoving
                 && !isUnsure
-                && !history.isNodeOfOther()
+                && history.acceptsState()
                 && version >= Features.SESSION_EVENTS;
     }
 
@@ -249,7 +249,7 @@ final class NodeConnection implements Sender.Listener {
                 && !search.isAtLeader()
                 && search.leaderId() != 0
                 && !isLeaving
-                && !history.isNodeOfOther()
+                && history.acceptsState()
                 && !greeting.seen.isInDoubt()
                 && version >= Features.SESSION_EVENTS;
     }
@@ -344,7 +344,7 @@ final class NodeConnection implements Sender.Listener {
             lose(nowNs);
             return;
         }
-        greeting.onWelcome(welcome.nonce(), version, !history.isNodeOfOther());
+        greeting.onWelcome(welcome.nonce(), version, history.acceptsState());
         isUnsure = greeting.seen.isInDoubt();
         asksAgain = isUnsure;
         if (search.isAtLeader()) {
