@@ -72,7 +72,7 @@ final class ExactlyOnce extends HistoryChecker {
 
     @Override
     void onLookup(CommandId id, Outcome outcome) {
-        boolean mayBeForeign = cluster.histories.hasForked() && !history.hasSession(id.session(), id.check());
+        boolean mayBeForeign = cluster.histories.hasForked() && !history.hasSessionOf(id);
         count.judge();
         if (mayBeForeign && outcome instanceof Outcome.Unknown) {
             return;

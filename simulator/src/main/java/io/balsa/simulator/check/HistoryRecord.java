@@ -1,5 +1,6 @@
 package io.balsa.simulator.check;
 
+import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.internal.wire.Features;
 import io.balsa.simulator.Operation;
@@ -219,6 +220,13 @@ public final class HistoryRecord {
         return opened.containsKey(publicIdOf(session))
                 && entryAt(session) instanceof Ledger.Entry opening
                 && opening.sessionCheck.equals(OptionalInt.of(check));
+    }
+
+    /** A process that has lost its session may begin the next at the same index, with the same check. Only the numbers of its commands go on. */
+    boolean hasSessionOf(CommandId id) {
+        return hasSession(id.session(), id.check())
+                && entryAt(id.session()) instanceof Ledger.Entry opening
+                && id.number() >= opening.firstNumber;
     }
 
     /** Also true if the entry that opened it has no check. */

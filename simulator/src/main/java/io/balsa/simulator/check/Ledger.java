@@ -36,6 +36,7 @@ final class Ledger {
         final SentFrame.@Nullable CommandName settled;
         final OptionalInt sessionCheck;
         final long openingToken;
+        final long firstNumber;
         /** 0 unless it resumes a session. */
         final long resumedSession;
 
@@ -59,6 +60,7 @@ final class Ledger {
             this.resumedSession = SessionRenewal.of(frame) instanceof SessionRenewal renewal && renewal.isResumption()
                     ? renewal.session()
                     : 0;
+            this.firstNumber = resumedSession == 0 ? SentFrame.firstNumberOf(frame) : 0;
             OptionalInt named = SentFrame.sessionCheckOf(frame);
             this.sessionCheck =
                     resumedSession == 0 ? named : OptionalInt.of(named.orElseThrow() ^ Long.hashCode(openingToken));

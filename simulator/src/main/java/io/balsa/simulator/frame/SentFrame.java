@@ -222,6 +222,12 @@ public final class SentFrame {
                 : OptionalInt.empty();
     }
 
+    /** For an entry that begins a session: the lowest number that a command of that session can have. */
+    public static long firstNumberOf(EntryFrame entry) {
+        int at = entry.offset() + SessionEntryDecoder.commandEncodingOffset();
+        return sessionCheckOf(entry).isPresent() ? entry.buffer().getLong(at, ByteOrder.LITTLE_ENDIAN) : 0;
+    }
+
     /** A command of a session. */
     public record CommandName(long session, long number) {}
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.balsa.api.CommandId;
+import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryDecoder;
@@ -127,17 +129,36 @@ class HistoryRecordsTest {
     void aLookupAtTheIndexOfItsLostSessionDoesNotOpenThat() {
         HistoryRecord recovered = recover();
         CommandId lost = new CommandId(recovered.commitIndex() + 1, 1, 4711);
-        UnsafeBuffer lookup = new UnsafeBuffer(SessionCalls.question(lost));
-        // As the leader appends it.
-        lookup.putByte(SessionEntryDecoder.changeEncodingOffset(), (byte) SessionChange.RESOLVE.value());
-        UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
-        new EntryFrame.Writer().write(buffer, 0, EntryType.SESSION, lost.session(), RECOVERED_TERM, lookup);
-        recovered.append(new EntryFrame().wrap(buffer, 0), RECOVERED_TERM);
-        recovered.committed.add(RECOVERED_TERM, RECOVERED_TERM, 0);
+        commitChange(recovered, SessionChange.RESOLVE, lost);
 
         assertThat(Objects.requireNonNull(recovered.entryAt(lost.session())).sessionCheck)
                 .hasValue(lost.check());
         assertThat(recovered.hasSession(lost.session(), lost.check())).isFalse();
+    }
+
+    @Test
+    void aSessionAtTheIndexOfItsLostPredecessorKnowsOnlyItsOwnCommands() {
+        HistoryRecord recovered = recover();
+        long session = recovered.commitIndex() + 1;
+        CommandId first = new CommandId(session, 9, 4711);
+        commitChange(recovered, SessionChange.BEGIN, first);
+        recovered.opened.put(session, session);
+        ExactlyOnce checker = new ExactlyOnce(cluster, recovered);
+        Outcome forgotten = new Outcome.Unknown(Reason.FORGOTTEN);
+
+        assertThatCode(() -> checker.onLookup(new CommandId(session, 8, 4711), forgotten))
+                .doesNotThrowAnyException();
+        requireViolation(() -> checker.onLookup(first, forgotten));
+    }
+
+    /** At the index of that command's session, with its number and its check. */
+    private static void commitChange(HistoryRecord history, SessionChange change, CommandId id) {
+        UnsafeBuffer payload = new UnsafeBuffer(SessionCalls.question(id));
+        payload.putByte(SessionEntryDecoder.changeEncodingOffset(), (byte) change.value());
+        UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
+        new EntryFrame.Writer().write(buffer, 0, EntryType.SESSION, id.session(), RECOVERED_TERM, payload);
+        history.append(new EntryFrame().wrap(buffer, 0), RECOVERED_TERM);
+        history.committed.add(RECOVERED_TERM, RECOVERED_TERM, 0);
     }
 
     private boolean mayGiveUpAll(HistoryRecord history) {
