@@ -37,6 +37,9 @@ final class VersionAgreed extends Checker {
     }
 
     private static final class Peer {
+        /** The highest that was heard. A late frame of an earlier one does not show which release the member runs. */
+        long incarnation;
+
         long silentNs;
         /** When it was last heard with an old release, or had been silent for too long. */
         long missedAtNs = Long.MIN_VALUE;
@@ -111,9 +114,14 @@ final class VersionAgreed extends Checker {
         Knowledge known = knowledgeOf(view, node);
         Peer peer = known.peers.computeIfAbsent(frame.sender(), _ -> new Peer());
         peer.silentNs = 0;
+        peer.incarnation = Math.max(peer.incarnation, frame.senderIncarnation());
         boolean isOld = frame.version() < WireVersions.CURRENT;
         if (frame.isAcknowledgement() && frame.term() == known.term) {
-            peer.missedAtNs = isOld ? known.turnedAtNs : peer.missedAtNs;
+            if (isOld && frame.senderIncarnation() < peer.incarnation) {
+                cluster.judgements.reach("a frame of the old release arrives after the upgrade");
+            } else if (isOld) {
+                peer.missedAtNs = known.turnedAtNs;
+            }
             boolean isRefused = isOld && view.before().applied() >= raisedIndex() && isConfigured(view, frame.sender());
             peer.countable = isRefused ? peer.countable : Math.max(peer.countable, frame.matchIndex());
         }

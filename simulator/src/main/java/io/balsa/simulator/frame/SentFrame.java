@@ -136,6 +136,11 @@ public final class SentFrame {
         return envelope.sender();
     }
 
+    /** Rises with each start of its sender. */
+    public long senderIncarnation() {
+        return envelope.senderIncarnation();
+    }
+
     /** The wire version of its sender. */
     public int version() {
         return envelope.version();
