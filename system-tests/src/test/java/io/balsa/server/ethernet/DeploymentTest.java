@@ -336,11 +336,11 @@ class DeploymentTest {
     /** Follows the page until the counter is 5. */
     private void deploy(int... numbers) throws IOException {
         boot(numbers);
-        project.save(block("deploying", "class Shop"));
         for (String step : List.of("tarball=", "balsa cert", "install_node()")) {
             type(block("deploying", step));
         }
-        type(block("deploying", "Shop 5").replace(PACKAGE, ""));
+        project.save(block("deploying", "class Shop"));
+        type(block("deploying", "Shop 5"));
     }
 
     /** Runs commands in the project on the workstation. This build has made the tarball already. */
