@@ -261,6 +261,14 @@ final class Liveness {
         }
         lost.forEach(stage::beginAnew);
         lost.forEach(node -> readmit(node, others.getFirst()));
+        if (lost.size() > 1 && leader() == null) {
+            // On hosts only the catalogue has readmitted them yet. A group takes the next when one has caught up.
+            simulation.judgements.reach("a group readmits one host after the other");
+            within(
+                    LEADER_WITHIN * electionNs + patienceWithLogsNs(stage.leading()),
+                    Demand.ONE_LEADER_THAT_ALL_FOLLOW,
+                    () -> leader() != null);
+        }
         becomeEqual();
         for (Node node : lost) {
             callThrough(simulation.client(node.id()), 0);
