@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.core.Raft;
+import io.balsa.node.Counter;
 import io.balsa.simulator.machine.SimStore;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair;
@@ -84,8 +85,30 @@ public final class RepairLimits {
                                 .noneMatch(index -> hasCopy(index, hole.term(), members)));
     }
 
+    /** By its own account. */
+    public static boolean isRepaired(Node node) {
+        return node.count(Counter.JOURNAL_DAMAGE_FOUND) == node.count(Counter.JOURNAL_DAMAGE_REPAIRED);
+    }
+
+    /** Whether the damage leaves no voter that can be elected, and those that wait say why. All voters are running. */
+    public static boolean isLeaderlessForGood(List<Node> voters) {
+        return !canElectLeader(voters)
+                && voters.stream().allMatch(node -> isRepaired(node) || node.repairProblem() != null);
+    }
+
+    /** The same for the catalogue, given a replica on each host. Never while a majority is undamaged. */
+    public static boolean hasLostCatalogue(List<Node> replicas) {
+        List<Node> voters = replicas.stream().map(RepairLimits::catalogueOf).toList();
+        long damaged = replicas.stream()
+                .filter(node -> node.storage().isJournalDamaged())
+                .count();
+        return 2 * damaged >= voters.size()
+                && voters.stream().allMatch(node -> node.isUp() && node.raft() != null && !node.isLeader())
+                && isLeaderlessForGood(voters);
+    }
+
     /** Whether some voter can rebuild its log from the intact copies, and then get the votes of a majority. All voters are running. */
-    public static boolean canElectLeader(List<Node> voters) {
+    private static boolean canElectLeader(List<Node> voters) {
         for (Node candidate : voters) {
             LogEnd end = promisedEnd(candidate);
             long votes = voters.stream()

@@ -11,6 +11,7 @@ import io.balsa.internal.runtime.LoopView;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.Provisioning;
+import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.machine.Chance;
@@ -183,24 +184,35 @@ public final class PlanOnHosts implements Run.Hosts {
         cluster.after(RETRY_NS, () -> createGroups(host));
     }
 
-    /** Returns false if a majority lost its data before the groups were created, which the catalogue then cannot do. */
+    /** Returns false if a majority has lost the catalogue's data before every host has learned of the groups. */
     @Override
     public boolean awaitReplicas(Stage stage) {
         if (created < groups.size() && 2 * stage.lost().size() >= cluster.hosts.size()) {
             cluster.countOf(Check.SETTLES).exempt();
             return false;
         }
-        cluster.countOf(Check.SETTLES).judge();
+        // Entries are also unavailable while their segment is scanned.
+        long scannedAtNs = stage.simulation().nowNs() + START_LIMIT_NS / 2;
         cluster.await(Check.SETTLES, START_LIMIT_NS, () -> {
-            for (SimGroup group : groups) {
-                for (Node node : group.simulation.nodes()) {
-                    if (node.isUp() && node.raft() == null) {
-                        return group + " has not started on host " + node.id();
-                    }
+            boolean isScanned = stage.simulation().nowNs() > scannedAtNs;
+            return isScanned && RepairLimits.hasLostCatalogue(stage.nodes()) ? null : missingReplica();
+        });
+        boolean isLost = missingReplica() != null;
+        cluster.countOf(Check.SETTLES).judgeUnless(isLost);
+        if (isLost) {
+            stage.simulation().judgements.reach("the catalogue is damaged beyond repair");
+        }
+        return !isLost;
+    }
+
+    private @Nullable String missingReplica() {
+        for (SimGroup group : groups) {
+            for (Node node : group.simulation.nodes()) {
+                if (node.isUp() && node.raft() == null) {
+                    return group + " has not started on host " + node.id();
                 }
             }
-            return null;
-        });
-        return true;
+        }
+        return null;
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.simulator.run;
 
-import io.balsa.node.Counter;
+import static io.balsa.simulator.RepairLimits.isRepaired;
+
 import io.balsa.simulator.Node;
 import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.Seconds;
@@ -67,7 +68,7 @@ final class JournalRepairs {
         if (!await()) {
             return false;
         }
-        damaged().stream().filter(JournalRepairs::isRepaired).forEach(this::readLog);
+        damaged().stream().filter(RepairLimits::isRepaired).forEach(this::readLog);
         return true;
     }
 
@@ -141,10 +142,6 @@ final class JournalRepairs {
         return !stopped.isEmpty();
     }
 
-    private static boolean isRepaired(Node node) {
-        return node.count(Counter.JOURNAL_DAMAGE_FOUND) == node.count(Counter.JOURNAL_DAMAGE_REPAIRED);
-    }
-
     /** A cursor keeps a hole in the log until a read waits for it. */
     private boolean isHeldByCursor(Node node) {
         return hasFeed
@@ -168,8 +165,7 @@ final class JournalRepairs {
         }
         Node leader = stage.leading();
         if (leader == null) {
-            return !RepairLimits.canElectLeader(members)
-                    && members.stream().allMatch(node -> isRepaired(node) || node.repairProblem() != null);
+            return RepairLimits.isLeaderlessForGood(members);
         }
         // Only a snapshot could replace entries that are gone.
         return !hasSnapshots && hasAppliedHolesWithoutCopy(leader);
