@@ -31,6 +31,7 @@ import io.balsa.internal.snapshot.SnapshotSearch;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.snapshot.SnapshotSource;
 import io.balsa.internal.snapshot.SnapshotTaker;
+import io.balsa.internal.snapshot.TransferRate;
 import io.balsa.internal.snapshot.UsableSnapshots;
 import io.balsa.internal.statemachine.FeedState;
 import io.balsa.internal.statemachine.Service;
@@ -122,7 +123,8 @@ final class NodeSnapshots
         taker = new SnapshotTaker(store, service, tasks, setup.config(), usable, this);
         long electionNs = context.raftConfig().electionTimeoutNs();
         holds = new LogHolds(raft(), store, tasks, setup.config(), electionNs);
-        long rate = setup.config().transferRate();
+        var rate = new TransferRate(
+                setup.config().transferRate(), context.raftConfig().electionTimeoutNs());
         source = new SnapshotSource(raft(), store, tasks, context.links(), usable, holds, rate, taker::want);
         abortTransfer = source::abort;
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, this, heartbeatNs, setup.config());

@@ -43,10 +43,8 @@ public final class SnapshotSource {
     private final BackgroundTasks tasks;
     private final Links links;
     private final UsableSnapshots usable;
-    private final long bytesPerSecond;
+    private final TransferRate rate;
     private final Runnable onDamaged;
-    private long allowance;
-    private long allowedAtNs;
 
     /** For one piece on its way. */
     private static final class Buffers {
@@ -172,7 +170,7 @@ public final class SnapshotSource {
             Links links,
             UsableSnapshots usable,
             LogHolds holds,
-            long bytesPerSecond,
+            TransferRate rate,
             Runnable onDamaged) {
         this.raft = raft;
         this.holds = holds;
@@ -180,7 +178,7 @@ public final class SnapshotSource {
         this.tasks = tasks;
         this.links = links;
         this.usable = usable;
-        this.bytesPerSecond = bytesPerSecond;
+        this.rate = rate;
         this.onDamaged = onDamaged;
     }
 
@@ -384,15 +382,13 @@ public final class SnapshotSource {
     /** Sends what was read, as far as the rate and the links allow. Once a turn. */
     public void poll(long nowNs) {
         if (pieces.isEmpty()) {
-            allowedAtNs = nowNs;
+            rate.skip(nowNs);
             return;
         }
-        long sinceNs = Math.min(nowNs - allowedAtNs, 1_000_000_000L);
-        allowance = Math.min(PIECE_BYTES, allowance + (long) (sinceNs / 1e9 * bytesPerSecond));
-        allowedAtNs = nowNs;
+        rate.fill(nowNs);
         for (int i = 0, left = pieces.size(); left > 0; left--) {
             Piece piece = pieces.get(i);
-            long allowed = allowance;
+            long allowed = rate.allowance();
             send(piece, links.to(piece.member));
             logIfSent(piece, nowNs);
             if (isOver(piece, nowNs)) {
@@ -400,7 +396,7 @@ public final class SnapshotSource {
                 continue;
             }
             readIfDue(piece);
-            if (allowance < allowed) {
+            if (rate.allowance() < allowed) {
                 piece.sentAtNs = nowNs;
                 pieces.add(pieces.remove(i));
             } else {
@@ -440,13 +436,13 @@ public final class SnapshotSource {
             piece.isGoneReported = sendChunk(piece, link, 0, 0);
         }
         int most = Math.min(Envelope.USUAL_FRAME_LENGTH, link.maxFrameLength()) - CHUNK_HEADER;
-        while (piece.readyBytes() > 0 && allowance > 0) {
-            int count = Math.min(most, piece.readyBytes());
+        while (piece.readyBytes() > 0 && rate.allowance() > 0) {
+            int count = rate.chunkBytes(pieces.size(), Math.min(most, piece.readyBytes()));
             if (!sendChunk(piece, link, (int) (piece.next - piece.position), count)) {
                 return;
             }
             piece.next += count;
-            allowance -= count;
+            rate.spend(count);
         }
     }
 
