@@ -51,6 +51,10 @@ final class CommitInBounds extends Checker {
 
     @Override
     void onTurnEnd(NodeView node) {
+        if (node.hasCountedBeforeSteppingDown()) {
+            // DurableQuorum judges that.
+            return;
+        }
         NodeView.Seen now = node.now();
         // What a node has purged was committed, also if the snapshot of it is lost.
         long verified = Math.max(node.warranted(), node.isMissingState() ? now.firstIndex() - 1 : 0);

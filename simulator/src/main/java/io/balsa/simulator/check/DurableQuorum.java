@@ -14,10 +14,21 @@ final class DurableQuorum extends Checker {
 
     @Override
     void onTurn(NodeView node) {
-        long commit = node.now().commit();
-        if (!node.now().isLeader() || commit == node.before().commit()) {
-            return;
+        if (node.now().isLeader() && node.now().commit() != node.before().commit()) {
+            requireQuorum(node);
         }
+    }
+
+    @Override
+    void onTurnEnd(NodeView node) {
+        if (node.hasCountedBeforeSteppingDown()) {
+            cluster.judgements.reach("a leader commits and steps down in one round");
+            requireQuorum(node);
+        }
+    }
+
+    private void requireQuorum(NodeView node) {
+        long commit = node.now().commit();
         requireMajority(node, node.membershipBefore().voters(), commit);
         if (node.membershipBefore().isJoint()) {
             requireMajority(node, node.membershipBefore().outgoing(), commit);
@@ -43,7 +54,7 @@ final class DurableQuorum extends Checker {
     }
 
     private boolean hasToldOf(NodeView leader, int voter, long index) {
-        return voter == leader.id()
-                || cluster.acknowledgements().of(voter, leader.now().term()) >= index;
+        NodeView.Seen leading = leader.now().isLeader() ? leader.now() : leader.before();
+        return voter == leader.id() || cluster.acknowledgements().of(voter, leading.term()) >= index;
     }
 }

@@ -240,6 +240,15 @@ final class NodeView {
         return now.isLeader() && !(before.isLeader() && before.term() == now.term());
     }
 
+    /** At the end of a turn: whether it has committed an entry of its own log by counting, and then stepped down. A host's round can hold both. */
+    boolean hasCountedBeforeSteppingDown() {
+        return before.isLeader()
+                && !now.isLeader()
+                && now.commit() > Math.max(before.commit(), warranted())
+                && now.commit() >= now.firstIndex()
+                && termAt(now.commit()) == before.term();
+    }
+
     /** Whether it led before the turn and still does. */
     boolean stayedLeader() {
         return now.isLeader() && before.isLeader() && before.term() == now.term();
