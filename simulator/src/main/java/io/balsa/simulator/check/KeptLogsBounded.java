@@ -23,6 +23,9 @@ final class KeptLogsBounded extends Checker {
     /** The lag of a member since it began to fetch its latest snapshot. */
     private static final class Trend {
         long snapshotIndex;
+        /** Its highest commit index, or that of the snapshot. Reaching it again after a restart is no progress. */
+        long reached;
+
         long sampledAtNs;
         /** 0 until it has the snapshot. */
         long windowNs;
@@ -45,6 +48,7 @@ final class KeptLogsBounded extends Checker {
         if (known == null || known.snapshotIndex != frame.snapshotIndex()) {
             Trend trend = new Trend();
             trend.snapshotIndex = frame.snapshotIndex();
+            trend.reached = frame.snapshotIndex();
             trend.sampledAtNs = member.virtualTimeNs();
             trends().put(node.id(), trend);
         }
@@ -78,9 +82,11 @@ final class KeptLogsBounded extends Checker {
     private void sample(NodeView node, long nowNs, SnapshotConfig config) {
         Trend trend = trends().get(node.id());
         long commit = node.now().commit();
-        if (trend == null
-                || commit <= Math.max(trend.snapshotIndex, node.before().commit())
-                || nowNs - trend.sampledAtNs < trend.windowNs) {
+        if (trend == null || commit <= trend.reached) {
+            return;
+        }
+        trend.reached = commit;
+        if (nowNs - trend.sampledAtNs < trend.windowNs) {
             return;
         }
         if (trend.windowNs == 0) {
@@ -108,10 +114,14 @@ final class KeptLogsBounded extends Checker {
         int losing = 0;
         for (NodeView other : cluster.nodes()) {
             Trend trend = trends().get(other.id());
-            if (trend != null && other.now().commit() < snapshotIndex) {
-                if (trend.losingWindows <= MOST_LOSING_WINDOWS) {
-                    return;
-                }
+            if (trend == null || other.now().commit() >= snapshotIndex) {
+                continue;
+            }
+            if (trend.losingWindows <= MOST_LOSING_WINDOWS) {
+                return;
+            }
+            // A log that begins beyond the end of the member's own is not kept for that member.
+            if (Math.max(trend.reached, other.now().lastIndex()) >= node.now().firstIndex() - 1) {
                 losing = other.id();
             }
         }
