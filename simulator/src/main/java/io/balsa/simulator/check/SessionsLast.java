@@ -156,7 +156,9 @@ final class SessionsLast extends Checker {
         long session = opening.index();
         List<Position> signs = new ArrayList<>(commands.getOrDefault(session, Set.of()));
         if (!resumed.contains(session)) {
-            signs.addAll(renewals.getOrDefault(session, List.of()));
+            renewals.getOrDefault(session, List.of()).stream()
+                    .filter(keepAlive -> namesSameSession(keepAlive, opening))
+                    .forEach(signs::add);
         }
         Position last = opening;
         for (Position at : signs) {
@@ -165,6 +167,17 @@ final class SessionsLast extends Checker {
             }
         }
         return last;
+    }
+
+    /** A session that a recovery has lost may have had the same index. Only the check tells their keep-alives apart. */
+    private boolean namesSameSession(Position keepAlive, Position opening) {
+        Ledger.Entry renewing = cluster.ledger().find(keepAlive.index(), keepAlive.term());
+        Ledger.Entry opened = cluster.ledger().find(opening.index(), opening.term());
+        if (renewing == null || opened == null || renewing.sessionCheck.orElse(0) == opened.sessionCheck.orElse(0)) {
+            return true;
+        }
+        cluster.judgements.reach("a keep-alive of a lost session names the index of another");
+        return false;
     }
 
     private Position committedAt(NodeView view, long index) {
