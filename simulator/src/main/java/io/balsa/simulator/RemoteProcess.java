@@ -56,6 +56,9 @@ final class RemoteProcess implements Caller {
     private @Nullable Hearer hearer;
     private boolean isUp = true;
 
+    /** The public id of the last session that it has kept alive. Messages to that session can still arrive after its end. */
+    private long lastKeptId;
+
     /** {@code id}: negative, how links name it. */
     RemoteProcess(Simulation simulation, int id, EventQueue time, Chance chance) {
         this(simulation, id, time, chance, null, false);
@@ -216,7 +219,7 @@ final class RemoteProcess implements Caller {
     public void hearMessages() {
         if (simulation.hearing.hasBegun()) {
             hearer = new Hearer(simulation, this, name, hearing);
-            hearer.followSession(() -> keptSession() instanceof SessionCalls.Name kept ? kept.id() : 0);
+            hearer.followSession(() -> lastKeptId);
             own.deliverTo(hearer);
         } else if (simulation.options().testsStateMachine()) {
             own.deliverTo(inbox);
@@ -238,6 +241,9 @@ final class RemoteProcess implements Caller {
                 return;
             }
             time.schedule(this, time.nowNs() + simulation.tickNs());
+            if (keptSession() instanceof SessionCalls.Name session) {
+                lastKeptId = session.id();
+            }
             // A turn takes only so many calls and frames, and a real loop does not rest before the others.
             if (loop.getAsInt() > 0 && (pendingCalls.hasWaiting() || hasFrames())) {
                 wake();
