@@ -361,6 +361,61 @@ class LostResultsTest {
     }
 
     @Test
+    void aClosingClientHearsNothingOfTheSessionThatTakesTheIndexOfItsOwn() throws IOException {
+        nodes.leader();
+        int survivor = stopSurvivor();
+        for (int i = 0; i < 10; i++) {
+            cluster.await(nodes.leader().add(0));
+        }
+        Remote closing = cluster.keptAlive();
+        long session = closing.session().id();
+        cluster.pass(50);
+        closing.heard.numbers.clear();
+        closing.isPaused = true;
+        var inFlight = closing.calls.call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0);
+        closing.beginToClose();
+
+        nodes.recover(survivor);
+        do {
+            cluster.await(nodes.leader().add(0));
+        } while (nodes.leader().loop.raft().lastIndex() < session - 1);
+        Remote other = cluster.keptAlive();
+        assertThat(other.session().id()).isEqualTo(session);
+        other.submit(Adder.addAndTell(1, session, 3));
+        closing.isPaused = false;
+        cluster.await(inFlight);
+        cluster.pass(100);
+
+        assertThat(other.heard.numbers).endsWith(1L, 1L, 1L);
+        assertThat(closing.losses).hasSize(1);
+        assertThat(closing.heard.numbers).containsExactly(Heard.MISSED);
+    }
+
+    /** Below cluster version 18 a recovery uses the numbers of lost messages again. */
+    @Test
+    void aClosingClientIsToldOfLostMessagesInAClusterThatRecordsNoForks() throws IOException {
+        nodes.aroundTransports = EarlierRelease.speaking(17);
+        nodes.beginAnewWith(17);
+        Remote closing = cluster.keptAlive();
+        long session = closing.session().id();
+        int survivor = stopSurvivor();
+        closing.submit(Adder.addAndTell(10, session, 2));
+        cluster.pass(50);
+        closing.heard.numbers.clear();
+        closing.isPaused = true;
+        var inFlight = closing.calls.call(CallForms.QUERY, new UnsafeBuffer(new byte[0]), 0, 0);
+        closing.beginToClose();
+
+        nodes.recover(survivor);
+        cluster.await(nodes.leader().submit(Adder.addAndTell(100, session, 3)));
+        closing.isPaused = false;
+        cluster.await(inFlight);
+        cluster.pass(100);
+
+        assertThat(closing.heard.numbers).containsExactly(Heard.MISSED);
+    }
+
+    @Test
     void aRestoreMayHaveLostAnyResult() throws Exception {
         Remote client = cluster.client();
         client.submit(Adder.add(1));

@@ -104,8 +104,13 @@ final class SessionCluster {
             transport.close();
         }
 
-        void close() {
+        /** It goes on with the calls that it has. */
+        void beginToClose() {
             loop.refuseCalls();
+        }
+
+        void close() {
+            beginToClose();
             until("the end of the client", loop::isQuiet);
             running.remove(this);
             loop.finish(true);

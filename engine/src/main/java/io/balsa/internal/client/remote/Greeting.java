@@ -58,6 +58,11 @@ final class Greeting {
         return wantsMessages() ? messages.session() : 0;
     }
 
+    /** After a loss the session's id and message numbers mean something else. Even a closing client, which listens beyond its session's end, must stop. */
+    void forgetSession() {
+        messages.follow(0);
+    }
+
     /** If not, messages may still arrive from an earlier connection over the same link. */
     boolean wantsMessages() {
         return isAccepted && !seen.isInDoubt();

@@ -148,7 +148,11 @@ final class KnownHistory {
     /** The leader's answer to the question of the {@link SeenLog}, which may have another. */
     void endDoubt(long index, long term) {
         if (seen.onAnswer(new Entry(term, index)) instanceof Entry kept) {
-            session.onRecovered(greeting.isCoveredBy(kept.index(), kept.term()));
+            boolean hasAllSeen = greeting.isCoveredBy(kept.index(), kept.term());
+            session.onRecovered(hasAllSeen);
+            if (!hasAllSeen) {
+                greeting.forgetSession();
+            }
             seen.continueFrom(kept.index(), kept.term(), nodeTerm);
         }
     }
