@@ -31,8 +31,17 @@ public final class SeenLog {
 
     private Lineage present = Lineage.NONE;
 
-    /** The leaders between the entry's term and {@code inTerm} may have lacked it, and written another at its index (Raft, Figure 8). */
-    private record Delayed(Entry entry, long inTerm) {}
+    /**
+     * The leaders between the entry's term and {@code inTerm} may have lacked it, and written another at its index (Raft, Figure 8). So may a
+     * recovery before {@code keptInTerm}: a survivor with a shorter log has the recovery's configuration in the place of a kept entry.
+     *
+     * @param keptInTerm of the leader that has reported the entry as kept; 0 for none
+     */
+    private record Delayed(Entry entry, long inTerm, long keptInTerm) {
+        boolean mayBeReplacedIn(long laterTerm, Lineage lineage) {
+            return laterTerm < inTerm || (laterTerm < keptInTerm && lineage.hasForkBetween(entry.term(), laterTerm));
+        }
+    }
 
     /**
      * @param formerTerm the highest term that a result from before the recovery can have
@@ -63,15 +72,15 @@ public final class SeenLog {
             term = seenTerm;
             inTerm = Math.max(seenTerm, nodeTerm);
         }
-        addIfDelayed(seenIndex, seenTerm, nodeTerm);
+        addIfDelayed(seenIndex, seenTerm, nodeTerm, 0);
     }
 
-    private void addIfDelayed(long seenIndex, long seenTerm, long nodeTerm) {
-        if (seenTerm > 0 && nodeTerm > seenTerm + 1) {
+    private void addIfDelayed(long seenIndex, long seenTerm, long nodeTerm, long keptInTerm) {
+        if (seenTerm > 0 && Math.max(nodeTerm, keptInTerm) > seenTerm + 1) {
             delayed = delayed == null ? new TreeMap<>() : delayed;
             Delayed known = delayed.get(seenTerm);
             if (known == null || seenIndex > known.entry().index()) {
-                delayed.put(seenTerm, new Delayed(new Entry(seenTerm, seenIndex), nodeTerm));
+                delayed.put(seenTerm, new Delayed(new Entry(seenTerm, seenIndex), nodeTerm, keptInTerm));
             }
         }
     }
@@ -129,7 +138,7 @@ public final class SeenLog {
         return delayed == null
                 ? null
                 : delayed.headMap(laterTerm, false).reversed().values().stream()
-                        .filter(earlier -> earlier.inTerm() > laterTerm)
+                        .filter(earlier -> earlier.mayBeReplacedIn(laterTerm, present))
                         .findFirst()
                         .orElse(null);
     }
@@ -161,8 +170,7 @@ public final class SeenLog {
         if (delayed != null) {
             delayed.tailMap(lastTerm).clear();
         }
-        // A survivor with a shorter log has the recovery's configuration in the place of a kept entry.
-        addIfDelayed(lastIndex, lastTerm, leaderTerm);
+        addIfDelayed(lastIndex, lastTerm, inTerm, leaderTerm);
         doubt = null;
         seenIn = present;
         index = lastIndex;
