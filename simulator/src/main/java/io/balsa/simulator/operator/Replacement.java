@@ -1,5 +1,6 @@
 package io.balsa.simulator.operator;
 
+import io.balsa.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import java.util.List;
@@ -16,12 +17,19 @@ public record Replacement(List<Node> survivors, List<Node> known, long wallMs) {
     static Replacement of(Simulation simulation, List<Node> survivors) {
         List<Node> known = simulation.nodes().stream()
                 .filter(node -> !survivors.contains(node))
-                .filter(node ->
-                        survivors.stream().allMatch(own -> own.membership().find(node.id()) != null))
+                .filter(node -> survivors.stream().allMatch(own -> isInLog(node.id(), own)))
                 .toList();
         return new Replacement(
                 List.copyOf(survivors),
                 known,
                 survivors.stream().mapToLong(Node::wallMs).min().orElseThrow());
+    }
+
+    /** A leader's membership also has the nodes that catch up for a change, which no configuration names yet. */
+    private static boolean isInLog(int id, Node survivor) {
+        if (survivor.membership().find(id) == null) {
+            return false;
+        }
+        return !(survivor.raft() instanceof Raft raft) || raft.members().isConfigured(id);
     }
 }
