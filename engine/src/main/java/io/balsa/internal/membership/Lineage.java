@@ -75,6 +75,15 @@ public record Lineage(List<Fork> forks) {
                 .orElse(null);
     }
 
+    /** Both logs have the same entries up to this index, because they have the fork that follows it. 0 if they share none. */
+    public long provenSharedIndex(Lineage other) {
+        return forks.stream()
+                .takeWhile(other.forks::contains)
+                .mapToLong(Fork::lastIndex)
+                .max()
+                .orElse(0);
+    }
+
     /** The last entry up to the given one that no recorded fork separates from the root, and so from what precedes that. */
     public Entry lastUnforked(Entry upTo) {
         return forks.size() > 1 && forks.get(1).lastIndex() < upTo.index()

@@ -64,6 +64,16 @@ class LineageTest {
     }
 
     @Test
+    void aSharedForkProvesTheLogBeforeIt() {
+        Lineage twin = ROOT.with(new Fork(-2, 100, 4, 20)).with(new Fork(9, 101, 20, 30));
+
+        assertThat(CHILD.provenSharedIndex(CHILD.with(new Fork(-3, 200, 30, 40))))
+                .isEqualTo(101);
+        assertThat(CHILD.provenSharedIndex(twin)).isEqualTo(10);
+        assertThat(CHILD.provenSharedIndex(Lineage.NONE)).isZero();
+    }
+
+    @Test
     void itIsReadAsItWasWrittenOrNotAtAll() {
         byte[] bytes = CHILD.encode();
         assertThat(Lineage.decode(bytes)).isEqualTo(CHILD);

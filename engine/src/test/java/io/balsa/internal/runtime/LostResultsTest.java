@@ -504,6 +504,32 @@ class LostResultsTest {
         assertThat(unlucky.losses).containsExactly(new RaftClient.LostResults(lost.index(), kept.index(), kept.term()));
     }
 
+    /** The second leader has compacted the entry, and cannot tell whether the term of the first is of its own history. */
+    @Test
+    void aResultThatOneRecoveryHasDeliveredIsNotLostInTheNext() throws IOException {
+        Remote client = cluster.client();
+        client.submit(Adder.add(1));
+        var inFlight = client.calls.call(CallForms.SUBMIT, new UnsafeBuffer(Adder.add(10)), 0, Long.BYTES);
+        cluster.pass(1);
+        client.isPaused = true;
+        cluster.pass(50);
+        Node survivor = nodes.follower();
+        cluster.await(nodes.leader().cluster.transfer(survivor.id, Duration.ofSeconds(5)));
+        cluster.pass(50);
+        client.transport.poll((frame, offset, length) -> {}, 100);
+        nodes.recover(survivor.id);
+        client.isPaused = false;
+        assertThat(cluster.await(inFlight).asLong()).isEqualTo(11);
+        client.isPaused = true;
+
+        nodes.recover(survivor.id);
+        compact();
+        client.isPaused = false;
+
+        assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(12);
+        assertThat(client.losses).isEmpty();
+    }
+
     @Test
     void aReadFromALaterTermThanItsEntryIsNoLoss() throws IOException {
         var written = (Outcome.Applied) cluster.client().submit(Adder.add(1));

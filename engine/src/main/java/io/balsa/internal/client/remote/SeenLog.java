@@ -116,12 +116,15 @@ public final class SeenLog {
      * @return the entry up to which all that this client has seen has survived; null while that is not known
      */
     @Nullable
-    Entry onAnswer(Entry answer) {
+    Entry onAnswer(Entry reported) {
         Entry question = question();
         // A later entry answers an earlier question.
-        if (doubt == null || answer.index() > question.index() || answer.term() > question.term()) {
+        if (doubt == null || reported.index() > question.index() || reported.term() > question.term()) {
             return null;
         }
+        // A leader that has compacted the entry may be unable to tell, because it does not know where it was seen.
+        boolean isProven = question.index() > 0 && question.index() <= seenIn.provenSharedIndex(present);
+        Entry answer = isProven ? question : reported;
         if (doubt.answer() != null && answer.equals(question)) {
             return doubt.answer();
         }
