@@ -1,8 +1,10 @@
 package io.balsa.internal.runtime;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.CapturedLog;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandId;
 import io.balsa.api.Freshness;
 import io.balsa.api.Member;
@@ -507,6 +509,43 @@ class TwoHistoriesTest {
         start(3);
         assertThat(reader.submit(Adder.add(10)).asLong()).isEqualTo(11);
         assertThat(reader.losses).isEmpty();
+    }
+
+    /** That survivor does not have the cursor, and would end the feed. */
+    @Test
+    void aFeedTakesNoAnswerFromASurvivorThatNamesNoHistoryYet() throws IOException {
+        stop(3);
+        cluster.pass(LONG_MS);
+        for (int i = 0; i < 10; i++) {
+            assertServes(1);
+        }
+        cluster.snapshotAll();
+        stop(1, 2);
+        promote(1, 2);
+        recoverAlone(3, Intent.REPLACE);
+        start(3);
+        Remote reader = cluster.client(3);
+        List<Long> read = new ArrayList<>();
+        try (CommandFeed feed = reader.calls.feeds().tail("reader")) {
+            cluster.pass(LONG_MS);
+
+            stop(3);
+            start(1);
+            readFor(LONG_MS, feed, read);
+            stop(1);
+            start(3);
+            reader.submit(Adder.add(1_000));
+            readFor(LONG_MS, feed, read);
+        }
+
+        assertThat(read).endsWith(1_000L).containsOnlyOnce(1_000L);
+    }
+
+    private void readFor(int ms, CommandFeed feed, List<Long> numbers) {
+        for (int i = 0; i < ms; i++) {
+            feed.poll(command -> numbers.add(command.buffer().getLong(command.offset(), LITTLE_ENDIAN)), Duration.ZERO);
+            cluster.pass(1);
+        }
     }
 
     /** One of the two has the higher numbers. */

@@ -171,7 +171,8 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         usedAtNs = fetches.isIdle() ? usedAtNs : nowNs;
         connection.restIf(mayRest(nowNs), nowNs);
         work += send(nowNs);
-        work += fetches.send(sink, search.nodeId(), connection.version(), connection.roundTripNs(), nowNs);
+        int feedNodeId = connection.history.acceptsFeeds() ? search.nodeId() : 0;
+        work += fetches.send(sink, feedNodeId, connection.version(), connection.roundTripNs(), nowNs);
         work += transport.flush();
         Reason refusal = connection.isAtLeader() ? null : transport.refusal();
         if (refusal != null) {

@@ -149,7 +149,9 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             case FeedPageDecoder.TEMPLATE_ID -> {
                 connection.onTraffic(nowNs);
                 wasServed = true;
-                fetches.onPage(received, frame, nowNs);
+                if (connection.history.acceptsFeeds()) {
+                    fetches.onPage(received, frame, nowNs);
+                }
             }
             case GoodbyeDecoder.TEMPLATE_ID -> onGoodbye(frame);
             default -> throw new IllegalStateException("no node says " + received.template());

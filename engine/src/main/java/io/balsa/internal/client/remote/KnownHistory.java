@@ -31,6 +31,7 @@ final class KnownHistory {
 
     private final RefusedHistories refusals = new RefusedHistories();
     private boolean acceptsState = true;
+    private boolean isOfOtherHistory;
 
     KnownHistory(LeaderSearch search, Greeting greeting, Sender requests, OwnSession session) {
         this.search = search;
@@ -46,6 +47,11 @@ final class KnownHistory {
      */
     boolean acceptsState() {
         return acceptsState;
+    }
+
+    /** Whether that node may answer feeds. One that may be of another history would end them, or deliver commands that the known one lacks. */
+    boolean acceptsFeeds() {
+        return !isOfOtherHistory;
     }
 
     boolean differsFrom(long reported) {
@@ -67,7 +73,7 @@ final class KnownHistory {
      * @return false for a node of an earlier history, whose state and messages may be those of lost entries
      */
     boolean onWelcome(WelcomeDecoder welcome, long origin, Lineage lineage) {
-        boolean isOfOtherHistory = !followOrigin(origin, welcome.leaderId())
+        isOfOtherHistory = !followOrigin(origin, welcome.leaderId())
                 || (lineage.isPending() && seen.lineage().isNamed());
         acceptsState = !isOfOtherHistory && !lineage.isPending();
         boolean areNamed = lineage.isNamed() && seen.lineage().isNamed();
