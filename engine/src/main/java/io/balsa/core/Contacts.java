@@ -5,16 +5,15 @@ import io.balsa.api.Membership;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.IntroductionDecoder;
 import io.balsa.config.Address;
-import io.balsa.internal.membership.Ancestry;
 import io.balsa.internal.membership.Configurations;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.membership.TermGaps;
-import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.wire.MessageCheck;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +56,8 @@ final class Contacts {
 
     private record Former(Member member, long sinceNs) {}
 
-    private record Told(long index, long term, Membership membership, Quorum quorum) {}
+    /** @param recoveryTerm the first term of its sender's history; 0 if that is not known to be recovered */
+    private record Told(long index, long term, long recoveryTerm, Membership membership, Quorum quorum) {}
 
     Contacts(RaftState state) {
         this.state = state;
@@ -66,7 +66,7 @@ final class Contacts {
 
     /** Whom this node listens to. */
     Membership heard() {
-        return with(heardBeyondMembers());
+        return without(with(heardBeyondMembers()), this::isGivenUp);
     }
 
     private List<Member> heardBeyondMembers() {
@@ -86,11 +86,9 @@ final class Contacts {
     void onConfiguration() {
         if (state.configurations.index() != configuredAt) {
             configuredAt = state.configurations.index();
-            // Those that a recovery gave up have nothing to hand over, and an answer would give them this history's
-            // term.
-            leavers = state.configurations.leavers().stream()
-                    .filter(leaver -> !state.history.ancestry().hasLost(leaver))
-                    .toList();
+            // Only a recovery opens a term with a configuration. The members that it gave up have nothing to hand over.
+            boolean isOfRecovery = termOf(configuredAt) != termOf(configuredAt - 1);
+            leavers = isOfRecovery ? List.of() : state.configurations.leavers();
             leavingSinceNs = state.nowNs();
         }
     }
@@ -100,36 +98,53 @@ final class Contacts {
         List<Member> others = heardBeyondMembers();
         former.forEach(one -> others.add(one.member()));
         Membership members = with(others);
-        return withoutAvoided(settled == null ? members : members.withDetailsOf(settled.membership()));
-    }
-
-    /** Rule 85. The original's configurations are in force again while a node replays the log up to the recovery. */
-    private Membership withoutAvoided(Membership members) {
-        Ancestry ancestry = state.history.ancestry();
-        if (members.all().stream().noneMatch(ancestry::avoids)) {
-            return members;
-        }
-        boolean isReplaying = isReplaying();
-        UnaryOperator<List<Member>> kept = part -> part.stream()
-                .filter(one -> !ancestry.avoids(one)
-                        || (!isReplaying && state.membership().find(one.id()) != null))
-                .toList();
-        return new Membership(
-                kept.apply(members.voters()), kept.apply(members.outgoing()), kept.apply(members.learners()));
-    }
-
-    private boolean isReplaying() {
-        List<Timeline.Fork> forks = state.history.ancestry().forks();
-        return !forks.isEmpty()
-                && state.configurations.index() <= forks.getLast().lastIndex();
+        return without(
+                settled == null ? members : members.withDetailsOf(settled.membership()),
+                one -> isGivenUp(one) || isAvoided(one));
     }
 
     /**
-     * Whether that node is heard only by a configuration from before a recovery. The note of the recovery need not name it, because the log of
-     * this survivor may have ended before it joined.
+     * Rule 83. The old history's configurations are in force again while a node replays the log up to the recovery. They may name members that it
+     * has never heard, and so cannot refuse for their directories. Such a member would take this history's term, and could then lead this node.
      */
-    boolean mayBeOfOlderHistory(int id) {
-        return isReplaying() || (state.history.ancestry().name() != 0 && latest().find(id) == null);
+    private boolean isGivenUp(Member member) {
+        if (member.id() == state.nodeId || !isReplaying()) {
+            return false;
+        }
+        return told != null
+                ? told.membership().find(member.id()) == null
+                : !state.lives.knows(member.id()) || state.history.ancestry().hasLost(member);
+    }
+
+    /** Rule 85. A member of this history may have the id and the address of an avoided one. */
+    private boolean isAvoided(Member member) {
+        return state.history.ancestry().avoids(member)
+                && (isReplaying() || state.membership().find(member.id()) == null);
+    }
+
+    private boolean isReplaying() {
+        return termOf(state.configurations.index()) < recoveryTerm();
+    }
+
+    /** The first term of the last recovery; 0 for none. A member that has no note of it yet goes by the introductions, once it is in that term. */
+    private long recoveryTerm() {
+        long introduced = told == null || told.recoveryTerm() > state.term() ? 0 : told.recoveryTerm();
+        return Math.max(introduced, state.history.ancestry().recoveryTerm());
+    }
+
+    /** Of that entry, or of the nearest one that the log has. */
+    private long termOf(long index) {
+        return state.log.termAt(Math.clamp(index, state.log.firstIndex() - 1, state.log.lastIndex()));
+    }
+
+    private static Membership without(Membership members, Predicate<Member> isLeftOut) {
+        if (members.all().stream().noneMatch(isLeftOut)) {
+            return members;
+        }
+        UnaryOperator<List<Member>> kept =
+                part -> part.stream().filter(isLeftOut.negate()).toList();
+        return new Membership(
+                kept.apply(members.voters()), kept.apply(members.outgoing()), kept.apply(members.learners()));
     }
 
     private Membership with(List<Member> others) {
@@ -239,7 +254,8 @@ final class Contacts {
         // A removed member is still answered, so that it learns of its removal, but not believed.
         if (!state.isShutOut(from) && !isOfOtherHistory(from, message)) {
             state.bootstrap.onIntroduction(from, membership);
-            onTold(message.index(), message.term(), isCommitted, membership);
+            long recoveryTerm = message.recovery() > 0 ? message.firstTerm() : 0;
+            onTold(message.index(), message.term(), recoveryTerm, isCommitted, membership);
         }
         answer(from, message.index(), message.term(), membership);
         return true;
@@ -277,9 +293,7 @@ final class Contacts {
 
     /** Only the log shows a recovery by an earlier release, or one whose name this node has not learned yet. */
     private boolean isBeforeUnnamedRecovery(int from, long term) {
-        long present = state.configurations.index();
-        long ownTerm = state.log.termAt(Math.clamp(present, state.log.firstIndex() - 1, state.log.lastIndex()));
-        boolean isOlder = TermGaps.separatesLive(term, ownTerm);
+        boolean isOlder = TermGaps.separatesLive(term, termOf(state.configurations.index()));
         return state.membership().find(from) == null && isOlder;
     }
 
@@ -309,10 +323,10 @@ final class Contacts {
     void onSnapshotAhead(SnapshotHead head) {
         Membership members = MembershipCodec.decode(new UnsafeBuffer(head.configuration()), 0);
         // Not as committed, because its addresses must not replace those of a cluster that has moved since.
-        onTold(head.configurationIndex(), head.term(), false, members);
+        onTold(head.configurationIndex(), head.term(), 0, false, members);
     }
 
-    void onTold(long index, long term, boolean isCommitted, Membership membership) {
+    void onTold(long index, long term, long recoveryTerm, boolean isCommitted, Membership membership) {
         if (isCommitted && membership.find(state.nodeId) == null) {
             checkRemoved(index, term);
         } else if (isCommitted && index > 0 && new Quorum(membership).isVoter(state.nodeId)) {
@@ -322,10 +336,11 @@ final class Contacts {
             // Before the first change a file names the members, and perhaps one that nobody has added yet.
             state.takenIds.add(index, membership);
         }
-        if (!isAhead(state.configurations.index(), index, term)) {
+        // Its sender may be replaying the log too.
+        if (term < recoveryTerm() || !isAhead(state.configurations.index(), index, term)) {
             return;
         }
-        Told next = new Told(index, term, membership, new Quorum(membership));
+        Told next = new Told(index, term, recoveryTerm, membership, new Quorum(membership));
         boolean isNewer = told == null || term > told.term() || term == told.term() && index > told.index();
         boolean isSettled =
                 isCommitted && Configurations.isChange(index) && (settled == null || index > settled.index());
@@ -371,8 +386,7 @@ final class Contacts {
 
     /** Terms never fall along a log, so an entry at that index with an older term than this can never be committed. */
     private long committedTermUpTo(long index) {
-        long committed = Math.min(index, state.commitIndex());
-        return state.log.termAt(Math.clamp(committed, state.log.firstIndex() - 1, state.log.lastIndex()));
+        return termOf(Math.min(index, state.commitIndex()));
     }
 
     /** Before the frames of a turn are read: after a pause, those of a removed member may have waited for any time. */

@@ -233,6 +233,12 @@ public final class Members implements RaftView.Configuration {
         return state.isShutOut(id);
     }
 
+    /** Whether this log was recovered, and that node is a former member. Allocates nothing. */
+    @Override
+    public boolean mayBeOfOlderHistory(int id) {
+        return state.history.ancestry().recoveryTerm() > 0 && state.configurations.isRemoved(id);
+    }
+
     /** The majorities of the configuration in force. */
     @Override
     public Quorum quorum() {
@@ -361,11 +367,6 @@ public final class Members implements RaftView.Configuration {
     /** Whether that node has been heard lately although it is no member, and is told so. */
     public boolean isDismissing(int id) {
         return state.contacts.isDismissing(id);
-    }
-
-    /** Whether that node is heard only by a configuration from before a recovery. */
-    public boolean mayBeOfOlderHistory(int id) {
-        return state.contacts.mayBeOfOlderHistory(id);
     }
 
     /** A frame came from a node that is no member. */

@@ -67,6 +67,8 @@ public interface RaftView {
 
         boolean isShutOut(int id);
 
+        boolean mayBeOfOlderHistory(int id);
+
         Quorum quorum();
     }
 }

@@ -111,6 +111,11 @@ public record Ancestry(List<Fork> forks, List<Member> lost, long timeMs) {
         return forks.isEmpty() ? 0 : forks.getLast().firstTerm();
     }
 
+    /** As {@link #firstTerm}, but 0 after a restore, whose log names only the new members. */
+    public long recoveryTerm() {
+        return name() == Fork.RESTORE ? 0 : firstTerm();
+    }
+
     /** Whether the last recovery is to stop the members that it gave up. */
     public boolean replacesParent() {
         return !forks.isEmpty() && forks.getLast().replacesParent();

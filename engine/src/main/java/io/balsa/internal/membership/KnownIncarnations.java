@@ -135,6 +135,11 @@ public final class KnownIncarnations {
         return verdict;
     }
 
+    /** Whether this data directory has a record of that member. */
+    public boolean knows(int member) {
+        return members.containsKey(member);
+    }
+
     /** Whether a member was heard since this node started. */
     public boolean wasHeard(int member) {
         Known known = members.get(member);

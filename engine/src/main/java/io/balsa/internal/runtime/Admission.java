@@ -25,7 +25,6 @@ import io.balsa.node.DropReason;
 import io.balsa.node.LoopCounters;
 import io.balsa.spi.Plausible;
 import java.util.List;
-import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +69,6 @@ public final class Admission {
     private final Events events;
     private final MemberVersions versions = new MemberVersions();
     private @Nullable ClusterVersion clusterVersion;
-    private IntPredicate mayBeOfOlderHistory = _ -> false;
     private int[] memberIds = new int[0];
 
     public Admission(Envelope envelope, LoopCounters counters, Events events) {
@@ -82,11 +80,6 @@ public final class Admission {
     /** From now on, members that are older than the cluster's version are refused. */
     void require(ClusterVersion version) {
         clusterVersion = version;
-    }
-
-    /** A recovery renames the survivors' directories. These nodes may know only the old name, and must not take this node's vote for that. */
-    void excuse(IntPredicate ofOlderHistory) {
-        mayBeOfOlderHistory = ofOlderHistory;
     }
 
     /** What the members speak. */
@@ -291,9 +284,6 @@ public final class Admission {
         Verdict verdict = envelope.own().onAddressed(sender, meant);
         if (verdict == Verdict.KNOWN) {
             return true;
-        }
-        if (verdict == Verdict.OTHER_DIRECTORY && mayBeOfOlderHistory.test(sender)) {
-            return refuse(DropReason.RECEIVER_INCARNATION);
         }
         if (verdict != Verdict.NEWER && envelope.own().onObjection(sender, meant, verdict)) {
             events.onRefusedBy(sender, refusalOf(verdict));

@@ -208,7 +208,6 @@ final class LoopParts {
 
     private void connectCore(CoreEvents events) {
         admission.require(version);
-        admission.excuse(raft.members()::mayBeOfOlderHistory);
         raft.limitCommands(context.limits().maxCommandLength());
         raft.limitBatches(PendingCalls.batchLimit(context.limits()));
         events.connect(raft, admission, pending, grants);

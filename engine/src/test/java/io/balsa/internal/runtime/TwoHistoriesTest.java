@@ -600,6 +600,90 @@ class TwoHistoriesTest {
         assertThat(client.losses).singleElement().matches(notice -> notice.includes(lost) && !notice.includes(kept));
     }
 
+    /** Node 6 joins and leads while node 5 is down, so neither knows the other's directory. */
+    private void promoteWithALaggingSurvivor() throws IOException {
+        addLearners(4, 5);
+        stop(5);
+        nodes.join(6);
+        change(1, change -> change.put(TurnedCluster.member(6)));
+        for (int i = 0; i < 20; i++) {
+            assertServes(1);
+        }
+        stop(1, 2, 3, 4, 6);
+        promote(4, 5);
+        nodes.raft =
+                nodes.raft.toBuilder().maxAppendBytes(256).windowMessages(1).build();
+        start(4, 5);
+    }
+
+    private void awaitTheOldConfigurationOnNode5() {
+        cluster.until("it names node 6", () -> node(5).loop.raft().membership().find(6) != null);
+    }
+
+    private void assertTheOldSiteNeitherLeadsNode5NorTakesItsTerm() {
+        long term = node(5).loop.raft().term();
+        long lastIndex = node(5).loop.raft().lastIndex();
+        start(1, 2, 3, 6);
+        cluster.pass(LONG_MS);
+        assertThat(cluster.await(node(1).cluster.transfer(6, Duration.ofSeconds(5)))
+                        .isDone())
+                .isTrue();
+        cluster.pass(LONG_MS);
+
+        assertServes(6);
+        assertThat(node(6).loop.raft().term()).isLessThan(term);
+        assertThat(node(5).loop.raft().lastIndex()).isEqualTo(lastIndex);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSurvivorThatFetchesTheBestLogIgnoresALostMemberThatItNeverKnew(boolean restarts) throws IOException {
+        promoteWithALaggingSurvivor();
+        awaitTheOldConfigurationOnNode5();
+        stop(4);
+        cluster.pass(10);
+        if (restarts) {
+            stop(5);
+            start(5);
+        }
+
+        assertTheOldSiteNeitherLeadsNode5NorTakesItsTerm();
+
+        List<Node> old = List.of(node(1), node(6));
+        start(4);
+        awaitStopOf(old);
+        assertServes(5);
+    }
+
+    @Test
+    void aSurvivorDoesNotListenToALostMemberAsToALeaver() throws IOException {
+        promoteWithALaggingSurvivor();
+        awaitTheOldConfigurationOnNode5();
+        cluster.until("the recovery", () -> node(5).loop.raft().membership().find(6) == null);
+        stop(4);
+        cluster.pass(10);
+
+        assertTheOldSiteNeitherLeadsNode5NorTakesItsTerm();
+    }
+
+    @Test
+    void aReadmittedSurvivorThatReplaysTheLogIgnoresTheLostMembers() throws IOException {
+        promoteWithALaggingSurvivor();
+        assertServes(5);
+        nodes.join(7);
+        change(4, change -> change.put(TurnedCluster.member(7)));
+        stop(5);
+        nodes.empty(5);
+        start(5);
+        cluster.pass(LONG_MS);
+        node(4).cluster.readmit(5, Duration.ofSeconds(5));
+        awaitTheOldConfigurationOnNode5();
+        stop(4, 7);
+        cluster.pass(10);
+
+        assertTheOldSiteNeitherLeadsNode5NorTakesItsTerm();
+    }
+
     /** Node 3 is still their member, and a wrong clock has put them beyond the first term of its second recovery. */
     @Test
     void survivorsDoNotTakeTheNameOfAMemberThatWasRecoveredAgain() throws IOException {

@@ -89,7 +89,7 @@ final class GroupTransport implements Transport {
 
     /** Whether frames may pass between this group and that host. */
     boolean isOpenTo(int host) {
-        return !isClosed && (isCatalogue || !(hosts.isReplaced || security.isShutOut(host)));
+        return !isClosed && (isCatalogue || !(hosts.isReplaced || security.isClosedToGroups(host)));
     }
 
     boolean hasFrames() {

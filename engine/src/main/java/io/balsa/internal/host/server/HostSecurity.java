@@ -4,6 +4,7 @@ import io.balsa.api.NodeStatus;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.spi.Transport;
+import org.jspecify.annotations.Nullable;
 
 /** What the groups of a host share of security: which hosts were removed, and the report of the one transport. Shard thread. */
 final class HostSecurity {
@@ -22,9 +23,20 @@ final class HostSecurity {
         if (!shard.setup.transport().offersTls()) {
             return false;
         }
-        Replica catalogue = shard.find(Catalogue.GROUP_ID);
-        LoopView loop = catalogue == null ? null : catalogue.loop();
+        LoopView loop = catalogueLoop();
         return loop == null || loop.raft().members().isShutOut(host);
+    }
+
+    /** Also rule 83: a group has no note of a recovery, so the catalogue keeps it from the hosts that were given up. */
+    boolean isClosedToGroups(int host) {
+        return isShutOut(host)
+                || (catalogueLoop() instanceof LoopView loop
+                        && loop.raft().members().mayBeOfOlderHistory(host));
+    }
+
+    private @Nullable LoopView catalogueLoop() {
+        Replica catalogue = shard.find(Catalogue.GROUP_ID);
+        return catalogue == null ? null : catalogue.loop();
     }
 
     /** During a frame of that link: whether its client has the role {@code read}, which every certificate but a removed host's has. */
@@ -39,8 +51,7 @@ final class HostSecurity {
 
     /** Whether the catalogue has started, so that {@link #isShutOut} is definite. */
     boolean knowsHosts() {
-        Replica catalogue = shard.find(Catalogue.GROUP_ID);
-        return catalogue != null && catalogue.loop() != null;
+        return catalogueLoop() != null;
     }
 
     /** Every replica keeps its last status, so equal reports are one object. */

@@ -11,6 +11,7 @@ import io.balsa.api.RaftListener;
 import io.balsa.api.Refusal;
 import io.balsa.api.RemovedException;
 import io.balsa.core.Raft;
+import io.balsa.core.RaftView;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.journal.SharedJournal;
@@ -380,7 +381,7 @@ class HostRecoveryTest {
         assertThat(recover(1).lost()).containsExactly("lost");
         hosts.await(hosts.host(1).catalogue().delete("lost"));
 
-        // Its groups are told of their removal before its catalogue does.
+        // Its groups run before its catalogue learns of the recovery.
         hosts.network.isolate(2);
         Replica catalogue = Objects.requireNonNull(hosts.start(2).shard.find(Catalogue.GROUP_ID));
         hosts.await(catalogue.started);
@@ -397,6 +398,46 @@ class HostRecoveryTest {
         hosts.network.isolate(2);
         recover(2);
         List.of(kept, lost, unknown).forEach(group -> assertThat(add(2, group)).isEqualTo(2));
+    }
+
+    /** The replica on host 4 joins while host 1 is down, so neither knows the other's directory. */
+    @Test
+    void aReplicaThatFetchesTheBestLogIgnoresALostHost() throws IOException {
+        int group = create("group", 3, 1, 2);
+        hosts.kill(1);
+        move(group, 3, 4);
+        hosts.until("the move ends", () -> hosts.host(2).shard.catalogue.moves().hasLeft(group, 3));
+        for (int i = 0; i < 50; i++) {
+            add(2, group);
+        }
+        killAll();
+        HostRecovery recovery = plan(1, 2);
+        for (int id : List.of(1, 2)) {
+            StoppedHost stopped = read(id);
+            recovery.writeTo(hosts.openJournal(id), stopped, () -> hosts.wallMs, Intent.REPLACE);
+            hosts.start(id, "balsa.raft { max-append-bytes = 1KiB, window-messages = 1 }");
+        }
+        hosts.await(Objects.requireNonNull(hosts.host(1).shard.find(group)).started);
+        hosts.until("it names host 4", () -> raftOf(1, group).membership().find(4) != null);
+        Objects.requireNonNull(hosts.host(2).shard.find(group)).suspend(true);
+        hosts.pass(2_000);
+        // After a restart, its catalogue does not demand that the lost host stops.
+        killAll();
+        List.of(1, 3, 4, 5).forEach(hosts::start);
+        hosts.pass(3_000);
+
+        hosts.host(4).submit(group, ADD);
+        hosts.pass(3_000);
+
+        assertThat(raftOf(4, group).term()).isLessThan(raftOf(1, group).term());
+        List.of(3, 4, 5).forEach(hosts::kill);
+        hosts.start(2);
+        assertThat(add(1, group)).isEqualTo(51);
+    }
+
+    private RaftView raftOf(int host, int group) {
+        Replica replica = Objects.requireNonNull(hosts.host(host).shard.find(group));
+        return Objects.requireNonNull(replica.loop()).raft();
     }
 
     @Test
