@@ -242,6 +242,13 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         if (reservations != null) {
             reservations.onApplied();
         }
+        endLongPause();
+    }
+
+    private void endLongPause() {
+        if (settlements != null && settlements.forgetLosses()) {
+            settleAtNs = nowNs;
+        }
     }
 
     /** Whether the node that would be asked answers requests about sessions, or the cluster. The first release drops them. */
@@ -519,8 +526,8 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         doubt.settle(outcome);
     }
 
-    private void askLater(Doubt doubt) {
-        settleAtNs = nowNs + PAUSE_NS;
+    private void askLater(Doubt doubt, long pauseNs) {
+        settleAtNs = nowNs + Math.max(pauseNs, settleAtNs - nowNs);
         calls.unknownOutcomes().again(doubt);
     }
 
@@ -636,6 +643,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
     /** Hears what became of a command. */
     private final class Settling implements OutcomeHandler {
         private final Doubt doubt;
+        private final int losses = settlements().losses();
 
         Settling(Doubt doubt) {
             this.doubt = doubt;
@@ -644,6 +652,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             settlements().onAnswered();
+            endLongPause();
             end(doubt, SettledCommand.read(result, offset, length));
         }
 
@@ -653,14 +662,14 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             if (isDenial(reason)) {
                 end(doubt, new Outcome.Unknown(reason));
             } else {
-                askLater(doubt);
+                askLater(doubt, PAUSE_NS);
             }
         }
 
         @Override
         public void onUnknown(long correlationId, Reason reason) {
             settlements().onFailed();
-            askLater(doubt);
+            askLater(doubt, reason == Reason.LEADER_LOST ? settlements().onLeaderLost(losses) : PAUSE_NS);
         }
     }
 

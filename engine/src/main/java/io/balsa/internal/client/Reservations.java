@@ -124,6 +124,17 @@ final class Reservations {
     /** A command of this session was applied. */
     void onApplied() {
         isStalled = false;
+        endLongPause();
+    }
+
+    private void endLongPause() {
+        if (holds.forgetLosses()) {
+            pausedUntilNs = session.nowNs();
+        }
+    }
+
+    private void pause(long ns) {
+        pausedUntilNs = session.nowNs() + Math.max(ns, pausedUntilNs - session.nowNs());
     }
 
     private boolean needsHold(Reservation reservation, long nowNs) {
@@ -138,6 +149,7 @@ final class Reservations {
     /** Handles the reply to a request for a hold. */
     private final class Hold implements OwnSession.Repeatable {
         private final Reservation reservation;
+        private final int losses = holds.losses();
 
         Hold(Reservation reservation) {
             this.reservation = reservation;
@@ -146,6 +158,7 @@ final class Reservations {
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             holds.onAnswered();
+            endLongPause();
             areHoldsRefused = false;
             if (length > 0 && result.getByte(offset) != 0) {
                 calls.numbers().close(reservation.id().number(), 1);
@@ -158,7 +171,15 @@ final class Reservations {
             toHold.addFirst(reservation);
             boolean isLasting = reason == Reason.FAILED || OwnSession.isDenial(reason);
             areHoldsRefused |= reason == Reason.FAILED;
-            pausedUntilNs = session.nowNs() + (isLasting ? OwnSession.LONG_PAUSE_NS : OwnSession.PAUSE_NS);
+            pause(isLasting ? OwnSession.LONG_PAUSE_NS : OwnSession.PAUSE_NS);
+        }
+
+        @Override
+        public void onUnknown(long correlationId, Reason reason) {
+            onNotAppended(correlationId, reason);
+            if (reason == Reason.LEADER_LOST) {
+                pause(holds.onLeaderLost(losses));
+            }
         }
     }
 }

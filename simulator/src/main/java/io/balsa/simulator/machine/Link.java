@@ -65,6 +65,10 @@ public final class Link {
         loss = probability;
     }
 
+    public double loss() {
+        return loss;
+    }
+
     /**
      * Every longer frame vanishes.
      *

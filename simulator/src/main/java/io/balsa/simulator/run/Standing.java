@@ -2,6 +2,7 @@ package io.balsa.simulator.run;
 
 import io.balsa.api.Member;
 import io.balsa.journal.Durability;
+import io.balsa.simulator.Network;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Seconds;
@@ -39,6 +40,10 @@ final class Standing {
     private static final int OWN_KEY = 0;
     private static final int ATTEMPTS_OF_A_TIMEOUT = 4;
     private static final int ATTEMPTS_OF_A_COMMAND = 12;
+    /** The command, and a question about it with each of the five timeouts that a client tries. */
+    private static final int ENTRIES_OF_A_LATE_COMMAND = 6;
+    /** A link that answers a smaller share of the messages counts as cut. */
+    private static final double LEAST_ANSWERED = 0.25;
 
     private final Simulation simulation;
     private final Electorate electorate;
@@ -188,9 +193,26 @@ final class Standing {
         Backlog backlog = new Backlog(slowest);
         return voters.stream()
                 .filter(Node::isUp)
-                .mapToLong(node -> backlog.patienceNs(node, voters))
+                .mapToLong(node -> backlog.patienceNs(node, voters) + retransmissionsNs(node))
                 .max()
                 .orElse(0);
+    }
+
+    /**
+     * A leader whose links lose messages may stay. It repeats a message only after a heartbeat has been answered, and may send one entry at a time.
+     * Its callers time out meanwhile, and their questions about those commands are entries too.
+     */
+    private long retransmissionsNs(Node leader) {
+        Network network = simulation.network();
+        double answered = voters.stream()
+                .mapToDouble(other -> (1 - network.link(leader.id(), other.id()).loss())
+                        * (1 - network.link(other.id(), leader.id()).loss()))
+                .filter(share -> share >= LEAST_ANSWERED)
+                .min()
+                .orElse(1);
+        double heartbeatsOfEntry = (1 - answered) / (answered * answered);
+        long entries = ENTRIES_OF_A_LATE_COMMAND * (leader.lastIndex() - leader.commitIndex());
+        return (long) (entries * heartbeatsOfEntry * leader.options().raft().heartbeatIntervalNs());
     }
 
     /** A turn counts for a heartbeat interval at most. */
