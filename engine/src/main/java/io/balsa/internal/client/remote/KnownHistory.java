@@ -156,10 +156,10 @@ final class KnownHistory {
         if (seen.onAnswer(new Entry(term, index)) instanceof Entry kept) {
             boolean hasAllSeen = greeting.isCoveredBy(kept.index(), kept.term());
             session.onRecovered(hasAllSeen);
+            seen.continueFrom(kept.index(), kept.term(), nodeTerm);
             if (!hasAllSeen) {
                 greeting.forgetSession();
             }
-            seen.continueFrom(kept.index(), kept.term(), nodeTerm);
         }
     }
 
