@@ -52,7 +52,7 @@ final class RequestWindow {
      * @return the pause before the next request
      */
     long onLeaderLost(int earlier) {
-        losses = Math.clamp(earlier + 1L, losses, MOST_LOSSES);
+        losses = earlier == losses ? Math.min(losses + 1, MOST_LOSSES) : losses;
         return OwnSession.PAUSE_NS << (losses <= USUAL_LOSSES ? 0 : losses);
     }
 
