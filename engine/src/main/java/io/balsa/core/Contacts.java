@@ -56,8 +56,7 @@ final class Contacts {
 
     private record Former(Member member, long sinceNs) {}
 
-    /** @param recoveryTerm the first term of its sender's history; 0 if that is not known to be recovered */
-    private record Told(long index, long term, long recoveryTerm, Membership membership, Quorum quorum) {}
+    private record Told(long index, long term, Membership membership, Quorum quorum) {}
 
     Contacts(RaftState state) {
         this.state = state;
@@ -113,7 +112,7 @@ final class Contacts {
         }
         return told != null
                 ? told.membership().find(member.id()) == null
-                : !state.lives.knows(member.id()) || state.history.ancestry().hasLost(member);
+                : !state.lives.wasEverHeard(member.id()) || state.history.ancestry().hasLost(member);
     }
 
     /** Rule 85. A member of this history may have the id and the address of an avoided one. */
@@ -123,13 +122,22 @@ final class Contacts {
     }
 
     private boolean isReplaying() {
-        return termOf(state.configurations.index()) < recoveryTerm();
+        return precedesRecovery(termOf(state.configurations.index()));
     }
 
-    /** The first term of the last recovery; 0 for none. A member that has no note of it yet goes by the introductions, once it is in that term. */
-    private long recoveryTerm() {
-        long introduced = told == null || told.recoveryTerm() > state.term() ? 0 : told.recoveryTerm();
-        return Math.max(introduced, state.history.ancestry().recoveryTerm());
+    /** A readmitted member has lost its note of the recovery. But it is in the term of its readmission, and without a gap there is no recovery. */
+    private boolean precedesRecovery(long term) {
+        return term < state.history.ancestry().recoveryTerm()
+                || (isBeforeReadmission() && TermGaps.separates(term, state.term()));
+    }
+
+    private boolean isBeforeReadmission() {
+        return state.configurations.index() < state.own.readmittedAt();
+    }
+
+    /** Whether an older history may still run. Allocates nothing. */
+    boolean isRecovered() {
+        return state.history.ancestry().recoveryTerm() > 0 || (isBeforeReadmission() && isReplaying());
     }
 
     /** Of that entry, or of the nearest one that the log has. */
@@ -254,8 +262,7 @@ final class Contacts {
         // A removed member is still answered, so that it learns of its removal, but not believed.
         if (!state.isShutOut(from) && !isOfOtherHistory(from, message)) {
             state.bootstrap.onIntroduction(from, membership);
-            long recoveryTerm = message.recovery() > 0 ? message.firstTerm() : 0;
-            onTold(message.index(), message.term(), recoveryTerm, isCommitted, membership);
+            onTold(message.index(), message.term(), isCommitted, membership);
         }
         answer(from, message.index(), message.term(), membership);
         return true;
@@ -323,10 +330,10 @@ final class Contacts {
     void onSnapshotAhead(SnapshotHead head) {
         Membership members = MembershipCodec.decode(new UnsafeBuffer(head.configuration()), 0);
         // Not as committed, because its addresses must not replace those of a cluster that has moved since.
-        onTold(head.configurationIndex(), head.term(), 0, false, members);
+        onTold(head.configurationIndex(), head.term(), false, members);
     }
 
-    void onTold(long index, long term, long recoveryTerm, boolean isCommitted, Membership membership) {
+    void onTold(long index, long term, boolean isCommitted, Membership membership) {
         if (isCommitted && membership.find(state.nodeId) == null) {
             checkRemoved(index, term);
         } else if (isCommitted && index > 0 && new Quorum(membership).isVoter(state.nodeId)) {
@@ -337,10 +344,10 @@ final class Contacts {
             state.takenIds.add(index, membership);
         }
         // Its sender may be replaying the log too.
-        if (term < recoveryTerm() || !isAhead(state.configurations.index(), index, term)) {
+        if (precedesRecovery(term) || !isAhead(state.configurations.index(), index, term)) {
             return;
         }
-        Told next = new Told(index, term, recoveryTerm, membership, new Quorum(membership));
+        Told next = new Told(index, term, membership, new Quorum(membership));
         boolean isNewer = told == null || term > told.term() || term == told.term() && index > told.index();
         boolean isSettled =
                 isCommitted && Configurations.isChange(index) && (settled == null || index > settled.index());

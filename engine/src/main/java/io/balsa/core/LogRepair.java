@@ -88,7 +88,7 @@ public final class LogRepair {
     /** An intact configuration that cannot be restored yet. This node talks to its members, as if another node had sent it. */
     public void onLaterConfiguration(EntryFrame entry) {
         Membership membership = MembershipCodec.decode(entry.buffer(), entry.offset());
-        state.contacts.onTold(entry.index(), entry.term(), 0, false, membership);
+        state.contacts.onTold(entry.index(), entry.term(), false, membership);
     }
 
     /** Stores verified entries that belong in a hole of the running journal. */

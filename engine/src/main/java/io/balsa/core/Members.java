@@ -233,10 +233,10 @@ public final class Members implements RaftView.Configuration {
         return state.isShutOut(id);
     }
 
-    /** Whether this log was recovered, and that node is a former member. Allocates nothing. */
+    /** Whether this history began with a recovery, so that an older one may still run. Allocates nothing. */
     @Override
-    public boolean mayBeOfOlderHistory(int id) {
-        return state.history.ancestry().recoveryTerm() > 0 && state.configurations.isRemoved(id);
+    public boolean isRecovered() {
+        return state.contacts.isRecovered();
     }
 
     /** The majorities of the configuration in force. */

@@ -67,7 +67,7 @@ public interface RaftView {
 
         boolean isShutOut(int id);
 
-        boolean mayBeOfOlderHistory(int id);
+        boolean isRecovered();
 
         Quorum quorum();
     }

@@ -135,9 +135,9 @@ public final class KnownIncarnations {
         return verdict;
     }
 
-    /** Whether this data directory has a record of that member. */
-    public boolean knows(int member) {
-        return members.containsKey(member);
+    /** Whether the recorded directory of a member was heard. That is false for one which a recovery has only named. */
+    public boolean wasEverHeard(int member) {
+        return Generations.startsOf(of(member)) > 0;
     }
 
     /** Whether a member was heard since this node started. */

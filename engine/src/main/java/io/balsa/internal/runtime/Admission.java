@@ -316,7 +316,7 @@ public final class Admission {
         return meant != 0 && meant != envelope.incarnation();
     }
 
-    private boolean isMember(int id) {
+    boolean isMember(int id) {
         for (int member : memberIds) {
             if (member == id) {
                 return true;

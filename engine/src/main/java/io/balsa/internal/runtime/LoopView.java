@@ -25,6 +25,9 @@ public interface LoopView {
     /** Whether a newer history has stopped this loop (Rule 84). */
     boolean isReplaced();
 
+    /** Whether this loop listens to that node. Allocates nothing. */
+    boolean hears(int nodeId);
+
     /** Numbers about this loop; any thread. */
     Counters counters();
 

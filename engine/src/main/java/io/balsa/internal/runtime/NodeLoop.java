@@ -396,6 +396,11 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     }
 
     @Override
+    public boolean hears(int nodeId) {
+        return parts.admission.isMember(nodeId);
+    }
+
+    @Override
     public int clusterVersion() {
         return parts.version.inForce();
     }

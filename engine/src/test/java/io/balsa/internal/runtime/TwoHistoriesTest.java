@@ -666,8 +666,9 @@ class TwoHistoriesTest {
         assertTheOldSiteNeitherLeadsNode5NorTakesItsTerm();
     }
 
-    @Test
-    void aReadmittedSurvivorThatReplaysTheLogIgnoresTheLostMembers() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadmittedSurvivorThatReplaysTheLogIgnoresTheLostMembers(boolean restarts) throws IOException {
         promoteWithALaggingSurvivor();
         assertServes(5);
         nodes.join(7);
@@ -680,6 +681,10 @@ class TwoHistoriesTest {
         awaitTheOldConfigurationOnNode5();
         stop(4, 7);
         cluster.pass(10);
+        if (restarts) {
+            stop(5);
+            start(5);
+        }
 
         assertTheOldSiteNeitherLeadsNode5NorTakesItsTerm();
     }

@@ -31,7 +31,8 @@ final class HostSecurity {
     boolean isClosedToGroups(int host) {
         return isShutOut(host)
                 || (catalogueLoop() instanceof LoopView loop
-                        && loop.raft().members().mayBeOfOlderHistory(host));
+                        && loop.raft().members().isRecovered()
+                        && !loop.hears(host));
     }
 
     private @Nullable LoopView catalogueLoop() {

@@ -401,14 +401,16 @@ class HostRecoveryTest {
     }
 
     /** The replica on host 4 joins while host 1 is down, so neither knows the other's directory. */
-    @Test
-    void aReplicaThatFetchesTheBestLogIgnoresALostHost() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatFetchesTheBestLogIgnoresALostHost(boolean catalogueLags) throws IOException {
         int group = create("group", 3, 1, 2);
         hosts.kill(1);
         move(group, 3, 4);
         hosts.until("the move ends", () -> hosts.host(2).shard.catalogue.moves().hasLeft(group, 3));
         for (int i = 0; i < 50; i++) {
             add(2, group);
+            hosts.await(hosts.host(2).catalogue().drain(5, i % 2 == 0));
         }
         killAll();
         HostRecovery recovery = plan(1, 2);
@@ -418,9 +420,14 @@ class HostRecoveryTest {
             hosts.start(id, "balsa.raft { max-append-bytes = 1KiB, window-messages = 1 }");
         }
         hosts.await(Objects.requireNonNull(hosts.host(1).shard.find(group)).started);
-        hosts.until("it names host 4", () -> raftOf(1, group).membership().find(4) != null);
-        Objects.requireNonNull(hosts.host(2).shard.find(group)).suspend(true);
-        hosts.pass(2_000);
+        List<Integer> lagging = catalogueLags ? List.of(group, Catalogue.GROUP_ID) : List.of(group);
+        hosts.afterRound = () -> lagging.stream()
+                .filter(id -> raftOf(1, id).membership().find(4) != null)
+                .forEach(id ->
+                        Objects.requireNonNull(hosts.host(2).shard.find(id)).suspend(true));
+        hosts.pass(5_000);
+        hosts.afterRound = () -> {};
+        lagging.forEach(id -> assertThat(raftOf(1, id).membership().find(4)).isNotNull());
         // After a restart, its catalogue does not demand that the lost host stops.
         killAll();
         List.of(1, 3, 4, 5).forEach(hosts::start);
