@@ -42,7 +42,7 @@ final class Standing {
     private static final int ATTEMPTS_OF_A_COMMAND = 12;
     /** The command, and a question about it with each of the five timeouts that a client tries. */
     private static final int ENTRIES_OF_A_LATE_COMMAND = 6;
-    /** A link that answers a smaller share of the messages counts as cut. */
+    /** A leader that gets answers to a smaller share of its messages is soon deposed. */
     private static final double LEAST_ANSWERED = 0.25;
 
     private final Simulation simulation;
@@ -204,12 +204,15 @@ final class Standing {
      */
     private long retransmissionsNs(Node leader) {
         Network network = simulation.network();
-        double answered = voters.stream()
-                .mapToDouble(other -> (1 - network.link(leader.id(), other.id()).loss())
-                        * (1 - network.link(other.id(), leader.id()).loss()))
-                .filter(share -> share >= LEAST_ANSWERED)
-                .min()
-                .orElse(1);
+        double[] shares = voters.stream()
+                .mapToDouble(other -> other.equals(leader)
+                        ? 1
+                        : (1 - network.link(leader.id(), other.id()).loss())
+                                * (1 - network.link(other.id(), leader.id()).loss()))
+                .sorted()
+                .toArray();
+        // The worst link of its best majority.
+        double answered = Math.max(LEAST_ANSWERED, shares[(shares.length - 1) / 2]);
         double heartbeatsOfEntry = (1 - answered) / (answered * answered);
         long entries = ENTRIES_OF_A_LATE_COMMAND * (leader.lastIndex() - leader.commitIndex());
         return (long) (entries * heartbeatsOfEntry * leader.options().raft().heartbeatIntervalNs());
