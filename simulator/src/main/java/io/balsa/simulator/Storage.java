@@ -271,6 +271,11 @@ public final class Storage {
     }
 
     /** @hidden Internal, not part of the API. */
+    public void loseSpareSnapshot() {
+        snapshots.loseSpare();
+    }
+
+    /** @hidden Internal, not part of the API. */
     public boolean hasLostSnapshots() {
         return snapshots.hasLostAll();
     }

@@ -172,7 +172,12 @@ public final class SimSnapshots implements SnapshotStore {
         return !newestFirst.isEmpty();
     }
 
-    /** Whether {@link #loseAll} ever took any. */
+    /** The log is about to begin anew behind the newest snapshot, which is damaged, and then no other one reaches it. */
+    public void loseSpare() {
+        hasLostAll = true;
+    }
+
+    /** Whether {@link #loseAll} ever took any, or {@link #loseSpare} the last. */
     public boolean hasLostAll() {
         return hasLostAll;
     }

@@ -296,7 +296,14 @@ public final class Stage implements Machines {
         // A node that has discarded its state for this snapshot would have to stop.
         boolean mayNeedIt = plan.get(Parameter.DISCARDS_STATE) != 0 && isInstalling(node);
         // The spare of a fenced node is set aside with its repair.
-        return !mayNeedIt && !Divergences.isFenced(node) && node.storage().damageSnapshot();
+        if (mayNeedIt || Divergences.isFenced(node)) {
+            return false;
+        }
+        if (isInstalling(node)) {
+            // The node may have read it already.
+            node.storage().loseSpareSnapshot();
+        }
+        return node.storage().damageSnapshot();
     }
 
     boolean deleteSnapshot(int id) {
