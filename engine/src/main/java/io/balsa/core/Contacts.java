@@ -112,7 +112,8 @@ final class Contacts {
         }
         return told != null
                 ? told.membership().find(member.id()) == null
-                : !state.lives.wasEverHeard(member.id()) || state.history.ancestry().hasLost(member);
+                : !state.lives.wasEverHeard(member.id())
+                        || state.history.ancestry().hasLost(member);
     }
 
     /** Rule 85. A member of this history may have the id and the address of an avoided one. */
