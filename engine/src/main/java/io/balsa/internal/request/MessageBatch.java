@@ -43,7 +43,7 @@ final class MessageBatch {
     private MessageEncoder message;
     private long newest;
     private long appliedIndex;
-    private long lastIndex;
+    private long lastTerm;
     private long heard;
     private int count;
     private boolean isDue;
@@ -87,14 +87,18 @@ final class MessageBatch {
         appliedIndex = index;
     }
 
-    /** @return whether the client is to hear of it */
-    boolean add(SessionMessage next) {
+    /**
+     * @param term of its entry
+     * @return whether the client is to hear of it
+     */
+    boolean add(SessionMessage next, long term) {
         if (next.number() <= heard) {
             return false;
         }
         // Of one that no frame takes the client is told the number alone, and so that it missed the message.
         if (FRAME_OVERHEAD + MESSAGE_OVERHEAD + next.length() <= channel.maxFrameLength()) {
             append(next);
+            lastTerm = term;
         }
         newest = next.number();
         isDue = true;
@@ -110,7 +114,6 @@ final class MessageBatch {
             message = messages.wrap(frame, Envelope.LENGTH).messageCount(MAX_MESSAGES);
         }
         count++;
-        lastIndex = next.index();
         message.next()
                 .number(next.number())
                 .index(next.index())
@@ -159,10 +162,7 @@ final class MessageBatch {
         }
         count = 0;
         isDue = false;
-        messages.session(session)
-                .newest(newest)
-                .appliedIndex(appliedIndex)
-                .lastTerm(OwnHistory.termOf(context.raft(), lastIndex));
+        messages.session(session).newest(newest).appliedIndex(appliedIndex).lastTerm(lastTerm);
         int blockLength = messages.limit() > channel.maxFrameLength() ? dropLastTerm() : MessagesEncoder.BLOCK_LENGTH;
         channel.envelope(frame, MessagesEncoder.TEMPLATE_ID, blockLength);
         channel.send(frame, messages.limit());

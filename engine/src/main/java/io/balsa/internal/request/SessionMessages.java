@@ -61,7 +61,7 @@ public final class SessionMessages implements Outbox, LoopPart {
         ownMessages.onMessage(message);
         for (MessageBatch batch = bySession.get(message.session()); batch != null; batch = batch.other) {
             catchUp(batch);
-            if (mayListen(batch) && batch.add(message)) {
+            if (mayListen(batch) && batch.add(message, termOf(message))) {
                 list(batch);
             }
         }
@@ -88,7 +88,11 @@ public final class SessionMessages implements Outbox, LoopPart {
             return;
         }
         history = history == null ? new MessageHistory(service.messageQueueBytes()) : history;
-        history.add(session, message);
+        history.add(session, message, termOf(message));
+    }
+
+    private long termOf(SessionMessage message) {
+        return OwnHistory.termOf(context.raft(), message.index());
     }
 
     /** Once for each link, when this node knows the session: later hellos lag behind what is on its way. */
@@ -295,7 +299,7 @@ public final class SessionMessages implements Outbox, LoopPart {
         ownMessages.follow(own.id());
         if (history != null && ownMessages.session() != before && own.isOpen() && !service.isHalted()) {
             // What was sent when the session opened, before this process knew its id.
-            history.replay(own.id(), own.id(), ownMessages::onMessage);
+            history.replay(own.id(), own.id(), (message, _) -> ownMessages.onMessage(message));
             compareOwn();
         }
     }

@@ -236,6 +236,35 @@ class LostResultsTest {
     }
 
     @Test
+    void aMessageThatIsRepeatedAfterAnElectionAndACompactionIsNotReportedAsLost() throws IOException {
+        cluster.sessionMs = 60_000;
+        Remote client = cluster.keptAlive();
+        long session = client.session().id();
+        client.isPaused = true;
+        var sent = (Outcome.Applied) cluster.await(nodes.leader().submit(Adder.addAndTell(10, session, 1)));
+        cluster.pass(50);
+        client.transport.poll((frame, offset, length) -> {}, 100);
+        int survivor = stopSurvivor();
+        Node old = nodes.leader();
+        Node successor = nodes.follower();
+        cluster.await(old.cluster.transfer(successor.id, Duration.ofSeconds(5)));
+        nodes.kill(old);
+        nodes.start(old.id);
+        for (int i = 0; i < 3; i++) {
+            cluster.await(successor.add(0));
+            cluster.snapshotAll();
+        }
+        assertThat(successor.loop.raft().firstIndex()).isGreaterThan(sent.index() + 1);
+        client.isPaused = false;
+        cluster.until("the message", () -> client.heard.numbers.contains(10L));
+
+        nodes.recover(survivor);
+
+        assertThat(client.submit(Adder.add(1)).asLong()).isEqualTo(11);
+        assertThat(client.losses).isEmpty();
+    }
+
+    @Test
     void theNumbersOfMissedMessagesThatAreLostHideNoNewOnes() throws IOException {
         Remote client = cluster.keptAlive();
         long session = client.session().id();
