@@ -27,6 +27,9 @@ public enum Condition {
         /** Whether the journal of this host has stalled. A group that writes nothing cannot notice that. */
         boolean isDiskStalled();
 
+        /** Whether a member's host syncs much faster than this one. */
+        boolean syncsFaster(int member);
+
         /** Rule 64: load slows the syncs of a host, and a transfer of all its groups would add to it. */
         boolean explainsSlowSync();
 

@@ -106,7 +106,7 @@ final class Succession {
     private Condition health() {
         boolean isBehind = state.readiness.isBehind();
         Condition.Hosts hosts = ranks.hosts;
-        if ((hosts != null && hosts.isDiskStalled() && isMajority(id -> counts(id, false)))
+        if ((hosts != null && hosts.isDiskStalled() && isMajority(id -> hosts.syncsFaster(id) ? counts(id, false) : 0))
                 || (isBehind && !hasServed)) {
             return Condition.UNFIT;
         }

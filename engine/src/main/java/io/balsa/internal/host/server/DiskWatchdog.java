@@ -8,7 +8,7 @@ import io.balsa.internal.runtime.SlowDiskLog;
 /** Detects a journal that is slow or makes no progress. Sleeping groups write nothing, so it writes a probe now and then. Shard thread. */
 final class DiskWatchdog {
     /** Another host may have begun its probe up to half the stall limit later, so its disk must be much faster to count. */
-    private static final int FASTER_FACTOR = 4;
+    static final int FASTER_FACTOR = 4;
 
     final SyncTime syncs;
 

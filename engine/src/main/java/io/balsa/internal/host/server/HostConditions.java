@@ -26,6 +26,11 @@ record HostConditions(int groupId, Catalogue catalogue, HostLinks hosts) impleme
     }
 
     @Override
+    public boolean syncsFaster(int member) {
+        return hosts.syncsFaster(member, DiskWatchdog.FASTER_FACTOR);
+    }
+
+    @Override
     public boolean explainsSlowSync() {
         return hosts.explainsSlowSync();
     }

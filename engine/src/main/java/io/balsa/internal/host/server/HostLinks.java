@@ -462,6 +462,12 @@ final class HostLinks implements Quiescence.Hosts {
         syncNs = expectedNs;
     }
 
+    /** Whether another host reports syncs that are so many times as fast as those of this one. */
+    boolean syncsFaster(int id, int factor) {
+        Peer peer = byId.get(id);
+        return peer != null && peer.syncNs < syncNs / factor;
+    }
+
     /** Whether at least half of the other hosts that are up, and at least one, report syncs of this length or longer. */
     boolean areOthersSlow(long limitNs) {
         int up = 0;

@@ -159,6 +159,29 @@ class SleepingGroupsTest {
         hosts.until("another host leads the catalogue", () -> catalogueLeader() != leader && catalogueLeader() != 0);
     }
 
+    /** Most hosts are faster, but every majority of the group has a slow one. */
+    @Test
+    void aHostWithAStalledDiskKeepsAGroupWhoseOtherMembersAreNoFasterMajority() {
+        TurnedHosts five = new TurnedHosts(5, "");
+        int group = five.await(five.host(1).catalogue().create("group", "count", 100, 0, List.of(1, 2, 3)))
+                .spec()
+                .id();
+        five.pass(5_000);
+        var raft = Objects.requireNonNull(
+                        Objects.requireNonNull(five.host(3).shard.find(group)).loop())
+                .raft();
+        long term = raft.term();
+        assertThat(raft.leaderId()).isOne();
+
+        List.of(1, 2).forEach(id -> five.host(id).journal.holdDurability(true));
+        var command = five.host(1).submit(group, ADD);
+        five.pass(3_000);
+        List.of(1, 2).forEach(id -> five.host(id).journal.holdDurability(false));
+
+        assertThat(five.await(command).isApplied()).isTrue();
+        assertThat(raft.term()).isEqualTo(term);
+    }
+
     private int catalogueLeader() {
         return Objects.requireNonNull(hosts.host(1).shard.catalogueLoop())
                 .raft()
