@@ -6,6 +6,7 @@ import io.balsa.codec.BooleanType;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
+import io.balsa.config.RaftConfig;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.membership.Votes;
 import java.util.Map;
@@ -159,8 +160,12 @@ final class Candidate extends Role {
     private boolean awaitsSyncs() {
         long speed = state.quorum().reached(speeds);
         long syncNs = Math.max(state.hardState.syncNs(), speed == UNHEARD ? 0 : -speed);
-        long allowanceNs = SYNCS_PER_VOTE * Math.min(syncNs, LONGEST_SYNC_LIMITS * state.config.journalStallNs());
+        long allowanceNs = SYNCS_PER_VOTE * Math.min(syncNs, longestSyncNs(state.config));
         return kind == VoteKind.VOTE && state.hardState.isNewerThan(allowanceNs, state.nowNs());
+    }
+
+    static long longestSyncNs(RaftConfig config) {
+        return LONGEST_SYNC_LIMITS * config.journalStallNs();
     }
 
     /** The negated time of a sync, so that the quorum finds the fastest majority. */

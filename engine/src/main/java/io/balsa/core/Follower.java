@@ -99,9 +99,9 @@ final class Follower extends Role {
         return roles.candidate.preVoteEarly();
     }
 
-    /** Rule 76: a vote leaves only after its sync, and the winner needs a moment more to say so. */
+    /** Rule 76: a vote leaves only after its sync. Another voter may need one sync more, and a campaign meanwhile would depose the winner. */
     private boolean isVoteInFlight() {
-        long allowanceNs = Math.min(state.hardState.syncNs(), state.config.electionTimeoutNs());
+        long allowanceNs = Math.min(state.hardState.syncNs(), Candidate.longestSyncNs(state.config));
         return state.hardState.isNewerThan(allowanceNs, state.nowNs());
     }
 
