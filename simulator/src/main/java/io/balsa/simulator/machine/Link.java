@@ -65,6 +65,7 @@ public final class Link {
         loss = probability;
     }
 
+    /** @hidden Internal, not part of the API. */
     public double loss() {
         return loss;
     }
