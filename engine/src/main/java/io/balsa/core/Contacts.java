@@ -136,6 +136,14 @@ final class Contacts {
         return state.configurations.index() < state.own.readmittedAt();
     }
 
+    /**
+     * Rule 83. A node that is being added has no note of a recovery, and the old history may be adding it too. An answer would give that history
+     * this node's term. Without a gap there is no recovery, and no election needs the answer of a node that is in no configuration.
+     */
+    boolean mayAnswer(long term) {
+        return !TermGaps.separates(term, state.term()) || state.configurations.lastIndexWithMember(state.nodeId) >= 0;
+    }
+
     /** Whether an older history may still run. Allocates nothing. */
     boolean isRecovered() {
         return state.history.ancestry().recoveryTerm() > 0 || (isBeforeReadmission() && isReplaying());

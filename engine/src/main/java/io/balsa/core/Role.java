@@ -50,6 +50,9 @@ abstract sealed class Role permits Follower, Candidate, Leader {
     void commit() {}
 
     final Role onVoteRequest(VoteRequestDecoder request, int from) {
+        if (!state.contacts.mayAnswer(request.term())) {
+            return this;
+        }
         if (request.kind() == VoteKind.PRE_VOTE) {
             if (roles.voter.onPreVote(request, from, yieldsTo(request, from))) {
                 onPreVoteGranted();
@@ -96,7 +99,7 @@ abstract sealed class Role permits Follower, Candidate, Leader {
 
     final Role onAppend(AppendEntriesDecoder append, int from) {
         if (append.term() < state.term()) {
-            if (state.hardState.isDurable()) {
+            if (state.hardState.isDurable() && state.contacts.mayAnswer(append.term())) {
                 state.outbox.appendReply(AppendResult.STALE_TERM, state.term(), append.requestId(), 0);
                 state.outbox.sendAppendReply(from);
             }

@@ -4,7 +4,8 @@ import io.balsa.spi.RestoredTerms;
 
 /**
  * Infers a recovery or a restore from the distance of two terms. That is a guess, and only for logs, peers and checkpoints of earlier releases, which
- * record no forks. The converse is certain: without a gap there is no fork, so a replica knows when it has none left to apply. Allocates nothing.
+ * record no forks. The converse is certain: without a gap there is no fork, so a replica knows when it has none left to apply, and a node without the record
+ * of its forks knows whom it can safely answer. Allocates nothing.
  */
 public final class TermGaps {
     private TermGaps() {}

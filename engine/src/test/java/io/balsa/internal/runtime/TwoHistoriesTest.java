@@ -689,6 +689,39 @@ class TwoHistoriesTest {
         assertTheOldSiteNeitherLeadsNode5NorTakesItsTerm();
     }
 
+    /** Both sites add the same machine under the same id. It has no note of the recovery yet. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewMemberThatReplaysTheLogGivesTheOldSiteNoTerm(boolean restarts) throws IOException {
+        promoteWithALaggingSurvivor();
+        assertServes(5);
+        nodes.join(7);
+        addNode7Through(4);
+        cluster.until("it names node 6", () -> node(7).loop.raft().membership().find(6) != null);
+        stop(4, 5);
+        cluster.pass(10);
+        if (restarts) {
+            stop(7);
+            start(7);
+        }
+        long term = node(7).loop.raft().term();
+        long lastIndex = node(7).loop.raft().lastIndex();
+
+        start(1, 2, 3, 6);
+        assertServes(1);
+        addNode7Through(1);
+        cluster.pass(LONG_MS);
+
+        assertServes(1);
+        assertThat(node(1).loop.raft().term()).isLessThan(term);
+        assertThat(node(7).loop.raft().lastIndex()).isEqualTo(lastIndex);
+    }
+
+    private void addNode7Through(int id) {
+        var from = MembershipChange.from(node(id).loop.raft().members().configurationIndex());
+        node(id).cluster.change(from.putLearner(TurnedCluster.member(7)), Duration.ofSeconds(5));
+    }
+
     /** Node 3 is still their member, and a wrong clock has put them beyond the first term of its second recovery. */
     @Test
     void survivorsDoNotTakeTheNameOfAMemberThatWasRecoveredAgain() throws IOException {
