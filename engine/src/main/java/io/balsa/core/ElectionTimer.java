@@ -162,6 +162,11 @@ final class ElectionTimer {
         return !isLeaderSuspected && hasContactWithin(nowNs, timeoutNs);
     }
 
+    /** Whether the leader of the present term has spoken, however long ago. */
+    boolean hasHadContact() {
+        return contactNs != Long.MIN_VALUE;
+    }
+
     boolean hasContactWithin(long nowNs, long ns) {
         return contactNs != Long.MIN_VALUE && nowNs - contactNs < ns;
     }

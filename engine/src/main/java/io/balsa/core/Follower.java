@@ -102,7 +102,7 @@ final class Follower extends Role {
     /** Rule 76: a vote leaves only after its sync. Another voter may need one sync more, and a campaign meanwhile would depose the winner. */
     private boolean isVoteInFlight() {
         long allowanceNs = Math.min(state.hardState.syncNs(), Candidate.longestSyncNs(state.config));
-        return state.hardState.isNewerThan(allowanceNs, state.nowNs());
+        return state.hardState.isNewerThan(state.timer.hasHadContact() ? 0 : allowanceNs, state.nowNs());
     }
 
     private void loseLeader() {

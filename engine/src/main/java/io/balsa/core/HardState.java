@@ -41,7 +41,10 @@ final class HardState {
     /** Times the sync of term and vote, at the end of each turn. @return whether one has just ended */
     boolean poll(long nowNs) {
         // A fast disk can finish a sync between two polls. A campaign must still count from then.
-        syncedAtNs = isWritten && isDurable() ? nowNs : syncedAtNs;
+        if (isWritten && isDurable()) {
+            syncedAtNs = nowNs;
+            syncNs = 0;
+        }
         isWritten = false;
         if (isSyncing != isDurable()) {
             return false;
