@@ -390,6 +390,23 @@ class LostResultsTest {
     }
 
     @Test
+    void lostResultsAreReportedBeforeTheGapInTheMessages() throws IOException {
+        Remote client = cluster.keptAlive();
+        int survivor = stopSurvivor();
+        client.submit(Adder.addAndTell(10, client.session().id(), 1));
+        cluster.pass(50);
+        client.heard.numbers.clear();
+
+        nodes.recover(survivor);
+        client.submit(Adder.add(1));
+        cluster.pass(100);
+
+        assertThat(client.losses).hasSize(1);
+        assertThat(client.heardAtLastLoss).isEmpty();
+        assertThat(client.heard.numbers).startsWith(Heard.MISSED);
+    }
+
+    @Test
     void aClosingClientHearsNothingOfTheSessionThatTakesTheIndexOfItsOwn() throws IOException {
         nodes.leader();
         int survivor = stopSurvivor();

@@ -47,6 +47,7 @@ final class SessionCluster {
         final Heard heard = new Heard();
         final List<RaftClient.LostResults> losses = new ArrayList<>();
         final CallForms calls;
+        List<Long> heardAtLastLoss = List.of();
         boolean isPaused;
         private final PendingCalls pending;
         private final ClientLoop loop;
@@ -65,8 +66,10 @@ final class SessionCluster {
                     kept,
                     readsFromFollowers,
                     false,
-                    (seen, seenTerm, last, lastTerm) ->
-                            losses.add(RaftClient.LostResults.of(seen, seenTerm, last, lastTerm)),
+                    (seen, seenTerm, last, lastTerm) -> {
+                        losses.add(RaftClient.LostResults.of(seen, seenTerm, last, lastTerm));
+                        heardAtLastLoss = List.copyOf(heard.numbers);
+                    },
                     true);
             pending = new PendingCalls(settings.limits(), nodes.clock::nowNs, ++processes, CallEvents.logged());
             loop = new ClientLoop(
