@@ -16,6 +16,7 @@ import io.balsa.simulator.machine.Link;
 import io.balsa.simulator.operator.Machines;
 import io.balsa.simulator.operator.Operator;
 import io.balsa.spi.Recovered;
+import io.balsa.spi.SnapshotHead;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -299,11 +300,15 @@ public final class Stage implements Machines {
         if (mayNeedIt || Divergences.isFenced(node)) {
             return false;
         }
-        if (isInstalling(node)) {
+        if (isInstalling(node) && !logReaches(node, node.snapshots().getFirst())) {
             // The node may have read it already.
             node.storage().loseSpareSnapshot();
         }
         return node.storage().damageSnapshot();
+    }
+
+    private static boolean logReaches(Node node, SnapshotHead head) {
+        return head.index() <= node.lastIndex() && node.termAt(head.index()) == head.term();
     }
 
     boolean deleteSnapshot(int id) {

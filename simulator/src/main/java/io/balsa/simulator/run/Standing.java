@@ -56,6 +56,7 @@ final class Standing {
     private final long electionNs;
     private final long[] terms;
 
+    private @Nullable Node stayed;
     private @Nullable Operation write;
     private int askedId;
     private long askedAtNs;
@@ -89,7 +90,8 @@ final class Standing {
             load.end();
         }
         if (isUndisputed) {
-            Demand.A_LEADER_STAYS.in(simulation).judgeUnless(!stay(Objects.requireNonNull(leader)));
+            stayed = stay(Objects.requireNonNull(leader)) ? leader : null;
+            Demand.A_LEADER_STAYS.in(simulation).judgeUnless(stayed == null);
         } else if (slowest.get(Parameter.STANDING_LOAD) == 1) {
             simulation.advance(Duration.ofNanos(STANDS_FOR * electionNs));
         }
@@ -188,12 +190,12 @@ final class Standing {
                 && leader.membership().voters().stream().anyMatch(voter -> voter.priority() > own.priority());
     }
 
-    /** Whoever comes to lead. */
+    /** Of any voter, because each may come to lead. But if the leader has stayed, only its own retransmissions count. */
     private long backlogNs() {
         Backlog backlog = new Backlog(slowest);
         return voters.stream()
                 .filter(Node::isUp)
-                .mapToLong(node -> backlog.patienceNs(node, voters) + retransmissionsNs(node))
+                .mapToLong(node -> backlog.patienceNs(node, voters) + retransmissionsNs(stayed == null ? node : stayed))
                 .max()
                 .orElse(0);
     }
