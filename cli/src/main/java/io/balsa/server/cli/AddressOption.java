@@ -35,6 +35,11 @@ final class AddressOption {
      * it has passed {@link #named}.
      */
     List<BalsaConfig> load(List<Path> files) {
+        return applyTo(files.stream().map(NodeFile::load).toList());
+    }
+
+    /** As {@link #load}, for files that are read already. */
+    List<BalsaConfig> applyTo(List<BalsaConfig> files) {
         if (!isGiven() && files.isEmpty()) {
             throw new UserError("give --config FILE or --address HOST:PORT");
         }
@@ -42,7 +47,6 @@ final class AddressOption {
             return List.of(BalsaConfig.parse("balsa.cluster.name = unknown\n" + overrides(), "--address"));
         }
         return files.stream()
-                .map(NodeFile::load)
                 .map(config -> isGiven() ? config.with(overrides()) : config)
                 .toList();
     }

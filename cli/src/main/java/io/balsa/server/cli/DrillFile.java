@@ -98,6 +98,24 @@ final class DrillFile {
         }
     }
 
+    /**
+     * For a report, which also lists the members that do not answer.
+     *
+     * @throws Failure if the directory is a drill's, and another cluster answers at one of the addresses
+     */
+    void requireNoOriginal(List<String> addresses) throws Failure {
+        if (HistoryId.isDrill(stored)) {
+            try (RaftPorts ports = open()) {
+                List<Inquiry> answers = ports.identify(addresses);
+                for (int i = 0; i < addresses.size(); i++) {
+                    if (HistoryId.differ(stored, originOf(answers.get(i).info()))) {
+                        throw new Failure(explainSilence(List.of(addresses.get(i)), List.of(answers.get(i))));
+                    }
+                }
+            }
+        }
+    }
+
     /** A drill that is down, and whose directory is deleted or elsewhere, shows only in that its member runs at another address. */
     private void requireNoCopy(RaftPorts ports, List<String> addresses) throws Failure {
         List<String> elsewhere = ports.identify(addresses).stream()
@@ -138,12 +156,14 @@ final class DrillFile {
 
     private static String explainSilence(List<String> addresses, List<Inquiry> answers) {
         StringBuilder text =
-                new StringBuilder("nothing was changed: this is the file of a drill, which does not answer\n");
+                new StringBuilder("nothing was changed: this is the file of a drill, which does not answer at:\n");
         for (int i = 0; i < addresses.size(); i++) {
             Inquiry answer = answers.get(i);
             String found = answer.info() == null ? answer.refusal() : "not a member of the drill";
             text.append("  %s: %s\n".formatted(addresses.get(i), found.isEmpty() ? "no answer" : found));
         }
-        return text + "Start the drill. To call the original, use the file of one of its members; see docs/drills.md";
+        boolean isSilent = answers.stream().anyMatch(answer -> answer.info() == null);
+        return text + (isSilent ? "Start the drill" : "Give only the drill's addresses")
+                + ". To call the original, use the file of one of its members; see docs/drills.md";
     }
 }

@@ -66,13 +66,15 @@ final class SurveyOptions implements AutoCloseable {
      */
     @Nullable
     ClusterConnection connectToHosts() throws ClusterConnection.Failure {
-        nodes = address.load(files);
+        List<BalsaConfig> loaded = files.stream().map(NodeFile::load).toList();
+        nodes = address.applyTo(loaded);
         requireOneCluster();
         if (!address.isGiven()) {
             nodes = nodes.stream()
                     .map(node -> new DrillFile(node, tls).withoutOriginal())
                     .toList();
         }
+        requireNoOriginal(loaded);
         boolean isOfHosts = areHosts || (!address.isGiven() && nodes.stream().anyMatch(NodeFile::isOfHost));
         if (files.isEmpty() || !isOfHosts) {
             isOfHosts |= findsHost();
@@ -86,6 +88,18 @@ final class SurveyOptions implements AutoCloseable {
                         spec.commandLine(),
                         tls)
                 : null;
+    }
+
+    /** A script that checks a drill must not pass on the health of the original. */
+    private void requireNoOriginal(List<BalsaConfig> loaded) throws ClusterConnection.Failure {
+        try {
+            for (int i = 0; i < loaded.size(); i++) {
+                // --address replaces the node's id, from which the file may derive its directory.
+                new DrillFile(loaded.get(i), tls).requireNoOriginal(AddressOption.addressesOf(List.of(nodes.get(i))));
+            }
+        } catch (DrillFile.Failure e) {
+            throw new ClusterConnection.Failure(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Connects to the Raft ports. Without a file, that also reveals the cluster's name. */

@@ -119,12 +119,11 @@ public final class RunningNode implements AutoCloseable {
                 address.getHostString(),
                 Integer.toString(address.getPort()),
                 node.status().durability());
-        LOG.log(System.Logger.Level.INFO, "node {0} is waiting for a leader: {1}", id, quorum(config));
+        LOG.log(System.Logger.Level.INFO, "node {0} is waiting for a leader: {1}", id, quorum(node));
     }
 
-    /** What it takes; the journal may know other members by now, and says so by itself. */
-    private static String quorum(BalsaConfig config) {
-        int voters = config.cluster().initialMembers().voters().size();
+    private static String quorum(RaftNode node) {
+        int voters = node.status().membership().voters().size();
         return voters == 1
                 ? "it will elect itself"
                 : "at least " + (voters / 2 + 1) + " of " + voters + " nodes must run and reach each other";

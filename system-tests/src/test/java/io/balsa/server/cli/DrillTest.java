@@ -3,6 +3,8 @@ package io.balsa.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.redis.LoggedLines;
 import io.balsa.server.cluster.FreePorts;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Rule 85: what {@code recover}, {@code restore} and {@code status} do beside a cluster of one voter and one learner. */
 @Tag("thorough")
@@ -110,6 +113,44 @@ class DrillTest {
     }
 
     @Test
+    void aRecoveredNodeWaitsForTheVotersOfItsLogAndNotForThoseOfItsFile() throws IOException {
+        Files.writeString(
+                file(COPY),
+                "balsa.cluster.members += { id = 1, address = \"127.0.0.1:" + ports.get(0) + "\" }",
+                StandardOpenOption.APPEND);
+        run(0, COPY, "recover", "--drill", "--yes");
+
+        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.server");
+        Level before = logger.getLevel();
+        logger.setLevel(Level.INFO);
+        try (LoggedLines log = new LoggedLines()) {
+            start(COPY);
+            assertThat(log.containing("node 2 is waiting for a leader: ").toString())
+                    .contains("it will elect itself");
+        } finally {
+            logger.setLevel(before);
+        }
+    }
+
+    @Test
+    void noReportWithTheFileOfADrillShowsTheOriginal() throws IOException {
+        String original = "127.0.0.1:" + ports.get(0);
+        run(0, COPY, "recover", "--drill", "--yes");
+        start(COPY);
+        awaitStatus(0, COPY);
+
+        assertThat(run(0, COPY, "status", "--address", "127.0.0.1:" + ports.get(2)))
+                .contains("a drill");
+        assertThat(run(1, COPY, "status", "--address", original))
+                .contains(original + ": not a member of the drill", "Give only the drill's addresses")
+                .doesNotContain("Start the drill");
+        assertThat(run(1, COPY, "top", "--count", "1", "--address", original)).contains("the file of a drill");
+
+        writeFile(COPY, 1, ports.get(0), 1, ports.get(0));
+        assertThat(run(1, COPY, "status")).contains(original + ": not a member of the drill");
+    }
+
+    @Test
     void noCommandWithTheFileOfADrillChangesTheOriginalHosts() throws IOException {
         copyAHost();
         writeFile("remote", 2, ports.get(2), 1, ports.get(0));
@@ -122,6 +163,8 @@ class DrillTest {
                 awaitStatus(0, HOST_COPY);
                 run(0, HOST_COPY, "group", "create", "--type", "kv", "rehearsed");
                 assertThat(run(0, "remote", "group", "list")).contains("rehearsed");
+                assertThat(run(1, HOST_COPY, "status", "--address", "127.0.0.1:" + ports.get(0)))
+                        .contains("the file of a drill");
             }
             assertThat(run(0, HOST, "group", "list")).contains("orders").doesNotContain("rehearsed");
         }
