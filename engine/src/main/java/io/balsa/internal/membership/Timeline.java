@@ -174,10 +174,8 @@ public record Timeline(long origin, List<Fork> forks, long term) {
     public String describe() {
         String drill = HistoryId.isDrill(origin) ? "a drill, " : "";
         if (!isRecovered()) {
-            return text()
-                    + (TermGaps.separates(0, term)
-                            ? " (" + drill + "restored, or recovered before 0.7.0; now in term " + term + ")"
-                            : "");
+            String how = drill.isEmpty() ? "restored, or recovered before 0.7.0" : drill + "restored from a backup";
+            return text() + (TermGaps.separates(0, term) ? " (" + how + "; now in term " + term + ")" : "");
         }
         Fork last = forks.getLast();
         String parent = new Timeline(origin, forks.subList(0, forks.size() - 1), term).text();

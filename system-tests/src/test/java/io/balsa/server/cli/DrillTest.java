@@ -350,7 +350,7 @@ class DrillTest {
         run(0, "restored", "restore", backup, "--drill");
         start("restored");
 
-        assertThat(awaitStatus(0, "restored")).contains("history d111000", "a drill");
+        assertThat(awaitStatus(0, "restored")).contains("history d111000", "(a drill, restored from a backup;");
     }
 
     private void writeFile(String name, int id, int port, int voter, int voterPort) throws IOException {
