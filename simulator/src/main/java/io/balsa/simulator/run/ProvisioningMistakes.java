@@ -268,7 +268,7 @@ final class ProvisioningMistakes {
 
     private static @Nullable Node leaderOrNull(List<Node> cluster) {
         for (Node node : cluster) {
-            if (node.isLeader() && node.commitIndex() == node.lastIndex()) {
+            if (node.isLeader() && node.appliedIndex() == node.lastIndex()) {
                 return node;
             }
         }
