@@ -90,31 +90,38 @@ public final class RepairLimits {
         return node.count(Counter.JOURNAL_DAMAGE_FOUND) == node.count(Counter.JOURNAL_DAMAGE_REPAIRED);
     }
 
-    /** Whether the damage leaves no voter that can be elected, and those that wait say why. All voters are running. */
+    /** Whether the disks of half of these members or more are damaged, and each runs unless it is beyond repair. */
+    public static boolean hasDamagedMajority(List<Node> members) {
+        long damaged = members.stream()
+                .filter(node -> !node.isUp() || node.storage().isJournalDamaged())
+                .count();
+        return 2 * damaged >= members.size() && members.stream().allMatch(node -> node.isUp() || isBeyondRepair(node));
+    }
+
+    /** Whether the damage leaves no voter that can be elected, and those that wait say why. A voter that is down stays down. */
     public static boolean isLeaderlessForGood(List<Node> voters) {
-        return !canElectLeader(voters)
-                && voters.stream().allMatch(node -> isRepaired(node) || node.repairProblem() != null);
+        List<Node> running = voters.stream().filter(Node::isUp).toList();
+        return !canElectLeader(running, voters.size())
+                && running.stream().allMatch(node -> isRepaired(node) || node.repairProblem() != null);
     }
 
     /** The same for the catalogue, given a replica on each host. Never while a majority is undamaged. */
     public static boolean hasLostCatalogue(List<Node> replicas) {
         List<Node> voters = replicas.stream().map(RepairLimits::catalogueOf).toList();
-        long damaged = replicas.stream()
-                .filter(node -> node.storage().isJournalDamaged())
-                .count();
-        return 2 * damaged >= voters.size()
-                && voters.stream().allMatch(node -> node.isUp() && node.raft() != null && !node.isLeader())
+        return hasDamagedMajority(replicas)
+                && voters.stream()
+                        .allMatch(node -> node.isUp() ? node.raft() != null && !node.isLeader() : isBeyondRepair(node))
                 && isLeaderlessForGood(voters);
     }
 
-    /** Whether some voter can rebuild its log from the intact copies, and then get the votes of a majority. All voters are running. */
-    private static boolean canElectLeader(List<Node> voters) {
-        for (Node candidate : voters) {
+    /** Whether some voter can rebuild its log from the intact copies, and then get the votes of a majority. */
+    private static boolean canElectLeader(List<Node> running, int voters) {
+        for (Node candidate : running) {
             LogEnd end = promisedEnd(candidate);
-            long votes = voters.stream()
+            long votes = running.stream()
                     .filter(voter -> promisedEnd(voter).compareTo(end) <= 0)
                     .count();
-            if (2 * votes > voters.size() && canReach(candidate, end, voters)) {
+            if (2 * votes > voters && canReach(candidate, end, running)) {
                 return true;
             }
         }

@@ -160,7 +160,7 @@ final class JournalRepairs {
     /** Never while a majority is undamaged. The nodes must say why they wait. */
     private boolean needsOperator() {
         List<Node> members = electorate.members();
-        if (2 * damaged().size() < members.size() || !members.stream().allMatch(Node::isUp)) {
+        if (!RepairLimits.hasDamagedMajority(members)) {
             return false;
         }
         Node leader = stage.leading();
