@@ -7,6 +7,7 @@ import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.wire.ResultBlock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ public final class Answers implements LoopPart {
     private final ResultBlock single = new ResultBlock();
     private final Sender sender;
     private final Clients clients;
+    private IntPredicate isUp = member -> true;
 
     public Answers(LoopContext context, Sender sender, Clients clients) {
         this.context = context;
@@ -125,10 +127,21 @@ public final class Answers implements LoopPart {
         }
     }
 
-    /** Whether every reply has left. */
+    /** Replies to a member that is not up then wait without turns. The caller gives the loop a turn when that member is back. */
+    public void watchMembers(IntPredicate isMemberUp) {
+        isUp = isMemberUp;
+    }
+
+    /** Whether every reply has left, or waits for a member that is down. */
     @Override
     public boolean isIdle() {
-        return unsent.isEmpty();
+        for (int i = 0; i < unsent.size(); i++) {
+            int member = unsent.get(i).channel.memberId;
+            if (member == 0 || isUp.test(member)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private @Nullable ReplyBatch batchFor(Requester requester) {

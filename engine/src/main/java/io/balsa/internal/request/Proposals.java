@@ -439,9 +439,11 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         }
     }
 
+    /** The requesters of truncated entries need no turn until the log reaches their indexes again, which may be never. */
     @Override
     public boolean isIdle() {
-        return pending.size() == 0 && (!cluster.hasUpgrades() || upgrades().isIdle());
+        return pending.firstIndex() > raft.lastIndex()
+                && (!cluster.hasUpgrades() || upgrades().isIdle());
     }
 
     public Upgrades upgrades() {

@@ -21,6 +21,11 @@ public record HostedLoop(NodeLoop loop) {
         loop.parts.proposals.refuseCommandsWhile(isOverloaded);
     }
 
+    /** A reply to a member whose host is down then does not keep the loop awake. Before the first turn. */
+    public void watchHosts(IntPredicate isUp) {
+        loop.parts.answers.watchMembers(isUp);
+    }
+
     /** Before the first turn. */
     public ClusterVersion clusterVersion() {
         return loop.parts.version;

@@ -74,6 +74,7 @@ final class GroupSleep {
         this.wakeAtNs = nowNs;
         this.busyAtNs = nowNs;
         this.awaitedUntilNs = nowNs;
+        hosted.watchHosts(hosts::isUp);
     }
 
     /** A frame from a member is put into the inbox. */
@@ -142,7 +143,8 @@ final class GroupSleep {
             return true;
         }
         if (raft.role() != RoleName.LEADER) {
-            return host == raft.leaderId();
+            // A former leader may have replies for that host.
+            return host == raft.leaderId() || !hosted.loop().isIdle();
         }
         // A member that is back may have missed appends, or the leader's sleep.
         isCalled |= hosts.isUp(host) && !core.isLeaderSettledFor(host);

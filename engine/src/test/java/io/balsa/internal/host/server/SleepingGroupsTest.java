@@ -120,6 +120,49 @@ class SleepingGroupsTest {
     }
 
     @Test
+    void aFormerLeaderSleepsAlthoughTheLogNeverReachesTheCommandsThatItLost() {
+        hosts.await(hosts.host(3).submit(1, ADD));
+        hosts.network.link(1, 2).cut();
+        hosts.network.link(1, 3).cut();
+        for (int i = 0; i < 20; i++) {
+            var unused = hosts.host(3).submit(1, ADD);
+            hosts.pass(2);
+        }
+        // The caller forgets its commands, and host 1 never hears of that.
+        hosts.kill(3);
+        hosts.network.link(2, 1).cut();
+        hosts.network.link(3, 1).cut();
+        hosts.start(3);
+        assertThat(hosts.host(2).read(1)).isEqualTo(1);
+        hosts.kill(3);
+
+        hosts.network.heal();
+        hosts.pass(10_000);
+
+        assertThat(hosts.host(1).read(1)).isEqualTo(1);
+        hosts.pass(1_000);
+        assertThat(hosts.host(1).summary().asleep()).isEqualTo(GROUPS);
+    }
+
+    @Test
+    void aLeaderSleepsAlthoughItHasAReplyForADeadHost() {
+        hosts.await(hosts.host(3).submit(1, ADD));
+        hosts.network.link(1, 2).cut();
+        hosts.network.link(1, 3).cut();
+        var unused = hosts.host(3).submit(1, ADD);
+        hosts.pass(5);
+        hosts.kill(3);
+        hosts.network.heal();
+
+        hosts.untilAsleep();
+        assertThat(hosts.host(1).counts.get("g1")).extracting("value").isEqualTo(2L);
+
+        hosts.start(3);
+        assertThat(hosts.await(hosts.host(3).submit(1, ADD)).asLong()).isEqualTo(3);
+        hosts.untilAsleep();
+    }
+
+    @Test
     void leadersThatHearNoHostAreReplacedAlthoughTheyAreHeard() {
         hosts.network.link(2, 1).cut();
         hosts.network.link(3, 1).cut();
