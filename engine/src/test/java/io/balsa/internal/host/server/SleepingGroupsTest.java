@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.codec.GroupSleepDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
+import io.balsa.codec.RepliesDecoder;
 import io.balsa.internal.host.catalogue.Catalogue;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,6 +161,31 @@ class SleepingGroupsTest {
         hosts.start(3);
         assertThat(hosts.await(hosts.host(3).submit(1, ADD)).asLong()).isEqualTo(3);
         hosts.untilAsleep();
+    }
+
+    @Test
+    void aReplyThatASleepingLeaderHasKeptLeavesWhenItsHostIsBack() {
+        hosts.await(hosts.host(3).submit(1, ADD));
+        hosts.network.link(1, 3).limitTo(0);
+        var unused = hosts.host(3).submit(1, ADD);
+        hosts.pass(5);
+        hosts.network.isolate(3);
+        hosts.pass(3_000);
+        assertThat(hosts.host(1).summary().asleep()).isEqualTo(GROUPS);
+
+        hosts.network.heal();
+        List<Integer> templates = new ArrayList<>();
+        // No retry arrives, which would cause a reply of its own.
+        hosts.network
+                .link(3, 1)
+                .dropWhere(frame -> new MessageHeaderDecoder().wrap(frame, 0).groupId() == 1);
+        hosts.network
+                .link(1, 3)
+                .dropWhere(frame ->
+                        !templates.add(new MessageHeaderDecoder().wrap(frame, 0).templateId()));
+        hosts.pass(1_000);
+
+        assertThat(templates).contains(RepliesDecoder.TEMPLATE_ID);
     }
 
     @Test
