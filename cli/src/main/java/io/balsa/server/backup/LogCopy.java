@@ -10,7 +10,6 @@ import io.balsa.codec.EntryType;
 import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.Lineage;
-import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.journal.backup.GroupWriter;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
@@ -278,18 +277,10 @@ final class LogCopy implements AutoCloseable {
         }
     }
 
-    /** No member can compare the copy's last entry any more, but the snapshot's forks show whether it has survived. */
-    static boolean mayFollow(Checkpoint next, SnapshotHead head, Lineage lineage) {
-        return head.term() >= next.term()
-                && head.clusterTimeMs() >= next.timeMs()
-                && lineage.keeps(next.index() - 1, next.term(), new Entry(head.term(), head.index()));
-    }
-
     private void crossGap(GroupWriter.Copy copy, long history, Lineage lineage) throws IOException {
         SnapshotHead head = copy.head();
-        Checkpoint next = writer.next();
-        if (next.index() > 1) {
-            if (!mayFollow(next, head, lineage)) {
+        if (lastIndex() > 0) {
+            if (!Continuation.mayFollow(writer, head, lineage)) {
                 throw otherLog();
             }
             context.warnings()

@@ -139,6 +139,6 @@ final class Retention {
                 && !HistoryId.differ(next.history(), download.history())
                 && (head.index() < next.index()
                         ? group.holds(head)
-                        : LogCopy.mayFollow(next, head, download.lineage()));
+                        : Continuation.mayFollow(group, head, download.lineage()));
     }
 }

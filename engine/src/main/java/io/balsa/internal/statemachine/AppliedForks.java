@@ -51,9 +51,19 @@ public final class AppliedForks {
         if (term == lastTerm || !(lastTerm == 0 || isOffline || isFirstLeader)) {
             return 0;
         }
-        long name = new NameSource(entry.session() ^ entry.checksum()).getAsLong() >>> 1;
+        long name = nameOf(entry);
         lineage = lineage.with(new Lineage.Fork(isOffline ? ~name : name, entry.index() - 1, lastTerm, term));
         return isFirstLeader ? MESSAGE_STEP + name % MESSAGE_STEP : 0;
+    }
+
+    private static long nameOf(EntryFrame entry) {
+        return new NameSource(entry.session() ^ entry.checksum()).getAsLong() >>> 1;
+    }
+
+    /** Whether this is the entry with which a fork begins, and not that of another history at the same index. */
+    public static boolean begins(EntryFrame entry, Lineage.Fork fork) {
+        long name = nameOf(entry);
+        return entry.index() == fork.lastIndex() + 1 && (fork.name() == name || fork.name() == ~name);
     }
 
     /** Empty without a root, as earlier releases write it. */

@@ -5,6 +5,7 @@ import io.balsa.journal.backup.Manifest.Range;
 import io.balsa.journal.snapshot.SnapshotCopies;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.Closeable;
@@ -383,6 +384,12 @@ public final class GroupWriter {
             EntryFrame entry = entries.next();
             return entry != null && entry.term() == head.term() && entry.clusterTimeMs() == head.clusterTimeMs();
         }
+    }
+
+    /** Syncs the log, and reads its last range, which must exist. Valid until the next change. */
+    public LogSource lastRange() throws IOException {
+        syncFiles();
+        return new RangeSource(files.path.toString(), files, intactRanges(), 0, () -> {});
     }
 
     /** As {@link BackupWriter#rebase}. */

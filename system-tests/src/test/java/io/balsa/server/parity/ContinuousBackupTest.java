@@ -367,7 +367,18 @@ class ContinuousBackupTest {
     @Test
     void itRefusesAGapThatHidesARecovery() throws IOException {
         try (EmbeddedCluster pair = start(2, NO_CURSOR_HOLDS)) {
-            backUpAndRecover(pair);
+            add(pair, 3);
+            pair.replicas().forEach(Replica::close);
+            Path earlier = folder.resolve("earlier");
+            copy(pair.directory(1), earlier);
+            pair.ids().forEach(pair::start);
+            add(pair, 2);
+            catchUp(pair);
+            pair.replicas().forEach(Replica::close);
+            // The survivor lacks entries that the backup has.
+            swap(earlier, pair.directory(1));
+            recoverMember1(pair);
+            pair.start(1).node();
             compact(pair);
 
             try (RunningBackup running = follow(pair, "")) {
@@ -378,17 +389,73 @@ class ContinuousBackupTest {
         assertThat(ranges()).hasSize(1);
     }
 
+    /** The same recovered directory is started twice, so both histories have the same terms. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void atAGapItTellsItsHistoryFromATwin(boolean beginsWithASnapshot) throws IOException {
+        Path twin = folder.resolve("twin");
+        try (EmbeddedCluster pair = start(2, NO_CURSOR_HOLDS)) {
+            add(pair, 3);
+            recoverMember1(pair);
+            copy(pair.directory(1), twin);
+            pair.start(1).node();
+            add(pair, 2);
+            if (beginsWithASnapshot) {
+                compact(pair);
+            }
+            catchUp(pair);
+            assertThat(ranges().getFirst().base() > 0).isEqualTo(beginsWithASnapshot);
+
+            switchTo(twin, pair);
+            for (int i = 0; i < 3; i++) {
+                compact(pair);
+            }
+            assertRefuses(pair);
+
+            switchTo(twin, pair);
+            compact(pair);
+            assertThat(catchUp(pair)).contains("has compacted its log");
+            assertThat(restoredCount()).isEqualTo(pair.count());
+        }
+    }
+
+    /** Restarts member 1 with the other directory, and leaves its own in that place. */
+    private void switchTo(Path other, EmbeddedCluster pair) throws IOException {
+        pair.replica(1).close();
+        swap(other, pair.directory(1));
+        pair.start(1).node();
+        add(pair, 1);
+    }
+
+    private void swap(Path one, Path other) throws IOException {
+        Path aside = Files.move(one, folder.resolve("aside"));
+        Files.move(other, one);
+        Files.move(aside, other);
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
     /** With two members, member 1 has every committed entry. */
     private void backUpAndRecover(EmbeddedCluster pair) {
         add(pair, 3);
         catchUp(pair);
+        recoverMember1(pair);
+        pair.start(1).node();
+    }
+
+    private static void recoverMember1(EmbeddedCluster pair) {
         pair.replicas().forEach(Replica::close);
         StringWriter out = new StringWriter();
         assertThat(Operator.execute(
                         out, "recover", "--yes", "--config", pair.file(1).toString()))
                 .as("%s", out)
                 .isZero();
-        pair.start(1).node();
     }
 
     private void assertRefuses(EmbeddedCluster other) throws IOException {

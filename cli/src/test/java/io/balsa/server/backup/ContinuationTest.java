@@ -9,7 +9,7 @@ import io.balsa.spi.SnapshotHead;
 import org.junit.jupiter.api.Test;
 
 /** Whether a backup may continue with a snapshot after a gap. */
-class LogCopyTest {
+class ContinuationTest {
     private static final long TERM = 22_000_000_000L;
     private static final SnapshotHead HEAD = new SnapshotHead(900, TERM + 1, 5_000, 101, new byte[0], 1);
     private static final Lineage RECOVERED = Lineage.NONE
@@ -18,7 +18,7 @@ class LogCopyTest {
             .with(new Fork(2, 101, TERM, TERM + 1));
 
     private static boolean mayFollow(long lastIndex, long lastTerm, Lineage lineage) {
-        return LogCopy.mayFollow(new Checkpoint(lastIndex + 1, lastTerm, 1_000, 0), HEAD, lineage);
+        return Continuation.keepsLastEntry(new Checkpoint(lastIndex + 1, lastTerm, 1_000, 0), HEAD, lineage);
     }
 
     @Test
