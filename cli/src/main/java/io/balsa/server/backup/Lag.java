@@ -6,6 +6,7 @@ import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.journal.backup.GroupWriter;
+import io.balsa.spi.TimeStamps;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -87,10 +88,14 @@ final class Lag implements AutoCloseable {
 
     /** A member has compared the copy's checkpoint before it sent entries. Without new ones, only an equal end shows the same log. */
     private boolean isOfCopiedLog(Answer answer) {
-        Checkpoint next = writer.next();
-        Checkpoint end = answer.end();
-        return next.index() > answer.question().nextIndex()
-                || (next.index() == end.index() && (end.term() == 0 || end.term() == next.term()));
+        return writer.next().index() > answer.question().nextIndex() || isSameEnd(writer.next(), answer.end());
+    }
+
+    /** Only the time tells two separate recoveries with the same terms apart. A member gives 0 for what it has compacted. */
+    static boolean isSameEnd(Checkpoint stored, Checkpoint end) {
+        return stored.index() == end.index()
+                && (end.term() == 0 || end.term() == stored.term())
+                && (end.timeMs() == 0 || end.timeMs() == TimeStamps.millis(stored.timeMs()));
     }
 
     void onComplete(long atMs) {
