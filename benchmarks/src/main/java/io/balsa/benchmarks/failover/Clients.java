@@ -1,39 +1,26 @@
 package io.balsa.benchmarks.failover;
 
 import io.balsa.benchmarks.load.Connector;
+import io.balsa.benchmarks.load.IndependentClients;
 import io.balsa.benchmarks.peer.Replies;
 import io.balsa.benchmarks.peer.Session;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the commands of one open loop to several independent clients in turn, and records how long each waits. */
 final class Clients implements Session, Replies {
-    private final List<Session> sessions = new ArrayList<>();
+    private final int count;
     private final long ratePerSec;
+    private final Session sessions;
     private volatile @Nullable Replies load;
     private volatile @Nullable ClientWaits waits;
 
-    private Clients(long ratePerSec) {
-        this.ratePerSec = ratePerSec;
-    }
-
     /** Connects them one after the other, so that the crowd comes only with the first change of leader. */
-    static Clients connect(int count, long ratePerSec, Connector connector) throws Exception {
-        Clients clients = new Clients(ratePerSec);
-        try {
-            while (clients.sessions.size() < count) {
-                clients.sessions.add(connector.connect(clients));
-            }
-            return clients;
-        } catch (Exception e) {
-            CloseHelper.quietClose(clients);
-            throw e;
-        }
+    Clients(int count, long ratePerSec, Connector connector) throws Exception {
+        this.count = count;
+        this.ratePerSec = ratePerSec;
+        this.sessions = IndependentClients.connect(count, connector, this);
     }
 
     /** Hands the clients to a load, which gets all outcomes and closes them. */
@@ -50,20 +37,19 @@ final class Clients implements Session, Replies {
     @Override
     public boolean offer(DirectBuffer command, int length) {
         if (waits == null) {
-            waits = new ClientWaits(sessions.size(), ratePerSec, System.nanoTime());
+            waits = new ClientWaits(count, ratePerSec, System.nanoTime());
         }
-        long token = command.getLong(0, ByteOrder.LITTLE_ENDIAN);
-        return sessions.get((int) (token % sessions.size())).offer(command, length);
+        return sessions.offer(command, length);
     }
 
     @Override
     public void poll() {
-        sessions.forEach(Session::poll);
+        sessions.poll();
     }
 
     @Override
     public boolean bringsAnswers() {
-        return sessions.getFirst().bringsAnswers();
+        return sessions.bringsAnswers();
     }
 
     @Override
@@ -83,7 +69,7 @@ final class Clients implements Session, Replies {
     }
 
     @Override
-    public void close() {
-        CloseHelper.closeAll(sessions);
+    public void close() throws Exception {
+        sessions.close();
     }
 }

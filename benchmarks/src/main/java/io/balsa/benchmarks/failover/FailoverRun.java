@@ -50,7 +50,7 @@ final class FailoverRun {
         Path directory = Directories.temporary("failover");
         try (ProcessCluster cluster = ProcessCluster.start(
                 options.peer(), options.prepare(directory), options.fault().ground(directory))) {
-            Clients clients = Clients.connect(
+            Clients clients = new Clients(
                     options.clients(), options.ratePerSec(), replies -> cluster.connect(Place.REMOTE, replies));
             try (SteadyLoad load = SteadyLoad.start(options.ratePerSec(), options.payload(), clients::attach)) {
                 load.awaitAnswers(options.warmupS() * options.ratePerSec());

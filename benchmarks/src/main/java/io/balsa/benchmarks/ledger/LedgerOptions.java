@@ -4,6 +4,7 @@ import io.balsa.benchmarks.command.MeasureOptions;
 import io.balsa.benchmarks.command.PeerOptions;
 import io.balsa.benchmarks.peer.Accounts;
 import io.balsa.benchmarks.peer.Choice;
+import io.balsa.benchmarks.peer.Cost;
 import io.balsa.benchmarks.peer.DistributedPeer;
 import io.balsa.benchmarks.peer.NamedAccounts;
 import io.balsa.benchmarks.peer.Network;
@@ -183,7 +184,8 @@ final class LedgerOptions extends MeasureOptions {
                 0,
                 accounts,
                 hasNames(),
-                Network.of(network));
+                Network.of(network),
+                Cost.NONE);
     }
 
     @Override

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
                     + " due. Processor time of a command is that of all nodes and the client. With --processes it is"
                     + " also given for the leader, a follower and the client, and otherwise for the nodes' busiest"
                     + " thread. Bytes written and syncs per command are the disk's own counts, for all nodes and any"
-                    + " other process.")
+                    + " other process. With --sweep it measures overload instead, with latencies in milliseconds.")
 public final class LoadCommand extends MeasureCommand {
     @Mixin
     private LoadOptions options = new LoadOptions();
@@ -28,6 +28,10 @@ public final class LoadCommand extends MeasureCommand {
 
     @Override
     protected int run(PrintWriter out) throws Exception {
+        if (options.sweep().isOn()) {
+            new SweepRun(options, new SweepTable(out, options.workload())).run();
+            return 0;
+        }
         printHead(out);
         new LoadRun(options, measured -> print(out, measured), idle -> print(out, idle)).run();
         return 0;

@@ -50,17 +50,30 @@ final class LoadRun {
      * @throws IllegalStateException when a command was lost, or applied by no majority
      */
     void run() throws Exception {
+        withCluster(options, (cluster, spec) -> {
+            LoadReport report = measureAll(cluster, spec);
+            Path file = options.report();
+            if (file != null) {
+                ReportFiles.write(file, report);
+            }
+        });
+    }
+
+    /** What is done with a cluster. */
+    @FunctionalInterface
+    interface Use {
+        void of(Cluster cluster, Spec spec) throws Exception;
+    }
+
+    /** Starts a cluster as the options say, uses it, and leaves nothing of it. */
+    static void withCluster(LoadOptions options, Use use) throws Exception {
         Path directory = Directories.temporary(options.peer().name());
         try {
             Spec spec = options.prepare(directory);
-            try (Cluster cluster = start(spec)) {
+            try (Cluster cluster = start(options, spec)) {
                 AtExit atExit = AtExit.add("close the nodes", cluster::close);
                 try {
-                    LoadReport report = measureAll(cluster, spec);
-                    Path file = options.report();
-                    if (file != null) {
-                        ReportFiles.write(file, report);
-                    }
+                    use.of(cluster, spec);
                 } finally {
                     atExit.forget();
                 }
@@ -70,7 +83,7 @@ final class LoadRun {
         }
     }
 
-    private Cluster start(Spec spec) throws Exception {
+    private static Cluster start(LoadOptions options, Spec spec) throws Exception {
         if (options.isSingle()) {
             return options.peer().startSingle(spec);
         }

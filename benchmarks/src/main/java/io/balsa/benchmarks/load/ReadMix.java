@@ -9,7 +9,6 @@ import org.agrona.collections.Hashing;
 
 /**
  * Sends a share of the generator's calls as linearizable reads, and checks that each reflects the commands that were acknowledged before it.
- * All answers must come on one thread.
  */
 final class ReadMix implements Session {
     private final int percent;
@@ -82,7 +81,7 @@ final class ReadMix implements Session {
 
         @Override
         public void onReply(long token) {
-            acknowledged.setRelease(acknowledged.getPlain() + 1);
+            acknowledged.incrementAndGet();
             replies.onReply(token);
         }
 
@@ -93,6 +92,16 @@ final class ReadMix implements Session {
                         + required[slot(token)] + " were acknowledged");
             }
             replies.onReply(token);
+        }
+
+        @Override
+        public void onRefused(long token, String reason) {
+            replies.onRefused(token, reason);
+        }
+
+        @Override
+        public void onUnknown(long token, String reason) {
+            replies.onUnknown(token, reason);
         }
 
         @Override

@@ -140,7 +140,8 @@ public final class SteadyLoad implements Replies, AutoCloseable {
         close();
     }
 
-    private void requireAlive() {
+    /** @throws IllegalStateException when the client failed, or had a wrong answer */
+    void requireAlive() {
         Exception cause = failure;
         if (cause != null) {
             throw new IllegalStateException("the client failed", cause);

@@ -29,6 +29,11 @@ public interface Cluster extends AutoCloseable {
     /** Over the commands that each node applied, see {@link Tape#hash}. Asked after {@link #applied}. */
     long[] hashes() throws IOException, InterruptedException;
 
+    /** The highest term of a node. See {@link Peer#supportsCost}. */
+    default long term() throws IOException, InterruptedException {
+        throw new UnsupportedOperationException("this peer does not report its term");
+    }
+
     /** The page cache was just written to the disk, before a measurement. */
     default void onWriteBack() throws IOException, InterruptedException {}
 

@@ -42,6 +42,11 @@ public interface DistributedPeer extends Peer {
         return true;
     }
 
+    /** The setting with which its clients give up a call after that time; empty if they never do. */
+    default String callTimeoutSetting(Duration timeout) {
+        return "";
+    }
+
     /** The mode of who chooses none. */
     String usualMode();
 

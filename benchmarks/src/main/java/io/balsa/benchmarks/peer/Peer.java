@@ -31,6 +31,11 @@ public interface Peer {
         return false;
     }
 
+    /** Whether its state machine spends {@link Spec#cost}, and its clusters have {@link Cluster#term}, as a sweep needs. */
+    default boolean supportsCost() {
+        return false;
+    }
+
     /** The modes that may be the best in a closed loop, for a quick comparison. */
     default List<String> fastestModes() {
         return modes().subList(0, 1);

@@ -10,6 +10,16 @@ public interface Replies {
         onReply(token);
     }
 
+    /** That call certainly had no effect. */
+    default void onRefused(long token, String reason) {
+        onFailure("call " + token + " was refused: " + reason);
+    }
+
+    /** The client gave that call up, and does not know whether it had an effect. */
+    default void onUnknown(long token, String reason) {
+        onFailure("the outcome of call " + token + " is unknown: " + reason);
+    }
+
     /** A command was refused or lost. */
     void onFailure(String why);
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
  * @param accounts of the ledger, which replaces the {@link Tape} as the state machine; 0 for no ledger
  * @param hasNames whether the ledger is that of {@link NamedAccounts}
  * @param network decides the size of datagrams, for nodes and clients
+ * @param cost of each command and query in the {@link Tape}
  */
 public record Spec(
         String mode,
@@ -25,18 +26,30 @@ public record Spec(
         long stateBytes,
         int accounts,
         boolean hasNames,
-        Network network) {
+        Network network,
+        Cost cost) {
     /** Nodes of every cluster. */
     public static final int NODES = 3;
 
     /** Without snapshots. */
     public Spec(String mode, boolean fsync, int payload, Path directory, String settings) {
-        this(mode, fsync, payload, directory, settings, 0, 0, false, Network.LOOPBACK);
+        this(mode, fsync, payload, directory, settings, 0, 0, false, Network.LOOPBACK, Cost.NONE);
     }
 
     /** The same with the datagrams of another network. */
     public Spec on(Network other) {
-        return new Spec(mode, fsync, payload, directory, settings, stateBytes, accounts, hasNames, other);
+        return new Spec(mode, fsync, payload, directory, settings, stateBytes, accounts, hasNames, other, cost);
+    }
+
+    /** The same with a state machine that takes time. */
+    public Spec withCost(Cost other) {
+        return new Spec(mode, fsync, payload, directory, settings, stateBytes, accounts, hasNames, network, other);
+    }
+
+    /** The same with further settings, which its own override. */
+    public Spec withDefaults(String defaults) {
+        String all = (defaults + "\n" + settings).strip();
+        return new Spec(mode, fsync, payload, directory, all, stateBytes, accounts, hasNames, network, cost);
     }
 
     /** The same with snapshots of that length, and further settings. */
@@ -50,7 +63,8 @@ public record Spec(
                 bytes,
                 accounts,
                 hasNames,
-                network);
+                network,
+                cost);
     }
 
     /** The class of durability, as in every table. */

@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.process;
 
 import io.balsa.benchmarks.command.Peers;
+import io.balsa.benchmarks.peer.Cost;
 import io.balsa.benchmarks.peer.DistributedPeer;
 import io.balsa.benchmarks.peer.Members;
 import io.balsa.benchmarks.peer.Network;
@@ -25,6 +26,7 @@ record NodeTask(
         int accounts,
         boolean hasNames,
         Network network,
+        Cost cost,
         Members members,
         int node) {
     static NodeTask of(DistributedPeer peer, Spec spec, Ground ground, int node) {
@@ -39,12 +41,14 @@ record NodeTask(
                 spec.accounts(),
                 spec.hasNames(),
                 spec.network(),
+                spec.cost(),
                 ground.members(),
                 node);
     }
 
     Spec spec() {
-        return new Spec(mode, fsync, payload, Path.of(directory), settings, stateBytes, accounts, hasNames, network);
+        return new Spec(
+                mode, fsync, payload, Path.of(directory), settings, stateBytes, accounts, hasNames, network, cost);
     }
 
     DistributedPeer distributedPeer() {

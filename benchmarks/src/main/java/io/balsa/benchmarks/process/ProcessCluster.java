@@ -240,6 +240,18 @@ public final class ProcessCluster implements Cluster {
     }
 
     @Override
+    public long term() throws IOException, InterruptedException {
+        long term = 0;
+        for (BenchNode node : nodes()) {
+            if (node.facts().ended()) {
+                throw new IOException("node " + node.node() + " has ended by itself");
+            }
+            term = Math.max(term, node.term());
+        }
+        return term;
+    }
+
+    @Override
     public List<NodeWork> work() throws IOException, InterruptedException {
         List<NodeWork> all = new ArrayList<>();
         for (BenchNode node : nodes()) {

@@ -33,6 +33,7 @@ record RemoteTask(NodeTask task, Map<String, String> certificates) {
                 task.accounts(),
                 task.hasNames(),
                 task.network(),
+                task.cost(),
                 new Members(
                         given.hosts(),
                         given.ports(),

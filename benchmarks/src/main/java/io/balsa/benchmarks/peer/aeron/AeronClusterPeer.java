@@ -52,6 +52,11 @@ public final class AeronClusterPeer implements DistributedPeer {
     }
 
     @Override
+    public boolean supportsCost() {
+        return true;
+    }
+
+    @Override
     public boolean supportsManyClients() {
         return true;
     }
@@ -64,7 +69,7 @@ public final class AeronClusterPeer implements DistributedPeer {
     @Override
     public Node startNode(Spec spec, Members members, int node) {
         AeronProperties.set(spec.settings());
-        return AeronNode.launchAgain(node, spec, new AeronPorts(members), new Tape());
+        return AeronNode.launchAgain(node, spec, new AeronPorts(members), new Tape(spec.cost()));
     }
 
     @Override

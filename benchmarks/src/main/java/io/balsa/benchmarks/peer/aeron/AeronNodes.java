@@ -40,7 +40,7 @@ final class AeronNodes implements Cluster {
         try {
             AeronProperties.set(spec.settings());
             for (int id = 0; id < Spec.NODES; id++) {
-                Tape tape = new Tape();
+                Tape tape = new Tape(spec.cost());
                 cluster.tapes.add(tape);
                 cluster.nodes.add(AeronNode.launch(id, spec, cluster.ports, tape));
             }
@@ -99,6 +99,15 @@ final class AeronNodes implements Cluster {
     @Override
     public long[] hashes() {
         return tapes.stream().mapToLong(Tape::hash).toArray();
+    }
+
+    /** The counters of a node that has ended are no longer mapped. */
+    @Override
+    public long term() throws IOException {
+        if (nodes.stream().anyMatch(AeronNode::hasEnded)) {
+            throw new IOException("a node has ended by itself");
+        }
+        return nodes.stream().mapToLong(AeronNode::term).max().orElseThrow();
     }
 
     static String settings(Spec spec) {

@@ -47,9 +47,9 @@ final class AeronPorts {
         return drivers + id;
     }
 
-    /** Of the client's driver. */
+    /** A new one, for the driver of a client. */
     String clientDriverDirectory() {
-        return drivers + "client";
+        return drivers + "client-" + UUID.randomUUID();
     }
 
     String members() {

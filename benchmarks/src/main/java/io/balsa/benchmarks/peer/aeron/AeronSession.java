@@ -99,6 +99,10 @@ final class AeronSession implements Session, EgressListener {
     @Override
     public boolean offer(DirectBuffer command, int length) {
         long result = client.offer(command, 0, length);
+        if (result == Publication.ADMIN_ACTION) {
+            // The publication moved to its next term, which is no back-pressure.
+            result = client.offer(command, 0, length);
+        }
         if (result == Publication.MAX_POSITION_EXCEEDED) {
             replies.onFailure("the session ended: " + Publication.errorString(result));
         }

@@ -94,7 +94,7 @@ public final class BalsaCluster implements Cluster {
     private BalsaCluster start(Layout layout, Function<Tape, StateMachine> machine) throws IOException {
         try {
             for (BalsaConfig config : layout.at(ports, spec.directory())) {
-                tapes.add(new Tape());
+                tapes.add(new Tape(spec.cost()));
                 nodes.add(BalsaNode.builder(config, machine.apply(tapes.getLast()))
                         .start());
             }
@@ -247,6 +247,11 @@ public final class BalsaCluster implements Cluster {
         return tapes.stream().mapToLong(Tape::hash).toArray();
     }
 
+    @Override
+    public long term() {
+        return nodes.stream().mapToLong(node -> node.status().term()).max().orElseThrow();
+    }
+
     static String settings(Spec spec) {
         return "profile " + spec.mode() + ", durability " + spec.durability() + ", "
                 + ClusterSettings.of(spec).datagrams() + ", " + ClusterSettings.DIFFERENCES
@@ -279,7 +284,7 @@ public final class BalsaCluster implements Cluster {
 
         @Override
         public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
-            result.putLong(tape.applied());
+            result.putLong(tape.query());
         }
 
         @Override

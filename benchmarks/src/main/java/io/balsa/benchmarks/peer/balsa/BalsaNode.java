@@ -43,7 +43,7 @@ final class BalsaNode implements LedgerNode {
 
     static BalsaNode start(Spec spec, Members members, int node, Function<Tape, StateMachine> machine) {
         StartTimeline timeline = new StartTimeline();
-        Tape tape = new Tape();
+        Tape tape = new Tape(spec.cost());
         Leadership leadership = new Leadership();
         String drivers = "\nbalsa.transport.driver.directory = \"" + members.drivers() + "\"";
         BalsaConfig config = new ClusterSettings(spec.durability(), spec.mode(), spec.settings() + drivers)

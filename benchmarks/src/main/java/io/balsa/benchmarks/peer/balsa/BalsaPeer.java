@@ -42,6 +42,11 @@ public sealed class BalsaPeer implements DistributedPeer permits TypedPeer {
     }
 
     @Override
+    public boolean supportsCost() {
+        return true;
+    }
+
+    @Override
     public boolean supportsManyClients() {
         return true;
     }
@@ -99,6 +104,11 @@ public sealed class BalsaPeer implements DistributedPeer permits TypedPeer {
     @Override
     public Duration electionTimeout(Spec spec) {
         return BalsaNode.electionTimeout(spec);
+    }
+
+    @Override
+    public String callTimeoutSetting(Duration timeout) {
+        return "balsa.limits.submit-timeout = " + timeout.toMillis() + "ms";
     }
 
     @Override

@@ -26,7 +26,7 @@ record LargeState(Tape tape, long bytes) implements StateMachine {
 
     @Override
     public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
-        result.putLong(tape.applied());
+        result.putLong(tape.query());
     }
 
     @Override

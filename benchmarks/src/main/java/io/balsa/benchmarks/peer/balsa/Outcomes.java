@@ -24,11 +24,11 @@ final class Outcomes implements OutcomeHandler {
 
     @Override
     public void onNotAppended(long correlationId, Reason reason) {
-        replies.onFailure("command " + correlationId + " was not appended: " + reason);
+        replies.onRefused(correlationId, reason.name());
     }
 
     @Override
     public void onUnknown(long correlationId, Reason reason) {
-        replies.onFailure("the outcome of command " + correlationId + " is unknown: " + reason);
+        replies.onUnknown(correlationId, reason.name());
     }
 }

@@ -15,11 +15,11 @@ record ReadOutcomes(Replies replies) implements OutcomeHandler {
 
     @Override
     public void onNotAppended(long correlationId, Reason reason) {
-        replies.onFailure("read " + correlationId + " was refused: " + reason);
+        replies.onRefused(correlationId, reason.name());
     }
 
     @Override
     public void onUnknown(long correlationId, Reason reason) {
-        replies.onFailure("read " + correlationId + " got no answer: " + reason);
+        replies.onUnknown(correlationId, reason.name());
     }
 }

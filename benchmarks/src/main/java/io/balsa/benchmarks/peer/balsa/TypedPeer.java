@@ -26,6 +26,11 @@ public final class TypedPeer extends BalsaPeer {
     }
 
     @Override
+    public boolean supportsCost() {
+        return false;
+    }
+
+    @Override
     public boolean supportsManyClients() {
         return false;
     }
