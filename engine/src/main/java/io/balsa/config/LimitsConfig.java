@@ -47,7 +47,8 @@ public record LimitsConfig(
      * @param maxReplyBacklogBytes bytes of replies queued for one slow member or client
      * @param maxReadRounds leadership confirmation rounds that pending reads wait for, of this node or of each other member; a power of two
      * @param maxListenerEvents events that wait for the listener
-     * @param maxCompleterThreads threads that complete futures while dependent stages block other such threads
+     * @param maxCompleterThreads threads that complete futures while dependent stages block other such threads. It is exceeded, with a
+     *     warning, if no stage returns for a second
      */
     public record Backlogs(
             int maxHeldBytes,

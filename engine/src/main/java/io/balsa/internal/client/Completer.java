@@ -1,8 +1,10 @@
 package io.balsa.internal.client;
 
+import io.balsa.internal.platform.FailureLog;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.spi.HelperThreads;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -12,11 +14,18 @@ import org.jspecify.annotations.Nullable;
  * Completes the futures and wakes the blocked callers of one node, client or group, off its event loop. The loop signals it once a turn. If
  * a dependent stage blocks the completing thread, spare threads take over, so that a stage can wait for a later call.
  *
+ * <p>The spare threads double whenever all are blocked, up to a limit. No thread can complete a future without running its stages, so stages that
+ * wait for later calls would deadlock at any fixed limit. It therefore holds only while stages return. A thread beyond it counts as a pending call,
+ * which bounds the memory of stages that never do.
+ *
  * <p>Threads are started on demand, so an idle group has none. Nodes and clients {@linkplain #keepThread keep one}.
  */
 public final class Completer implements Completions.Consumer {
     private static final long MOMENT_NS = 1_000_000;
-    private static final long LONGEST_PAUSE_NS = 1_000_000_000;
+    private static final FailureLog LOG = new FailureLog("io.balsa.node");
+
+    /** If no stage returns for so long although all spare threads run one, they are taken to wait for later calls. */
+    private static final long DEADLOCK_NS = 1_000_000_000;
 
     /** The completer that the current thread works for. */
     private static final ScopedValue<Completer> CURRENT = ScopedValue.newInstance();
@@ -30,6 +39,13 @@ public final class Completer implements Completions.Consumer {
     private final AtomicLong signals = new AtomicLong();
 
     private final AtomicInteger spares = new AtomicInteger();
+
+    /** Whether a spare thread has yet to begin. More of them do not help while it waits for a processor. */
+    private final AtomicBoolean isStarting = new AtomicBoolean();
+
+    /** How often the limit was exceeded. Guarded by {@link #isStarting}. */
+    private long excesses;
+
     private @Nullable Thread kept;
     private volatile boolean isEnded;
 
@@ -39,7 +55,7 @@ public final class Completer implements Completions.Consumer {
     }
 
     /**
-     * @param maxSpares further threads while dependent stages block the first
+     * @param maxSpares further threads while dependent stages block the first, for as long as some return
      * @param mayWait whether {@code threads} are real ones, and not the simulator's
      */
     public Completer(Completions completions, Executor threads, int maxSpares, boolean mayWait) {
@@ -92,16 +108,56 @@ public final class Completer implements Completions.Consumer {
     }
 
     @Override
-    public void onStuck() {
-        if (spares.incrementAndGet() <= maxSpares) {
-            threads.execute(marked(this::help));
-        } else {
-            spares.decrementAndGet();
+    public void onStuck(long stuckNs) {
+        int present = spares.get();
+        if ((present != maxSpares || stuckNs >= DEADLOCK_NS) && isStarting.compareAndSet(false, true)) {
+            startSpares(present < maxSpares ? Math.min(present + 1, maxSpares - present) : present + 1);
         }
     }
 
-    private void help() {
-        completions.drain();
+    /** Each thread starts the next, so that the loop starts only one, and none is started once no call waits. */
+    private void startSpares(int count) {
+        int number = spares.incrementAndGet();
+        try {
+            long excess = number == maxSpares + 1 ? ++excesses : 0;
+            Runnable help = marked(() -> help(number > maxSpares));
+            threads.execute(() -> {
+                if (count > 1 && !completions.isEmpty()) {
+                    startSpares(count - 1);
+                } else {
+                    isStarting.set(false);
+                }
+                try {
+                    warn(excess);
+                } finally {
+                    help.run();
+                }
+            });
+        } catch (OutOfMemoryError e) {
+            spares.decrementAndGet();
+            isStarting.set(false);
+            completions.ranOutOfMemory(e);
+        }
+    }
+
+    private void warn(long excess) {
+        if (excess > 0) {
+            LOG.warn(
+                    "stages that are chained to futures have blocked all completing threads for a second, so more than"
+                            + " balsa.limits.max-completer-threads (" + maxSpares + ") are started. Use thenCompose to"
+                            + " wait for another call, and an async stage for slow work",
+                    excess);
+        }
+    }
+
+    private void help(boolean isBeyondLimit) {
+        int pending = isBeyondLimit ? 1 : 0;
+        completions.countAsPending(pending);
+        try {
+            completions.drain();
+        } finally {
+            completions.countAsPending(-pending);
+        }
         spares.decrementAndGet();
     }
 
@@ -120,15 +176,14 @@ public final class Completer implements Completions.Consumer {
 
     /** After the loop's last turn, detects in its place that the completing threads are blocked. */
     private void watch() {
-        long pauseNs = MOMENT_NS;
-        long seen = completions.taken();
+        long stuckNs = 0;
         while (!completions.isEmpty()) {
-            LockSupport.parkNanos(this, pauseNs);
-            if (completions.taken() == seen) {
-                onStuck();
-                pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+            long seen = completions.taken();
+            LockSupport.parkNanos(this, Completions.STUCK_NS);
+            stuckNs = completions.taken() == seen ? stuckNs + Completions.STUCK_NS : 0;
+            if (stuckNs > 0) {
+                onStuck(stuckNs);
             }
-            seen = completions.taken();
         }
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * must not happen on the loop. The calls themselves form the list, so that handing one over never fails and allocates nothing.
  */
 public final class Completions {
-    private static final long STUCK_NS = 2_000_000;
+    static final long STUCK_NS = 2_000_000;
     private static final int MAX_DOUBLINGS = 6;
     /** After so many checks without progress even the spare threads do not run, and the loop wakes blocked platform threads itself. */
     private static final int STARVED_CHECKS = 2;
@@ -26,8 +26,8 @@ public final class Completions {
         /** A turn has resolved calls. */
         default void onReady() {}
 
-        /** Calls wait and nobody takes them: whoever drains is held up by what was chained to a future. */
-        default void onStuck() {}
+        /** Calls wait and nobody has taken one for so long: whoever drains is held up by what was chained to a future. */
+        default void onStuck(long stuckNs) {}
 
         /** The loop has turned for the last time. */
         default void end() {}
@@ -54,6 +54,7 @@ public final class Completions {
     private long added;
     private boolean wasDrained = true;
     private long stuckSinceNs;
+    private long checkedAtNs;
     /** Checks in a row that found no progress. */
     private byte stuckChecks;
 
@@ -95,10 +96,11 @@ public final class Completions {
             stuckChecks = 0;
             lastTaken = present;
             stuckSinceNs = nowNs;
-        } else if (nowNs - stuckSinceNs >= STUCK_NS) {
-            stuckSinceNs = nowNs;
+            checkedAtNs = nowNs;
+        } else if (nowNs - checkedAtNs >= STUCK_NS) {
+            checkedAtNs = nowNs;
             stuckChecks = (byte) Math.min(stuckChecks + 1, MAX_DOUBLINGS);
-            consumer.onStuck();
+            consumer.onStuck(nowNs - stuckSinceNs);
         }
         wasDrained = present == added;
         OutOfMemoryError error = outOfMemory;
@@ -119,6 +121,11 @@ public final class Completions {
     /** Until {@link #flush} must check again. If even spare threads take nothing, they may lack the processor that this loop uses. Loop thread. */
     long idleNs() {
         return isEmpty() ? Long.MAX_VALUE : STUCK_NS << stuckChecks;
+    }
+
+    /** So many more threads count as pending calls, or fewer if negative. Any thread. */
+    void countAsPending(int threads) {
+        queue.releaseCalls(-threads);
     }
 
     /** How many calls were taken to be told. Any thread. */

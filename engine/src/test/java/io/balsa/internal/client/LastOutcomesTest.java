@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -110,6 +111,37 @@ class LastOutcomesTest {
         completer.end();
 
         assertThat(chained.get(10, TimeUnit.SECONDS)).isEqualTo(new Outcome.NotAppended(Reason.CLOSED));
+    }
+
+    @Test
+    void moreChainsThanSpareThreadsMayWaitAfterTheEndOfTheLoop() {
+        Completer completer = connectCompleter(true);
+        List<CompletableFuture<Outcome>> calls =
+                Stream.generate(this::submit).limit(50).toList();
+        CompletableFuture<?>[] chained = calls.stream()
+                .limit(calls.size() - 1)
+                .map(call -> call.thenApply(_ -> calls.getLast().join()))
+                .toArray(CompletableFuture<?>[]::new);
+
+        endLoop();
+        completer.end();
+
+        assertThat(CompletableFuture.allOf(chained)).succeedsWithin(30, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void theLimitOfSpareThreadsHoldsUntilNoStageHasReturnedForASecond() {
+        List<Runnable> started = new ArrayList<>();
+        Completer completer = new Completer(pendingCalls.completions(), started::add, 0, false);
+
+        completer.onStuck(TimeUnit.MILLISECONDS.toNanos(999));
+        assertThat(started).isEmpty();
+
+        completer.onStuck(TimeUnit.SECONDS.toNanos(1));
+        completer.onStuck(TimeUnit.SECONDS.toNanos(2));
+        assertThat(started)
+                .as("no further thread while one waits for a processor")
+                .hasSize(1);
     }
 
     @Test

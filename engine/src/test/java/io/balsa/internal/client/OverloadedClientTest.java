@@ -19,7 +19,7 @@ class OverloadedClientTest {
         transport.isMonitored = true;
         client.pendingCalls.completions().consumer(new Completions.Consumer() {
             @Override
-            public void onStuck() {
+            public void onStuck(long stuckNs) {
                 spareThreads++;
             }
         });
