@@ -25,7 +25,8 @@ final class NodeHealth implements Health {
         // Each call waits a second, and one such pause is no reason for a restart.
         NodeStatus status = node.status();
         return status.isStalled() && node.status().isStalled()
-                ? "the node's event loop is stalled by the state machine or an overloaded machine"
+                ? "the node's event loop is stalled by the state machine or an overloaded machine; its log has the"
+                        + " stack trace"
                 : null;
     }
 

@@ -31,6 +31,7 @@ public final class LoopRunner implements LoopControl {
     private final AtomicBoolean isAsleep = new AtomicBoolean();
 
     private volatile boolean stopping;
+    private volatile boolean isPinged;
     private volatile @Nullable Throwable failure;
     private final IdleSleep rest;
     private final BusyStretch stretch = new BusyStretch();
@@ -123,6 +124,21 @@ public final class LoopRunner implements LoopControl {
         }
     }
 
+    /** Asks for a sign of life: {@link #isPinged} is true until a turn ends. Any thread. */
+    public void ping() {
+        isPinged = true;
+        wake();
+    }
+
+    public boolean isPinged() {
+        return isPinged;
+    }
+
+    /** Of the carrier. Any thread. */
+    public StackTraceElement[] stackTrace() {
+        return thread.getStackTrace();
+    }
+
     @Override
     public boolean isOnLoop() {
         return Thread.currentThread() == thread || loop.isCurrent();
@@ -151,6 +167,9 @@ public final class LoopRunner implements LoopControl {
     private int turn() {
         int work = loop.turn();
         Thread.interrupted();
+        if (isPinged) {
+            isPinged = false;
+        }
         return work;
     }
 

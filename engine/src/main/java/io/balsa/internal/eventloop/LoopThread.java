@@ -187,9 +187,14 @@ public final class LoopThread {
         return where;
     }
 
-    /** Null where turns are plain calls. Any thread. */
+    /** False where turns are plain calls. */
+    public boolean isVirtual() {
+        return thread != null;
+    }
+
+    /** Null between turns, and where turns are plain calls. Any thread. */
     public StackTraceElement @Nullable [] stackTrace() {
-        return thread == null ? null : thread.getStackTrace();
+        return thread == null || isBetweenTurns ? null : thread.getStackTrace();
     }
 
     /** Whether the turn is still blocked after {@link #reportBlock} has reported it. */

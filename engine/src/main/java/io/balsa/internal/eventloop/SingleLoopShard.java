@@ -48,6 +48,10 @@ public final class SingleLoopShard implements Loop {
         thread = new LoopThread(LoopThread.orFallback(hook), name, loop, clock, new Turns());
     }
 
+    public LoopThread thread() {
+        return thread;
+    }
+
     @Override
     public int turn() {
         resume();

@@ -26,6 +26,10 @@ public final class NodeHandle {
 
     private volatile @Nullable Throwable failure;
 
+    /** Null for a group, whose host reports where it is stalled. Set before the first turn. */
+    @Nullable
+    ShardWatchdog watchdog;
+
     /** Connects the callers of a loop to it. Before its first turn. */
     public NodeHandle(
             NodeIdentity identity,
@@ -126,8 +130,12 @@ public final class NodeHandle {
         }
         if (Interrupts.await(stopped, ShardThreads.STEPS_OF_CLOSE * closeTimeoutNs)) {
             completer.awaitEnd(closeTimeoutNs);
+            return;
+        }
+        loop.pendingCalls().close();
+        if (watchdog != null) {
+            watchdog.reportOverdueClose();
         } else {
-            loop.pendingCalls().close();
             ShutdownLog.write(() -> NodeThreads.LOG.log(
                     System.Logger.Level.WARNING,
                     "{0} does not stop: its event loop is blocked, perhaps by the state machine or an outcome handler",

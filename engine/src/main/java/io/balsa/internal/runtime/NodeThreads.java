@@ -31,7 +31,7 @@ public final class NodeThreads {
             ListenerThread listener,
             @Nullable MessageListener heard,
             boolean isOrdered) {
-        int nodeId = setup.identity.nodeId();
+        String name = RoleLog.nameOf(setup.identity);
         long closeTimeoutNs = setup.limits.closeTimeoutNs();
         NodeLoop loop = setup.assemble();
         loop.measureStandbyLag();
@@ -42,16 +42,17 @@ public final class NodeThreads {
                 setup.clocks.monotonic(),
                 closeTimeoutNs,
                 setup.raft.heartbeatIntervalNs());
-        ShardThreads threads =
-                new ShardThreads(LOG, RoleLog.nameOf(setup.identity), config, shard, setup.journal, listener);
+        ShardWatchdog.Turn turn = new ShardWatchdog.Turn(null, shard.thread(), loop);
+        ShardThreads threads = new ShardThreads(LOG, name, config, shard, setup.journal, listener, () -> turn);
         Completer completer = new Completer(completions, setup.limits.backlogs().maxCompleterThreads());
         NodeHandle handle = new NodeHandle(setup.identity, loop, threads.runner(), completer, closeTimeoutNs);
+        handle.watchdog = threads.watchdog();
         loop.parts.stages.latencies().observe(config, setup.journal, setup.clocks.monotonic(), false);
         listener.onOutOfMemory(completions::ranOutOfMemory);
         logStart(setup, loop);
-        StateLog.attach(loop, RoleLog.nameOf(setup.identity), Level.INFO);
+        StateLog.attach(loop, name, Level.INFO);
 
-        completer.keepThread("balsa-completer-" + nodeId);
+        completer.keepThread("balsa-completer-" + setup.identity.nodeId());
         if (isOrdered) {
             loop.deliverInOrder(heard);
         }

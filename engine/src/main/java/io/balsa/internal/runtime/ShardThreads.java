@@ -16,10 +16,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
-/** The start and the end of a node or a host: its journal and transport, its shard's thread and its listener's. Any thread. */
+/** The start and the end of a node or a host: its journal and transport, and the threads of its shard, listener and watchdog. Any thread. */
 public final class ShardThreads {
     /** Close timeouts that a close waits: for calls in flight, the journal, the transport, and one more. */
     static final int STEPS_OF_CLOSE = 4;
@@ -29,12 +30,25 @@ public final class ShardThreads {
     private final String name;
     private final ListenerThread listener;
     private final LoopRunner runner;
+    private final ShardWatchdog watchdog;
+    private final int nodeId;
     private final long closeTimeoutNs;
     private Consumer<@Nullable Throwable> afterEnd = failure -> {};
 
-    /** Nothing runs before {@link #start}. @param name of the host, in the log */
+    /**
+     * Nothing runs before {@link #start}.
+     *
+     * @param name of the host, in the log
+     * @param running the turn that has the shard; null for none
+     */
     public ShardThreads(
-            System.Logger log, String name, BalsaConfig config, Loop shard, Journal journal, ListenerThread listener) {
+            System.Logger log,
+            String name,
+            BalsaConfig config,
+            Loop shard,
+            Journal journal,
+            ListenerThread listener,
+            Supplier<ShardWatchdog.@Nullable Turn> running) {
         this.log = log;
         this.name = name;
         this.listener = listener;
@@ -46,6 +60,8 @@ public final class ShardThreads {
                 SystemNanoClock.INSTANCE,
                 closeTimeoutNs,
                 this::afterLoop);
+        watchdog = new ShardWatchdog(log, name, config.raft(), runner, running);
+        nodeId = config.cluster().nodeId();
         journal.onProgress(runner::wake);
     }
 
@@ -91,10 +107,15 @@ public final class ShardThreads {
         return runner;
     }
 
+    public ShardWatchdog watchdog() {
+        return watchdog;
+    }
+
     /** @param last takes the failure that ended the shard, or null, once everything else has ended */
     public void start(Consumer<@Nullable Throwable> last) {
         afterEnd = last;
         runner.start();
+        watchdog.start("balsa-watchdog-" + nodeId);
     }
 
     /** Blocks until the shard has ended. @return the cause, or null after {@link #close} */
@@ -108,16 +129,14 @@ public final class ShardThreads {
     public void close() {
         runner.stop();
         if (!runner.isOnLoop() && !Interrupts.await(stopped, STEPS_OF_CLOSE * closeTimeoutNs)) {
-            ShutdownLog.write(() -> log.log(
-                    Level.WARNING,
-                    "{0} does not stop: its shard is blocked, perhaps by a long computation in a state machine",
-                    name));
+            watchdog.reportOverdueClose();
         }
     }
 
     private void afterLoop() {
         // Each is done whatever becomes of those before it: without memory any of them may fail.
         Throwable failure = runner.failure();
+        watchdog.end();
         try {
             if (failure == null) {
                 ShutdownLog.write(() -> log.log(Level.INFO, "{0} is closed", name));

@@ -270,6 +270,11 @@ public final class Service {
         return reachedTerm;
     }
 
+    /** The index of the command, timer or event that the state machine is called for; 0 for none. Any thread, while the loop is stalled. */
+    public long applyingIndex() {
+        return effects.applyingIndex();
+    }
+
     /** What the state machine was attached to. */
     public Effects effects() {
         return effects;

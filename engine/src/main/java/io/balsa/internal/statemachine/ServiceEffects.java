@@ -45,6 +45,10 @@ final class ServiceEffects implements Effects {
         isApplying = false;
     }
 
+    long applyingIndex() {
+        return isApplying ? message.index() : 0;
+    }
+
     boolean hasEverBegun() {
         return message.index() > 0;
     }

@@ -37,7 +37,6 @@ public final class HostThreads {
     private final Shard shard;
     private final ShardThreads threads;
     private final String name;
-    private final ShardWatchdog watchdog;
     private volatile HostSummary lastSummary;
 
     /** The embedder's code. {@code listener} is that of the catalogue. */
@@ -68,9 +67,8 @@ public final class HostThreads {
                 true));
         shard.groupListeners = application.groupListeners();
         shard.latencies.observe(config, journal, clocks.monotonic(), true);
-        threads = new ShardThreads(LOG, name, config, shard, journal, listener);
+        threads = new ShardThreads(LOG, name, config, shard, journal, listener, shard::runningTurn);
         shard.onWork(threads.runner()::wake);
-        watchdog = new ShardWatchdog(shard, name);
         lastSummary = shard.summarize();
     }
 
@@ -96,10 +94,9 @@ public final class HostThreads {
                 "{0} starts with {1} groups",
                 name,
                 Integer.toString(shard.replicas().size() - 1));
-        threads.start(failure -> watchdog.end());
+        threads.start(_ -> {});
         try {
             catalogue();
-            watchdog.start();
         } catch (CompletionException e) {
             close();
             Throwable failure = threads.runner().failure();
@@ -146,12 +143,12 @@ public final class HostThreads {
     }
 
     public boolean isStalled() {
-        return watchdog.isStalled();
+        return threads.watchdog().isStalled();
     }
 
     /** The group that keeps a stalled shard; null for none. */
     public @Nullable String stalledGroup() {
-        return watchdog.stalledGroup();
+        return threads.watchdog().stalledGroup();
     }
 
     /** @return the cause, or null after {@link #close} */

@@ -22,6 +22,7 @@ import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeHandle;
+import io.balsa.internal.runtime.ShardWatchdog;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
@@ -144,7 +145,7 @@ public final class Shard implements Loop {
         disk = new DiskWatchdog(journal, groupConfig, nowNs);
         start = new HostStart(this, nowNs);
         holdCheckedAtNs = nowNs;
-        blocked = new BlockedReplicas(groupConfig.heartbeatIntervalNs());
+        blocked = new BlockedReplicas("host " + setup.config().cluster().nodeId(), groupConfig);
         queue = new RunQueue<>(hostConfig.wakeRate(), groupConfig.electionTimeoutNs() / 4, nowNs);
         load = new HostLoad(groupConfig, hostConfig.maxTurnDelayNs(), nowNs);
         hosts = new HostLinks(setup, identity(setup.config()), load, nowNs, wakeups);
@@ -356,6 +357,11 @@ public final class Shard implements Loop {
         }
     }
 
+    /** Null between the turns of groups. Any thread. */
+    ShardWatchdog.@Nullable Turn runningTurn() {
+        return running.get() instanceof Replica replica ? BlockedReplicas.turnOf(replica) : null;
+    }
+
     /** This host's replica of a group; null when it has none. */
     public @Nullable Replica find(int groupId) {
         return replicas.find(groupId);
@@ -531,6 +537,7 @@ public final class Shard implements Loop {
         ClosingSteps ending = new ClosingSteps();
         Throwable cause =
                 inGoodOrder ? null : new IllegalStateException("the host has failed; see its log for the cause");
+        ending.step("report the blocked groups", blocked::reportAbandoned);
         for (Replica replica : new ArrayList<>(replicas.all())) {
             ending.step("end a group", () -> replica.endWithHost(cause));
         }
