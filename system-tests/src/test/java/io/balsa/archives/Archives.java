@@ -58,6 +58,7 @@ final class Archives {
             case "data-4959cbd" ->
                 List.of(new PromotedSiteData(archive), new LearnerData(archive), new RaisedData(archive));
             case "data-c6eab04" -> QuotaData.allOf(archive);
+            case "data-9f6443b" -> LockersData.allOf(archive);
             default ->
                 throw new IOException("this archive is unknown; write a Dataset from its README, and add it to "
                         + Archives.class.getName());
