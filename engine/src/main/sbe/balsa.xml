@@ -7,8 +7,10 @@
     - A frame on the wire starts with `messageHeader`, which also is the envelope: what does not fit the receiver is
       dropped after reading these 48 bytes and nothing else.
     - A field `history` is the `io.balsa.internal.membership.HistoryId` of the sender's log. `Envelope.write` fills it.
-    - Up to three int32 may follow the block of `VoteReply` and `AppendReply`: the sender's longest command, its election timeout in ms,
-      and its longest entry while it waits at a longer one. The highest int32 means no limit. See `io.balsa.internal.wire.ReportedLimits`.
+    - Up to four int32 may follow the block of `VoteReply` and `AppendReply`: the sender's longest command, its election timeout in ms,
+      its longest entry while it waits at a longer one, and the ns in which it applies a command. The highest int32 means none.
+      See `io.balsa.internal.wire.ReportedLimits`.
+    - The block of `Requests` may hold an int32: the sender's round trip in microseconds. See `io.balsa.internal.wire.ReportedTrip`.
     - `entry` and the templates 30 to 39 carry no messageHeader: `entry` is framed by its own length, and the journal's
       records by the store that holds them.
 -->

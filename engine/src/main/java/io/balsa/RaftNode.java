@@ -7,6 +7,7 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.api.RaftListener;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.StateMachine;
+import io.balsa.config.AdmissionConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.config.DivergenceConfig;
@@ -284,6 +285,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
                             service,
                             Clocks.ofSystem())
                     .listener(events)
+                    .admission(config.section(AdmissionConfig.class), null)
                     .divergenceChecks(config.section(DivergenceConfig.class), null)
                     .restoreFrom(
                             opened.snapshots(),

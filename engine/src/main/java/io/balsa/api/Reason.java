@@ -64,7 +64,12 @@ public enum Reason {
      * The client has no session, and {@code balsa.sessions.max-open} or {@code max-total-result-bytes} is reached. Close unused clients or raise
      * that limit, then submit again.
      */
-    NO_FREE_SESSION(27);
+    NO_FREE_SESSION(27),
+    /**
+     * Two nodes in turn fell silent while they had this query, so it was not sent to a third. It, or another query at that time, may take longer
+     * than the election timeout. The logs of those nodes say so.
+     */
+    NODES_STALLED(28);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 

@@ -15,6 +15,7 @@ record EngineSection<T extends Record>(String path, Class<T> type, Function<Sect
             new EngineSection<>("balsa", ClusterConfig.class, EngineSection::cluster),
             new EngineSection<>("balsa.raft", RaftConfig.class, EngineSection::raft),
             new EngineSection<>("balsa.limits", LimitsConfig.class, EngineSection::limits),
+            new EngineSection<>("balsa.admission", AdmissionConfig.class, AdmissionConfig::read),
             new EngineSection<>("balsa.loop", LoopConfig.class, EngineSection::loop),
             new EngineSection<>("balsa.snapshots", SnapshotConfig.class, EngineSection::snapshots),
             new EngineSection<>("balsa.sessions", SessionConfig.class, EngineSection::sessions),

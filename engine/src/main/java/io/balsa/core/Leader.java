@@ -35,6 +35,7 @@ final class Leader extends Role {
     private final Reconfiguration reconfiguration;
     private final Transfer transfer;
     final Ranks ranks;
+    final ApplyPace pace;
     final Succession succession;
     private final Lease lease;
     private final SpaceQuorum space;
@@ -58,7 +59,8 @@ final class Leader extends Role {
         replicator = new Replicator(state, progress, reads, space);
         ranks = new Ranks(state, progress);
         transfer = new Transfer(state, progress, ranks);
-        succession = new Succession(state, progress, ranks, transfer);
+        pace = new ApplyPace(state, progress);
+        succession = new Succession(state, progress, ranks, transfer, pace);
         reconfiguration = new Reconfiguration(state, progress, transfer, reads, replicator);
         lease = new Lease(state, progress);
         naming = new HistoryNaming(state);

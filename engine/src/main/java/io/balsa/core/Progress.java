@@ -57,6 +57,9 @@ final class Progress {
     /** As its last acceptance said; negative from a release that does not report it. */
     long appliedIndex;
 
+    /** How long it takes to apply a command, as its last reply said; 0 from a release that does not report it. */
+    long commandCostNs;
+
     /** A caller on that member may wait until it has learned of the commit of this index. */
     long awaitedIndex;
 

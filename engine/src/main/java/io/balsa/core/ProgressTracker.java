@@ -65,7 +65,7 @@ final class ProgressTracker {
         return negatedNs == Long.MIN_VALUE ? 0 : -negatedNs;
     }
 
-    private boolean answers(Progress peer, long nowNs) {
+    boolean answers(Progress peer, long nowNs) {
         return peer.hasReplied && nowNs - peer.heardAtNs() <= config.electionTimeoutNs();
     }
 

@@ -203,6 +203,7 @@ public final class Raft implements RaftView {
         if (sound && peer != null && reply.term() == state.term()) {
             peer.electionTimeoutMs = ReportedLimits.electionTimeoutMs(reply.buffer(), reply.limit(), limit);
             peer.maxEntryLength = ReportedLimits.maxEntryLength(reply.buffer(), reply.limit(), limit);
+            peer.commandCostNs = ReportedLimits.commandCostNs(reply.buffer(), reply.limit(), limit);
             onCommandLimit(from, reply.buffer(), reply.limit(), limit);
         }
         role = sound ? role.onAppendReply(reply, from) : role;

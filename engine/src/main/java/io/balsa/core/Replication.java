@@ -41,6 +41,37 @@ public final class Replication {
         return member == state.nodeId ? state.syncs.observedNs() : peer == null ? 0 : peer.syncNs;
     }
 
+    /** Bytes of a leader's entries that are not committed yet. */
+    public long uncommittedBytes() {
+        return state.log.bytesAfter(state.commitIndex());
+    }
+
+    /**
+     * Once a turn, on any node (Rule 89).
+     *
+     * @param commandNs how long each waiting command takes here, with the other work of the loop
+     * @param ownCommandNs without that work
+     * @param overloadedNs for how long commands have kept finding a long queue
+     */
+    public void onLoad(long commandNs, long ownCommandNs, long overloadedNs) {
+        roles.leader.pace.onLoad(commandNs, ownCommandNs, overloadedNs);
+    }
+
+    /** Leader: how long the followers of the fastest majority need to apply its log; 0 unless a majority is ready. */
+    public long majorityBacklogNs() {
+        return roles.leader.pace.majorityBacklogNs();
+    }
+
+    /** Leader: what a command costs the slowest of itself and the fastest majority. */
+    public long majorityCostNs() {
+        return roles.leader.pace.majorityCostNs();
+    }
+
+    /** Leader: the time for each command with which the members that are catching up gain, if it takes the cluster so long; 0 if none would. */
+    public long catchUpPaceNs(long commandNs) {
+        return roles.leader.pace.catchUpPaceNs(commandNs);
+    }
+
     /**
      * An estimate of the bytes of log that a snapshot up to {@code index} would spare a member, from the entries that were read for it last.
      * 0 unless it agrees with this log and is sent entries that have left memory, and for a member of an earlier release.

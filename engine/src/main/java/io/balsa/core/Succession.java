@@ -21,6 +21,7 @@ final class Succession {
     private final ProgressTracker progress;
     private final Ranks ranks;
     private final Transfer transfer;
+    private final ApplyPace pace;
 
     private Condition own = Condition.FIT;
     private boolean hasServed;
@@ -31,11 +32,12 @@ final class Succession {
     private long fitSinceNs;
     private long eligibleAtNs;
 
-    Succession(RaftState state, ProgressTracker progress, Ranks ranks, Transfer transfer) {
+    Succession(RaftState state, ProgressTracker progress, Ranks ranks, Transfer transfer, ApplyPace pace) {
         this.state = state;
         this.progress = progress;
         this.ranks = ranks;
         this.transfer = transfer;
+        this.pace = pace;
     }
 
     /** @param lostLeader the predecessor, which led for {@code ledNs}, if it did not hand over; else 0 */
@@ -113,7 +115,7 @@ final class Succession {
         boolean isDiskSlow = isOutpacedFor(state.config.changes().slowDiskNs())
                 && state.commitIndex() > state.log.durableIndex()
                 && (hosts == null || !hosts.explainsSlowSync());
-        return isDiskSlow || isBehind ? Condition.SLOW : Condition.FIT;
+        return isDiskSlow || pace.isOutpaced(isBehind) ? Condition.SLOW : Condition.FIT;
     }
 
     private boolean isOutpacedFor(long limitNs) {

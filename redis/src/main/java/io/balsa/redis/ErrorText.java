@@ -181,6 +181,7 @@ final class ErrorText {
             case REMOVED_MEMBER -> "the certificate belongs to a removed member";
             case DISK_FULL -> "the disk is full on this node, or on too many others";
             case NO_FREE_SESSION -> "all of balsa.sessions.max-open sessions are in use";
+            case NODES_STALLED -> "two nodes in turn fell silent while they had this read";
             case FORGOTTEN -> "the cluster no longer has the outcome of the command";
             case LEADER_LOST -> "the leader changed, or the connection to it was lost, while the command was in flight";
         };

@@ -102,6 +102,13 @@ public interface NodeObserver {
     default void onApply(Node node, Command command) {}
 
     /**
+     * The state machine is about to answer a query.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onQuery(Node node) {}
+
+    /**
      * Somebody, in the process of a node or in another, is about to hear a message of the state machine.
      *
      * @param number within the session, from 1

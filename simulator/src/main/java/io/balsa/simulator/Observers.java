@@ -147,6 +147,10 @@ final class Observers {
         }
     }
 
+    void onQuery(Node node) {
+        of(node).forEach(observer -> observer.onQuery(node));
+    }
+
     void onEvictionHeard(Sources sources, long session) {
         ofNodes.forEach(observer -> observer.onEvictionHeard(sources, session));
     }

@@ -224,8 +224,13 @@ public final class Registers implements StateMachine {
         return value;
     }
 
-    private static long expectedBy(Command command) {
-        return longAt(command.buffer(), command.offset() + EXPECTED);
+    /**
+     * The value that a compare-and-set expects; 0 for any other command.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public static long expectedBy(Command command) {
+        return operation(command) == COMPARE_AND_SET ? longAt(command.buffer(), command.offset() + EXPECTED) : 0;
     }
 
     private static long longAt(DirectBuffer command, int at) {

@@ -257,6 +257,7 @@ final class Replica implements StateMachine {
     public void query(@Nullable Identity caller, DirectBuffer query, int offset, int length, ResultWriter writer) {
         requireState("a query");
         coverage.exercised(Coverage.Feature.QUERY);
+        simulation.observers().onQuery(node);
         long before = hashOf(first);
         try {
             first.query(caller, query, offset, length, result.over(writer));

@@ -36,6 +36,7 @@ public final class SimClient implements OutcomeHandler {
     private boolean usesReservedId;
     private boolean avoidsFullTable;
     private boolean wasTableFull;
+    private boolean usesSession = true;
     private @Nullable Stream stream;
     private int resumes;
     private int operationsOfEarlierProcesses;
@@ -220,8 +221,17 @@ public final class SimClient implements OutcomeHandler {
         avoidsFullTable = true;
     }
 
+    /**
+     * Whether its next commands use the session of its process, if the simulation has sessions.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void useSession(boolean uses) {
+        usesSession = uses;
+    }
+
     boolean avoidsSession() {
-        return wasTableFull;
+        return wasTableFull || !usesSession;
     }
 
     Operation.Source sourceIn(CallForms process) {
@@ -342,9 +352,18 @@ public final class SimClient implements OutcomeHandler {
 
     /** The open operation of that id; null when it was cancelled. */
     private @Nullable Operation take(long operationId) {
-        for (int i = 0; i < open.size(); i++) {
-            if (open.get(i).id() == operationId) {
-                return open.remove(i);
+        // Sorted by id, and under overload thousands are open.
+        int low = 0;
+        int high = open.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            long found = open.get(middle).id();
+            if (found == operationId) {
+                return open.remove(middle);
+            } else if (found < operationId) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
             }
         }
         return null;

@@ -104,6 +104,15 @@ public final class Storage {
         return pace.longestSyncNs();
     }
 
+    /**
+     * Until {@link #heal}, a sync also takes the time that its bytes need at that rate.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void bandwidth(long bytesPerSecond) {
+        pace.bandwidth(bytesPerSecond);
+    }
+
     /** How long a cold read or a deletion takes from now on; they end in any order. */
     public void readDelay(Range delay) {
         pace.read(delay.minNs(), delay.maxNs());
@@ -305,6 +314,7 @@ public final class Storage {
     public void heal() {
         faults.heal();
         freeSpace();
+        pace.bandwidth(Long.MAX_VALUE);
         goOn();
     }
 

@@ -159,7 +159,7 @@ abstract class CallBuffer implements CommandClaim.Owner {
     }
 
     /** Of a single call: whether its caller is blocked until the outcome. */
-    boolean isBlocking() {
+    public boolean isBlocking() {
         return lastCaller instanceof Waiter waiter && waiter.isBlocked();
     }
 

@@ -267,7 +267,7 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
         long nowNs = queue.nowNs();
         long stamp = queue.lock();
         try {
-            Reason refusal = queue.refusal(kind, 1, CommandBatch.PREFIX_LENGTH + length);
+            Reason refusal = queue.refusal(kind, 1, CommandBatch.PREFIX_LENGTH + length, timeoutNs);
             if (refusal == null) {
                 Request request = queue.requestFor(streamOf(kind), kind, length, nowNs, timeoutNs);
                 request.bytes().putBytes(request.reserve(length), payload, offset, length);
@@ -300,7 +300,7 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
         long nowNs = queue.nowNs();
         long stamp = queue.lock();
         try {
-            Reason refusal = queue.refusal(READ, 1, CommandBatch.PREFIX_LENGTH + whole);
+            Reason refusal = queue.refusal(READ, 1, CommandBatch.PREFIX_LENGTH + whole, timeoutNs);
             if (refusal == null) {
                 Request request = queue.requestFor(stream, READ, whole, nowNs, timeoutNs);
                 int at = request.reserve(whole);
@@ -370,7 +370,7 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
             } else if (refusal != Reason.BUSY) {
                 return refused(kind, refusal);
             }
-            if (queues && isOver(deadlineNs)) {
+            if ((queues && isOver(deadlineNs)) || wouldBeLate(kind, deadlineNs)) {
                 return refused(kind, Reason.BUSY);
             }
         }
@@ -384,7 +384,8 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
     @Nullable
     Outcome awaitUnlessBusy(int kind, Waiter waiter, long deadlineNs) {
         Outcome outcome = waiter.await(clock, deadlineNs + GRACE_NS, unknownOutcomes);
-        return kind != RESERVED && outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY
+        // The loop repeats a command or read for as long as it can be answered in time.
+        return Throttle.slotOf(kind) < 0 && outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY
                 ? null
                 : outcome;
     }
@@ -397,7 +398,7 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
         try {
             for (long pauseNs = FIRST_PAUSE_NS; ; pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS)) {
                 Reason refusal = add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
-                if (refusal != Reason.BUSY || isOver(deadlineNs)) {
+                if (refusal != Reason.BUSY || isOver(deadlineNs) || wouldBeLate(kind, deadlineNs)) {
                     return refusal;
                 }
                 LockSupport.parkNanos(this, pauseNs);
@@ -414,6 +415,10 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
             Thread.currentThread().interrupt();
             return false;
         }
+    }
+
+    private boolean wouldBeLate(int kind, long deadlineNs) {
+        return queue.wouldBeLate(kind, deadlineNs - clock.nanoTime());
     }
 
     private boolean isOver(long deadlineNs) {

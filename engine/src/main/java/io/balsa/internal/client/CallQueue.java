@@ -8,9 +8,9 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.spi.ReplicationThreads;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.StampedLock;
-import java.util.function.BooleanSupplier;
 import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,10 @@ final class CallQueue {
     private Wakeup wakeup = () -> {};
     private volatile int maxBatchLength;
     private volatile int congested;
-    private BooleanSupplier isOverloaded = () -> false;
+
+    /** Under a lasting overload, calls with a shorter timeout would be too late. One for each {@link Throttle#slotOf slot}; null before the first. */
+    private volatile @Nullable AtomicLongArray leastTimeoutsNs;
+
     private volatile boolean isClosed;
 
     CallQueue(LimitsConfig limits, NanoClock clock) {
@@ -135,7 +138,7 @@ final class CallQueue {
 
     /** Why so many calls of so many bytes are refused, or null. Under the lock. */
     @Nullable
-    Reason refusal(int kind, int calls, int bytes) {
+    Reason refusal(int kind, int calls, int bytes, long timeoutNs) {
         if (kind == CallKinds.SESSION) {
             // There are few, and calls that were taken before wait for them.
             return isEnded ? Reason.CLOSED : null;
@@ -145,11 +148,18 @@ final class CallQueue {
         }
         long placed = placedBytes.getPlain() + bytes;
         boolean isFull = (congested & kind) != 0
-                || ((kind == CallKinds.SUBMIT || kind == CallKinds.PLAIN) && isOverloaded.getAsBoolean())
+                || wouldBeLate(kind, timeoutNs)
                 || placedCalls + calls - endedCalls.get() > maxPendingCalls
                 || placed - takenBytes > maxQueuedBytes
                 || placed - endedBytes.get() > maxBytes;
         return isFull ? Reason.BUSY : null;
+    }
+
+    /** Whether the calls before a new one would outlast its timeout (Rule 90). */
+    boolean wouldBeLate(int kind, long timeoutNs) {
+        AtomicLongArray least = leastTimeoutsNs;
+        int slot = least == null ? -1 : Throttle.slotOf(kind);
+        return least != null && slot >= 0 && Math.max(0, timeoutNs) < least.get(slot);
     }
 
     /** Whether an empty queue takes that much at once. */
@@ -313,8 +323,16 @@ final class CallQueue {
         maxBatchLength = length;
     }
 
-    void refuseCommandsWhile(BooleanSupplier condition) {
-        isOverloaded = condition;
+    /** Refuses the calls of that {@link Throttle#slotOf slot} with a shorter timeout from now on. Loop thread. */
+    void requireTimeout(int slot, long leastNs) {
+        AtomicLongArray least = leastTimeoutsNs;
+        if (least == null && leastNs > 0) {
+            least = new AtomicLongArray(Throttle.SLOTS);
+            leastTimeoutsNs = least;
+        }
+        if (least != null && least.getPlain(slot) != leastNs) {
+            least.setRelease(slot, leastNs);
+        }
     }
 
     /** Refuses calls of that kind until told otherwise. Loop thread. */

@@ -63,7 +63,7 @@ public final class CommandForms {
         Reason refusal;
         long stamp = queue.lock();
         try {
-            refusal = count == 0 ? null : queue.refusal(kind, count, length);
+            refusal = count == 0 ? null : queue.refusal(kind, count, length, timeoutNs);
             for (int i = 0, at = offset; refusal == null && i < count; i++) {
                 int commandLength = commands.getInt(at, LITTLE_ENDIAN);
                 Request request = queue.requestFor(forms.streamOf(kind), kind, commandLength, nowNs, timeoutNs);
@@ -113,7 +113,7 @@ public final class CommandForms {
         Reason refusal;
         long stamp = queue.lock();
         try {
-            refusal = queue.refusal(kind, 1, PREFIX_LENGTH + length);
+            refusal = queue.refusal(kind, 1, PREFIX_LENGTH + length, timeoutNs);
             if (refusal == null) {
                 Request request = queue.requestFor(forms.streamOf(kind), kind, length, nowNs, timeoutNs);
                 request.claim(request.reserve(length), length, claim);

@@ -130,7 +130,7 @@ public final class EncodedCalls<C> {
         try {
             Request request = queue.requestFor(forms.streamOf(kind), kind, expected + SLACK, nowNs, timeoutNs);
             int length = encodeInto(request, command, expected + SLACK);
-            if (length >= 0 && queue.refusal(kind, 1, PREFIX_LENGTH + length) == null) {
+            if (length >= 0 && queue.refusal(kind, 1, PREFIX_LENGTH + length, timeoutNs) == null) {
                 expectedLength = length;
                 forms.added(request, length, caller, correlationId);
                 return true;

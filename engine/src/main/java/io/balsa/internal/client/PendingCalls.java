@@ -12,7 +12,6 @@ import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
@@ -44,6 +43,9 @@ public final class PendingCalls {
     private final OpenNumbers numbers = new OpenNumbers();
     private final UnknownOutcomes unknownOutcomes = new UnknownOutcomes();
     private final Sequencer sequencer = new Sequencer(numbers, unknownOutcomes);
+
+    /** By {@link Throttle#slotOf}; null until there is such a call. */
+    final @Nullable Throttle[] throttles = new Throttle[Throttle.SLOTS];
 
     /** Streams in which a request has ended, so that others may be released or cancelled; null until there is one. */
     private @Nullable ArrayDeque<CallStream> dueStreams;
@@ -106,9 +108,45 @@ public final class PendingCalls {
         completions.consumer(consumer);
     }
 
+    /** A turn begins, before replies are handled. */
+    public void onTurn(long nowNs) {
+        for (Throttle throttle : throttles) {
+            if (throttle != null) {
+                throttle.onTurn(nowNs);
+            }
+        }
+    }
+
+    /** A command or read may leave from now on, as far as its {@link Throttle} lets it. */
+    public void enqueue(Request request) {
+        int slot = Throttle.slotOf(request.kind());
+        if (slot >= 0) {
+            Throttle throttle = throttles[slot];
+            throttle = throttle == null ? new Throttle(queue.nowNs()) : throttle;
+            throttles[slot] = throttle;
+            throttle.add(request, null);
+        }
+    }
+
+    /** A request has to wait, because a node or a link has no room for it. */
+    public void onDeferred(Request request) {
+        if (request.throttle != null) {
+            request.throttle.onBacklog();
+        }
+    }
+
+    /** Ends a request that could leave now, if its answer would come too late. @return whether it did */
+    public boolean refuseIfLate(Request request) {
+        boolean isLate = request.throttle != null && request.throttle.refusesAsLate(request);
+        if (isLate) {
+            notAppended(request, Reason.BUSY);
+        }
+        return isLate;
+    }
+
     /** Takes what callers have queued. Requests that expired meanwhile end here. @return how many calls there were */
     public int take(long nowNs, Consumer<Request> taker) {
-        sequencer.onTurn(nowNs);
+        onTurn(nowNs);
         int calls = advanceStreams(taker);
         taken = queue.take(nowNs);
         for (Request request = nextTaken(); request != null; request = nextTaken()) {
@@ -287,6 +325,10 @@ public final class PendingCalls {
         queue.releaseBuffers();
         numbers.shrink();
         delivery.releaseBuffers();
+        if (requests == 0) {
+            publishLoad();
+            Arrays.fill(throttles, null);
+        }
         if (requests == 0 && slots.length > FIRST_SLOTS) {
             removeSlots();
         }
@@ -342,6 +384,9 @@ public final class PendingCalls {
         int movedBytes = 0;
         for (Request part : parts) {
             insert(part, batch);
+            if (batch.throttle != null) {
+                batch.throttle.add(part, batch);
+            }
             if (batch.isUnsent()) {
                 part.onSubmitted();
             }
@@ -359,8 +404,8 @@ public final class PendingCalls {
         int count = block.count();
         request.onApplied(block.index() + count);
         releaseCalls(request, count, true);
-        if (request.isChained()) {
-            sequencer.onApplied(count);
+        if (request.throttle != null) {
+            request.throttle.onResults(request, count);
         }
         CallStream stream = request.stream();
         if (stream != null && !request.isRead()) {
@@ -449,6 +494,9 @@ public final class PendingCalls {
 
     private void remove(Request request) {
         sequencer.remove(request);
+        if (request.throttle != null) {
+            request.throttle.remove(request);
+        }
         link(request.previous, request.next);
         slots[(int) request.token()] = null;
         freeSlots.pushInt((int) request.token());
@@ -472,9 +520,10 @@ public final class PendingCalls {
         for (Request request = first; request != null; ) {
             Request next = request.next;
             long leftNs = request.deadlineNs() - nowNs;
-            if (leftNs <= 0) {
-                Reason reason = hasLeader ? Reason.DEADLINE : withoutLeader;
-                giveUp(request, reason, reason == Reason.GROUP_STOPPED ? reason : Reason.DEADLINE);
+            if (leftNs <= 0 && hasLeader) {
+                expire(request);
+            } else if (leftNs <= 0) {
+                giveUp(request, withoutLeader, withoutLeader == Reason.GROUP_STOPPED ? withoutLeader : Reason.DEADLINE);
             } else {
                 nextNs = Math.min(nextNs, leftNs);
             }
@@ -482,6 +531,13 @@ public final class PendingCalls {
         }
         sweepAtNs = nowNs + Math.max(nextNs, Math.max(SWEEP_INTERVAL_NS, requests * SWEEP_NS_PER_REQUEST));
         return before - requests;
+    }
+
+    /** Its deadline has passed although there is a leader. */
+    void expire(Request request) {
+        if (!refuseIfLate(request)) {
+            giveUp(request, Reason.DEADLINE, Reason.DEADLINE);
+        }
     }
 
     /** Ends a request with what is known of it. */
@@ -539,7 +595,16 @@ public final class PendingCalls {
 
     /** Ends a turn. */
     public void flush(long nowNs) {
+        publishLoad();
         delivery.flush(nowNs);
+    }
+
+    private void publishLoad() {
+        for (int slot = 0; slot < throttles.length; slot++) {
+            if (throttles[slot] instanceof Throttle throttle) {
+                queue.requireTimeout(slot, throttle.afterSending());
+            }
+        }
     }
 
     /** The oldest request; {@link Request#next} leads to the others. */
@@ -596,11 +661,6 @@ public final class PendingCalls {
         queue.congested(kind, isCongested);
     }
 
-    /** Refuses new commands while the condition holds, which callers evaluate. Before the first call. */
-    public void refuseCommandsWhile(BooleanSupplier isOverloaded) {
-        queue.refuseCommandsWhile(isOverloaded);
-    }
-
     /** Refuses every later call. Any thread. */
     public void close() {
         queue.close();
@@ -626,10 +686,20 @@ public final class PendingCalls {
         return queue.isWaiting();
     }
 
-    /** Until the next deadline; 0 or less if a call waits for anything but its answer or its completer. */
+    /** Until the next deadline or the end of a pause; 0 or less if a call waits for anything but its answer or its completer. */
     public long idleNs(long nowNs) {
         boolean hasWork = queue.isWaiting() || !delivery.isEmpty() || isClosed();
-        return hasWork ? 0 : Math.min(completions.idleNs(), requests == 0 ? Long.MAX_VALUE : sweepAtNs - nowNs);
+        long ns = Math.min(completions.idleNs(), requests == 0 ? Long.MAX_VALUE : sweepAtNs - nowNs);
+        return hasWork ? 0 : Math.min(ns, throttledNs());
+    }
+
+    /** Until calls that are held back may leave without a further reply; {@link Long#MAX_VALUE} for never. */
+    public long throttledNs() {
+        long ns = Long.MAX_VALUE;
+        for (Throttle throttle : throttles) {
+            ns = throttle == null || !throttle.isBacklogged() ? ns : Math.min(ns, throttle.idleNs());
+        }
+        return ns;
     }
 
     /** Whether no call waits for anything. */

@@ -40,7 +40,7 @@ public final class Request extends CallBuffer {
         FREE,
         /** In the queue, where callers may add commands. */
         QUEUED,
-        /** The loop has it, and passes it on at once. */
+        /** The loop has it, and passes it on at once, unless it is a read for which its own node has no time yet. */
         TAKEN,
         /** Waits for earlier calls of its stream. */
         GATED,
@@ -62,6 +62,14 @@ public final class Request extends CallBuffer {
         HERE,
         /** Given to this node as leader, but certain not to be applied. */
         HERE_VOID;
+
+        /** Whether a node has it, or may have. */
+        boolean isInFlight() {
+            return switch (this) {
+                case LOCAL_READ, SENT, SENT_VOID, HERE, HERE_VOID -> true;
+                case FREE, QUEUED, TAKEN, GATED, GATED_PART, UNSENT, OVERSIZED, REPEATING -> false;
+            };
+        }
 
         /** Whether its bytes count against {@code max-held-bytes}. */
         boolean isHeld() {
@@ -149,6 +157,22 @@ public final class Request extends CallBuffer {
     @Nullable
     Request nextInStream;
 
+    @Nullable
+    Request previousOfKind;
+
+    @Nullable
+    Request nextOfKind;
+
+    /** Lists it from the time that it may leave; null for a request about the session or the cluster. */
+    @Nullable
+    Throttle throttle;
+
+    /** Whether {@link Sender} has listed it under its present token. */
+    boolean isListed;
+
+    /** When it last left. */
+    long sentAtNs;
+
     /** Delivers the outcomes that follow its own in its stream; null for none. */
     @Nullable
     List<Runnable> deferred;
@@ -169,6 +193,7 @@ public final class Request extends CallBuffer {
     private boolean hasVoidEntries;
     private boolean isCancelled;
     private boolean isReserved;
+    private int silences;
     private long token;
 
     /** In which it was sent to another node. */
@@ -194,6 +219,11 @@ public final class Request extends CallBuffer {
         State to = event.to == null ? state : event.to;
         if (to.isHeld() != state.isHeld()) {
             heldBytes.addAndGet(to.isHeld() ? size() : -size());
+        }
+        if (throttle != null && to.isInFlight() && !state.isInFlight()) {
+            throttle.onSent(this);
+        } else if (throttle != null && state.isInFlight() && !to.isInFlight()) {
+            throttle.onReturned(this);
         }
         state = to;
     }
@@ -252,6 +282,7 @@ public final class Request extends CallBuffer {
     void onTaken(long firstToken) {
         on(Event.TAKE);
         token = firstToken;
+        isListed = false;
     }
 
     /** It cannot be applied before that index. */
@@ -379,7 +410,13 @@ public final class Request extends CallBuffer {
     void onRetry(long newToken, boolean mayHaveApplied) {
         on(Event.RETRY);
         token = newToken;
+        isListed = false;
         isInDoubt |= mayHaveApplied;
+    }
+
+    /** The node that had it has fallen silent. @return how many have */
+    int onSilence() {
+        return ++silences;
     }
 
     /** Another leader has replaced the entries of a sending. A member that lags may still hold them. */
@@ -411,6 +448,10 @@ public final class Request extends CallBuffer {
         previous = null;
         previousInStream = null;
         nextInStream = null;
+        previousOfKind = null;
+        nextOfKind = null;
+        throttle = null;
+        silences = 0;
         deferred = null;
         segment = null;
         stage = Stage.NONE;
@@ -468,6 +509,11 @@ public final class Request extends CallBuffer {
     /** Whether an earlier command of its stream has failed. It ends as soon as it cannot be applied any more. */
     boolean isCancelled() {
         return isCancelled;
+    }
+
+    /** Whether a node has fallen silent while it had this read. */
+    boolean isSuspect() {
+        return silences > 0;
     }
 
     /** Whether its number was reserved: then the cluster is to keep its outcome. */

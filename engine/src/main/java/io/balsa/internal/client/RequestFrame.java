@@ -7,6 +7,7 @@ import io.balsa.codec.RequestsEncoder.RequestEncoder;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
+import io.balsa.internal.wire.ReportedTrip;
 import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ final class RequestFrame {
     private final RequestsEncoder encoder = new RequestsEncoder();
     private @Nullable RequestEncoder group;
     private int usualLength;
+    private int emptyLength;
 
     RequestFrame(Envelope envelope, BufferPool pool) {
         this.pool = pool;
@@ -35,17 +37,20 @@ final class RequestFrame {
         return FRAME_OVERHEAD + REQUEST_OVERHEAD + payloadLength;
     }
 
-    void begin(int nodeId, int maxLength) {
-        pool.grow(frame, length(0), 0);
+    /** @param roundTripNs negative to leave it out, because limits that fit exactly have no room for it beside the longest command */
+    void begin(int nodeId, int maxLength, long roundTripNs) {
+        pool.grow(frame, length(ReportedTrip.LENGTH), 0);
         usualLength = Math.min(Envelope.USUAL_FRAME_LENGTH, maxLength);
-        envelope.write(frame, nodeId, RequestsEncoder.TEMPLATE_ID, RequestsEncoder.BLOCK_LENGTH);
-        group = encoder.wrap(frame, Envelope.LENGTH).requestCount(RequestEncoder.countMaxValue());
+        int blockLength = roundTripNs < 0 ? 0 : ReportedTrip.LENGTH;
+        envelope.write(frame, nodeId, RequestsEncoder.TEMPLATE_ID, blockLength);
+        ReportedTrip.put(frame, roundTripNs);
+        group = encoder.wrap(frame, Envelope.LENGTH + blockLength).requestCount(RequestEncoder.countMaxValue());
+        emptyLength = encoder.limit();
     }
 
     /** The first always does. */
     boolean fits(Request request) {
-        return encoder.limit() == FRAME_OVERHEAD
-                || request.length() <= usualLength - REQUEST_OVERHEAD - encoder.limit();
+        return encoder.limit() == emptyLength || request.length() <= usualLength - REQUEST_OVERHEAD - encoder.limit();
     }
 
     /** @param freshKinds the kinds of reads that leave with their freshness, for any member to answer; the others as queries to the leader */
@@ -79,7 +84,7 @@ final class RequestFrame {
     }
 
     void sendProbe(FrameSink sink, int nodeId, long correlationId, long process) {
-        begin(nodeId, sink.maxFrameLength());
+        begin(nodeId, sink.maxFrameLength(), -1);
         group().next()
                 .correlationId(correlationId)
                 .session(process)

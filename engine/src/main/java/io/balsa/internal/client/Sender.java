@@ -9,8 +9,10 @@ import io.balsa.internal.client.Request.Stage;
 import io.balsa.internal.client.Request.State;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
+import io.balsa.internal.wire.ReportedTrip;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.spi.Checksum;
+import io.balsa.spi.WarmUpAwareLogger;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.collections.LongArrayList;
@@ -29,6 +31,10 @@ public final class Sender {
     /** The lower half of a token is never negative, so no request has the correlation id of a probe. */
     private static final long PROBE_MARK = 0xFFFF_FFFFL;
 
+    /** So many calls of each {@link Throttle} are listed at a time, so that other requests do not wait behind all of them for a full link. */
+    private static final int LISTED_CALLS = 1024;
+
+    private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.client");
     private static final int LAST_REASON = Reason.values().length;
     private static final Listener NO_LISTENER = reason -> {};
 
@@ -46,12 +52,20 @@ public final class Sender {
 
     private int head;
 
+    /** Where the requests end in {@link #unsent} that {@link #listHeld} has listed. */
+    private int heldEnd;
+
     /** Whether {@link #unsent} must be made anew from the pending requests. */
     private boolean isStale;
 
     private boolean waitsForSession;
     private boolean waitsForNewerLeader;
     private boolean waitsForEarlier;
+    /** Whether a node has fallen silent, and none has applied or answered anything since. */
+    private boolean isAfterSilence;
+
+    private boolean waitsForProbe;
+    private boolean isProbeUrgent;
     /** {@link PendingCalls#endedRequests} when {@link #unsent} was last made. */
     private int listedAtEnded;
     /** The kinds of calls that the node at the other end takes. */
@@ -114,6 +128,7 @@ public final class Sender {
             calls.unknown(request, Reason.FAILED);
             return;
         }
+        calls.enqueue(request);
         request.onSubmitted();
         request.seal(checksum);
         if (request.kind() == CallKinds.SUBMIT) {
@@ -121,9 +136,21 @@ public final class Sender {
         }
         // While no leader is known, requests expire and their tokens stay.
         isStale |= unsent.size() > 2 * calls.requestCount() + Long.SIZE;
-        if (!isStale) {
-            unsent.addLong(request.token());
+        if (!isStale && !isHeld(request)) {
+            list(request);
         }
+    }
+
+    private void list(Request request) {
+        unsent.addLong(request.token());
+        request.isListed = true;
+    }
+
+    /** Whether it is listed only when its turn comes, by {@link #listHeld} or {@link #listNextCommand}. */
+    private static boolean isHeld(Request request) {
+        return request.throttle != null
+                && request.throttle.isLimiting()
+                && (request.stage() == Stage.WAITING || !request.isChained());
     }
 
     /** The leader answers a read that the node was to answer itself, linearizably. */
@@ -156,20 +183,34 @@ public final class Sender {
     public int sendTo(FrameSink sink, int nodeId, long epoch, long nowNs) {
         int sent = 0;
         // One peek for each frame: another could renew the list, and with it the meaning of a position.
-        for (Request request = peek(nowNs); request != null && sink.hasRoom(); request = peek(nowNs)) {
+        Request request = peek(nowNs);
+        for (; request != null && sink.hasRoom(); request = peek(nowNs)) {
             int from = head;
-            frame.begin(nodeId, sink.maxFrameLength());
+            frame.begin(nodeId, sink.maxFrameLength(), roundTripNs(request, sink));
             for (; request != null && frame.fits(request); request = peekOn(nowNs)) {
                 frame.add(request, sessionOf(request), sequenceOf(request), freshKinds, nowNs);
                 head++;
             }
             if (!frame.send(sink)) {
                 head = from;
+                request = calls.find(unsent.getLong(from));
                 break;
             }
             sent += markSent(from, epoch);
         }
+        if (request != null) {
+            calls.onDeferred(request);
+        }
         return sent;
+    }
+
+    /** What a frame that begins with this request reports. */
+    private long roundTripNs(Request request, FrameSink sink) {
+        int needed = request.length() + ReportedTrip.LENGTH;
+        if (needed > callLimit || frameLength(needed) > sink.maxFrameLength()) {
+            return -1;
+        }
+        return request.throttle == null ? 0 : request.throttle.refusalNs();
     }
 
     private int markSent(int from, long epoch) {
@@ -186,6 +227,7 @@ public final class Sender {
 
     /** Gives what waits to this node, which leads, as far as it takes it. @return calls that it took */
     public int sendHere(LocalLeader leader, long nowNs) {
+        isAfterSilence = false;
         int sent = 0;
         for (Request request = peek(nowNs); request != null; request = peekOn(nowNs)) {
             int count = request.count();
@@ -220,14 +262,26 @@ public final class Sender {
     /** The next request that can leave, ready to be sent; null when there is none. It stays the next until {@link #head} moves. */
     private @Nullable Request peek(long nowNs) {
         isStale |= waitsForEarlier && listedAtEnded != calls.endedRequests();
-        Request request = isStale ? null : peekOn(nowNs);
+        isStale |= waitsForProbe && !mustProbeFirst();
+        Request request = peekWithHeld(nowNs);
         while (isStale || (waitsForSession && session.isReady()) || (waitsForNewerLeader && session.isAnswered())) {
             listUnsent();
-            request = peekOn(nowNs);
+            request = peekWithHeld(nowNs);
         }
         if (request == null) {
             unsent.clear();
             head = 0;
+            heldEnd = 0;
+        }
+        return request;
+    }
+
+    private @Nullable Request peekWithHeld(long nowNs) {
+        listHeld();
+        Request request = peekOn(nowNs);
+        // Those that were listed may all have been too late.
+        while (request == null && listHeld()) {
+            request = peekOn(nowNs);
         }
         return request;
     }
@@ -243,7 +297,9 @@ public final class Sender {
             if ((request.kind() & takenKinds) == 0) {
                 unsent.setLong(head, PROBE_MARK);
             } else if (request.deadlineNs() - nowNs <= 0) {
-                calls.giveUp(request, Reason.DEADLINE, Reason.DEADLINE);
+                calls.expire(request);
+            } else if (calls.refuseIfLate(request)) {
+                unsent.setLong(head, PROBE_MARK);
             } else if (mustSplit(request)) {
                 // Head stays: what lies before it counts as sent.
                 isStale = true;
@@ -269,13 +325,36 @@ public final class Sender {
         if (!request.isUnsent()) {
             repeatIfHarmless(request);
         }
-        unsent.addLong(request.token());
+        list(request);
         return true;
+    }
+
+    /** Lists requests outside a chain that their throttle has held back, and now has room for. @return whether there are any */
+    private boolean listHeld() {
+        if (isStale || head < heldEnd) {
+            return false;
+        }
+        for (Throttle throttle : calls.throttles) {
+            for (long listed = 0; throttle != null && throttle.isLimiting() && listed < LISTED_CALLS; ) {
+                Request request = throttle.next(listed);
+                if (request == null) {
+                    break;
+                }
+                if (!request.isListed && request.stage() != Stage.WAITING && !request.isChained()) {
+                    list(request);
+                    heldEnd = unsent.size();
+                    listed += request.count();
+                }
+            }
+        }
+        return head < heldEnd;
     }
 
     private void listUnsent() {
         unsent.clear();
         head = 0;
+        heldEnd = 0;
+        waitsForProbe = false;
         isStale = false;
         waitsForSession = false;
         waitsForNewerLeader = false;
@@ -284,7 +363,15 @@ public final class Sender {
         for (Request request = calls.first(); request != null; request = request.next) {
             if (request.isUnsent()) {
                 request = mustSplit(request) ? calls.split(request) : request;
-                unsent.addLong(request.token());
+                request.isListed = false;
+                if (!isHeld(request)) {
+                    list(request);
+                }
+            }
+        }
+        for (Throttle throttle : calls.throttles) {
+            if (throttle != null) {
+                throttle.rewind();
             }
         }
     }
@@ -304,6 +391,10 @@ public final class Sender {
 
     /** A request about the cluster waits for a node that knows such requests. Commands wait while the session is opened, and get their numbers here. */
     private boolean mayLeave(Request request) {
+        if (request.isSuspect() && mustProbeFirst()) {
+            waitsForProbe = true;
+            return false;
+        }
         if (request.kind() != CallKinds.SUBMIT) {
             boolean waits = (request.kind() & (CallKinds.CLUSTER | CallKinds.LOOKUP)) != 0 && !session.isAnswered();
             waitsForNewerLeader |= waits;
@@ -333,6 +424,11 @@ public final class Sender {
             calls.notAppended(request, refusal);
         }
         return refusal == null && admit(request);
+    }
+
+    /** A slow command silences one leader after another too. A leader that has answered a probe is past it, so it does not count against a read. */
+    private boolean mustProbeFirst() {
+        return isAfterSilence && (takenKinds & CallKinds.SUBMIT) != 0 && session.mayProbe();
     }
 
     private boolean admit(Request request) {
@@ -367,6 +463,7 @@ public final class Sender {
             reply.next();
             long token = reply.correlationId();
             Request request = calls.find(token);
+            isAfterSilence &= reply.statusRaw() != ReplyStatus.APPLIED.value();
             boolean isUsed;
             if ((token & PROBE_MARK) == PROBE_MARK) {
                 isUsed = reply.statusRaw() == ReplyStatus.APPLIED.value()
@@ -423,7 +520,9 @@ public final class Sender {
     /** As {@link #onApplied(long, ResultBlock)}. */
     public void onNotAppended(long token, Reason reason) {
         Request request = calls.find(token);
-        if (request != null && request.state() == State.LOCAL_READ) {
+        if (request != null && request.state() == State.LOCAL_READ && reason == Reason.DEADLINE) {
+            calls.expire(request);
+        } else if (request != null && request.state() == State.LOCAL_READ) {
             calls.notAppended(request, reason);
         } else if (request != null) {
             onNotAppended(request, reason, 0, NO_LISTENER);
@@ -450,6 +549,8 @@ public final class Sender {
         }
         if (request.isVoid() && reason != Reason.DISK_FULL && !OwnSession.isDenial(reason)) {
             sendAgain(request);
+        } else if (!request.isChained() && reason == Reason.BUSY && request.throttle != null) {
+            holdBack(request, request.throttle);
         } else if (!request.isChained()) {
             onRefused(request, reason, listener);
         } else if (reason == Reason.OUT_OF_ORDER) {
@@ -464,22 +565,32 @@ public final class Sender {
                 sequencer.onBusy(request);
             }
             sendAgain(request);
+            calls.onDeferred(request);
         } else if (reason == Reason.TOO_LARGE && request.count() == 1) {
             // Even in doubt: retries would hold up all later commands.
             calls.notAppended(request, reason);
         } else {
+            if (reason == Reason.TOO_LARGE && isAdmitted) {
+                sequencer.onRefused(request);
+            }
             sequencer.rewind(request);
             onRefused(request, reason, listener);
         }
     }
 
-    /** An entry that another leader replaced is no reason to give up commands of a session. Neither is a full queue, once they may be applied. */
+    /** A request outside a chain has found a node busy, and waits for room. */
+    private void holdBack(Request request, Throttle throttle) {
+        // Later requests that are listed must wait too.
+        isStale |= !throttle.hasWindow() || (request.state() != State.HERE && head < unsent.size());
+        calls.retry(request, false);
+        throttle.onBusy(request);
+        throttle.rewind();
+    }
+
+    /** An entry that another leader replaced is no reason to give up commands of a session. Neither is a refusal, once they may be applied. */
     private void onRefused(Request request, Reason reason, Listener listener) {
         boolean isOnce = request.number() != 0;
         boolean isElsewhere = reason == Reason.NO_LEADER || reason == Reason.NOT_LEADER || reason == Reason.CLOSED;
-        boolean isDelayed = reason == Reason.BUSY
-                && !request.isRead()
-                && (request.segment() != null || (isOnce && session.isOrdered()));
         if (!isOnce && request.answered() > 0) {
             calls.unknown(request, Reason.LEADER_LOST);
         } else if ((OwnSession.isDenial(reason) || reason == Reason.DISK_FULL) && request.isInDoubt()) {
@@ -493,7 +604,7 @@ public final class Sender {
         } else if (isOnce && reason == Reason.FORGOTTEN) {
             session.onForgotten(request.number());
             sendAgain(request);
-        } else if (isElsewhere || isDelayed || (isOnce && (reason == Reason.SUPERSEDED || request.isInDoubt()))) {
+        } else if (isElsewhere || (isOnce && (reason == Reason.SUPERSEDED || request.isInDoubt()))) {
             sendAgain(request);
             listener.onRefused(reason);
         } else {
@@ -502,7 +613,13 @@ public final class Sender {
     }
 
     private void onUnknown(Request request, Reason reason, Listener listener) {
-        if (request.isRead() || request.kind() == CallKinds.LOOKUP || request.number() != 0 || request.isVoid()) {
+        if (request.isRead() && reason == Reason.BUSY && request.throttle != null) {
+            // The link has no room for its result.
+            holdBack(request, request.throttle);
+        } else if (request.isRead()
+                || request.kind() == CallKinds.LOOKUP
+                || request.number() != 0
+                || request.isVoid()) {
             repeatIfHarmless(request);
             listener.onRefused(Reason.NOT_LEADER);
         } else {
@@ -615,8 +732,37 @@ public final class Sender {
         }
     }
 
+    /** Requests go to another node from now on, so what was measured on the way to the last one holds no longer. */
+    public void onOtherNode() {
+        for (Throttle throttle : calls.throttles) {
+            if (throttle != null) {
+                throttle.onOtherNode();
+            }
+        }
+    }
+
+    /** As {@link #loseSentBefore}, because the node has fallen silent. A read may be the cause, and must not stall member after member. */
+    public void onSilence(long epoch) {
+        isAfterSilence = true;
+        int ended = calls.endedRequests();
+        forEachSentBefore(epoch, request -> {
+            if (request.isRead() && request.onSilence() > 1) {
+                calls.notAppended(request, Reason.NODES_STALLED);
+            }
+        });
+        if (ended != calls.endedRequests()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "two nodes in turn fell silent while they had the same queries, so these are not sent to a third,"
+                            + " and end with NODES_STALLED. One of them may take longer than the election timeout"
+                            + " (docs/develop/calls.md#slow-queries)");
+        }
+        loseSentBefore(epoch);
+    }
+
     /** What was sent in an earlier epoch is not answered any more. It is sent again where that is harmless, and else ends as unknown. */
     public void loseSentBefore(long epoch) {
+        isProbeUrgent = true;
         forEachSentBefore(epoch, request -> {
             if (!repeatIfHarmless(request)) {
                 calls.unknown(request, Reason.LEADER_LOST);
@@ -658,7 +804,7 @@ public final class Sender {
 
     /** Whether it is time for {@link #probe}. */
     public boolean isProbeDue(long nowNs, long electionTimeoutNs) {
-        return probedEpoch == 0 || nowNs - probedAtNs >= electionTimeoutNs / 2;
+        return probedEpoch == 0 || (waitsForProbe && isProbeUrgent) || nowNs - probedAtNs >= electionTimeoutNs / 2;
     }
 
     /**
@@ -672,7 +818,8 @@ public final class Sender {
         long covered = probedEpoch;
         probedEpoch = epoch;
         probedAtNs = nowNs;
-        if (hasSentBefore(covered, false)) {
+        if (waitsForProbe || hasSentBefore(covered, false)) {
+            isProbeUrgent &= !waitsForProbe;
             frame.sendProbe(sink, nodeId, covered << Integer.SIZE | PROBE_MARK, process);
         }
     }

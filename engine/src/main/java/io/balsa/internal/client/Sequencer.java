@@ -1,6 +1,7 @@
 package io.balsa.internal.client;
 
 import io.balsa.internal.client.Request.Stage;
+import io.balsa.internal.client.Request.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -11,13 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The batches in flight form one chain of consecutive numbers, and replicas apply a batch only directly after the one before it. A new chain
  * begins only when every earlier command has an outcome. So once a batch is certain never to be applied, so are all after it: they are void, and
- * are sent again under new numbers. After a refusal, sending goes back to the refused batch, with a pause and a smaller window. Loop thread.
+ * are sent again under new numbers. After a refusal, sending goes back to the refused batch, as far as the {@link Throttle} allows. Loop thread.
  */
 final class Sequencer {
-    private static final long MIN_PAUSE_NS = 1_000_000;
-    private static final long MAX_PAUSE_NS = 32_000_000;
-    private static final long UNLIMITED = Long.MAX_VALUE / 2;
-
     /** What the order needs to know of the session. */
     interface Session {
         /** Whether commands may leave, or be refused. */
@@ -51,22 +48,12 @@ final class Sequencer {
     /** The number that continues the chain; 0 if none can. */
     private long chainEnd;
 
-    /** How many commands may be in flight before the next batch. */
-    private long window = UNLIMITED;
-
-    private boolean isPaused;
-    private long pauseNs;
-    private long pausedAtNs;
-    private long nowNs;
+    /** Whether the batches after the cursor were refused, and not lost, so that those still in flight will be refused too. */
+    private boolean awaitsRefusals;
 
     Sequencer(OpenNumbers numbers, UnknownOutcomes unknownOutcomes) {
         this.numbers = numbers;
         this.unknownOutcomes = unknownOutcomes;
-    }
-
-    void onTurn(long turnNs) {
-        nowNs = turnNs;
-        isPaused &= nowNs - pausedAtNs < pauseNs;
     }
 
     /** Takes a batch that is the last of the pending requests. */
@@ -80,11 +67,18 @@ final class Sequencer {
     @Nullable
     Request next(Session session) {
         Request request = cursor;
-        return request != null && !isPaused && session.isReady() && mayAdmit(request, session) ? request : null;
+        if (request == null || throttleOf(request).isPaused() || (awaitsRefusals && request.state() == State.SENT)) {
+            return null;
+        }
+        return session.isReady() && mayAdmit(request, session) ? request : null;
+    }
+
+    private static Throttle throttleOf(Request request) {
+        return Objects.requireNonNull(request.throttle);
     }
 
     private boolean mayAdmit(Request request, Session session) {
-        if (!request.isChained() && hasAbandonedCall()) {
+        if (!request.isChained() && (hasAbandonedCall() || throttleOf(request).mayHoldAdmitted())) {
             return false;
         }
         if (session.mayReorder()) {
@@ -92,7 +86,8 @@ final class Sequencer {
             return request.isChained() || !Objects.requireNonNull(oldest).isChained();
         }
         if (request.isReserved() || !session.isOrdered()) {
-            return request.isChained() || mayLeaveUnchained(request);
+            return request.isChained()
+                    || (mayLeaveUnchained(request) && throttleOf(request).hasRoom());
         }
         if (!request.isChained() && unknownOutcomes.mayApplyUnchained()) {
             return false;
@@ -101,7 +96,8 @@ final class Sequencer {
             return true;
         }
         boolean follows = request.isChained() || (chainEnd == numbers.next() && session.has(chainEnd - 1));
-        return follows && inFlightBefore(request.isChained() ? request.number() : chainEnd) <= window;
+        return follows
+                && throttleOf(request).hasRoomAfter(inFlightBefore(request.isChained() ? request.number() : chainEnd));
     }
 
     /** The replicas do not check the order of a batch outside a chain, so it leaves only when no earlier command can still be applied. */
@@ -151,9 +147,14 @@ final class Sequencer {
 
     /** The leader has no room for this admitted batch. */
     void onBusy(Request refused) {
-        window = inFlightBefore(refused.number());
+        throttleOf(refused).onBusy(refused, inFlightBefore(refused.number()));
+        onRefused(refused);
+    }
+
+    /** The leader has refused this batch, and so refuses the later ones. Sending them again before that would leave them in doubt. */
+    void onRefused(Request refused) {
         rewind(refused);
-        pause(2 * pauseNs);
+        awaitsRefusals = true;
     }
 
     /** The leader lacks a predecessor of this admitted batch. {@code expected}: the number that it needs next, or 0. */
@@ -162,22 +163,15 @@ final class Sequencer {
         while (from != refused && from.number() + from.count() <= expected) {
             from = Objects.requireNonNull(after(from));
         }
-        window = Math.min(window, inFlightBefore(numbers.next())) / 2;
+        throttleOf(from).onLoss(inFlightBefore(numbers.next()));
         rewind(from);
-        pause(MIN_PAUSE_NS);
-    }
-
-    /** Gives the refusals of later batches time to arrive. A batch that is sent again without its refusal is in doubt. */
-    private void pause(long ns) {
-        isPaused = true;
-        pausedAtNs = nowNs;
-        pauseNs = Math.clamp(ns, MIN_PAUSE_NS, MAX_PAUSE_NS);
     }
 
     /** This batch of the chain and all later ones are to be sent again. */
     void rewind(Request from) {
         if (from.stage() == Stage.ADMITTED) {
             cursor = from;
+            awaitsRefusals = false;
         }
         for (Request request = from; request != null && request.stage() == Stage.ADMITTED; request = after(request)) {
             request.onRewound();
@@ -202,16 +196,9 @@ final class Sequencer {
             numbers.close(request.number(), request.count());
             request.onVoided();
             if (request.isVoid() && request != from) {
-                pause(MIN_PAUSE_NS);
+                throttleOf(request).pause();
             }
         }
-    }
-
-    /** So many commands of the chain were applied, which makes room at the leader. */
-    void onApplied(int commands) {
-        window = Math.min(UNLIMITED, window + Math.ceilDiv(commands, 2));
-        isPaused = false;
-        pauseNs = 0;
     }
 
     /** Before a batch is removed whose parts were inserted before it. */
@@ -227,9 +214,6 @@ final class Sequencer {
         }
         cursor = cursor == request ? after(request) : cursor;
         oldest = oldest == request ? after(request) : oldest;
-        if (oldest == null) {
-            window = UNLIMITED;
-        }
     }
 
     private static @Nullable Request after(Request request) {

@@ -11,7 +11,8 @@ public final class TimeBudget {
     private static final int MOST_BETWEEN_LOOKS = 64;
 
     private final LoopClock clock;
-    private final long limitNs;
+    private final long longestNs;
+    private long limitNs;
     private long beganNs;
     private int begun;
     private int nextLook;
@@ -19,11 +20,18 @@ public final class TimeBudget {
 
     public TimeBudget(LoopClock clock, long electionTimeoutNs) {
         this.clock = clock;
-        this.limitNs = electionTimeoutNs / SHARES_OF_ELECTION_TIMEOUT;
+        this.longestNs = electionTimeoutNs / SHARES_OF_ELECTION_TIMEOUT;
+        this.limitNs = longestNs;
     }
 
     /** The work begins. {@code pieces}: how many there are at most; one alone costs no look at the clock. */
     public void begin(long pieces) {
+        begin(pieces, longestNs);
+    }
+
+    /** As {@link #begin(long)}, for a slice that may be shorter than the share. */
+    public void begin(long pieces, long sliceNs) {
+        limitNs = Math.min(sliceNs, longestNs);
         beganNs = pieces > 1 ? clock.elapsedNs() : 0;
         begun = 0;
         nextLook = 1;

@@ -22,6 +22,9 @@ public final class HostValues {
     /** The groups whose replicas on a host keep the cluster's version from rising. */
     public static final String HOLDING_VERSION = "holding_version";
 
+    /** The group that has lately refused the most calls for load on a host; absent if none has. */
+    public static final String MOST_REFUSED = "most_refused_group";
+
     private HostValues() {}
 
     public static Map<String, String> of(HostReport report) {

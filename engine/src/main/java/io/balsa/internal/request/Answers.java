@@ -44,10 +44,17 @@ public final class Answers implements LoopPart {
     }
 
     public void notAppended(Requester requester, Reason reason) {
+        if (requester.kind != Requester.LOCAL) {
+            context.counters().refused(reason);
+        }
+        putOff(requester, reason);
+    }
+
+    /** Refuses a request that its sender repeats, later or in parts, so that it does not count as a failed call. */
+    void putOff(Requester requester, Reason reason) {
         if (requester.kind == Requester.LOCAL) {
             sender.onNotAppended(requester.correlationId, reason);
         } else {
-            context.counters().refused(reason);
             ReplyBatch batch = batchFor(requester);
             if (batch != null) {
                 batch.notAppended(requester.correlationId, reason);
@@ -89,6 +96,12 @@ public final class Answers implements LoopPart {
     boolean hasRoomFor(Requester requester) {
         ReplyBatch batch = requester.kind == Requester.CLIENT ? clients.find(requester.source) : null;
         return batch == null || batch.takesResults();
+    }
+
+    /** For how long replies to a client have been waiting for room in its link; 0 if none do. */
+    long repliesWaitNs(Requester requester) {
+        ReplyBatch batch = requester.kind == Requester.CLIENT ? clients.find(requester.source) : null;
+        return batch == null ? 0 : batch.channel.waitNs();
     }
 
     /** Sends what this turn has to tell remote parties. */

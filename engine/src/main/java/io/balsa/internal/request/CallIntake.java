@@ -9,6 +9,7 @@ import io.balsa.internal.eventloop.LoopPart;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.agrona.collections.LongArrayQueue;
+import org.jspecify.annotations.Nullable;
 
 /** Takes the requests of this process: the node answers reads itself, and everything else goes to the sender. Loop thread. */
 public final class CallIntake implements LoopPart {
@@ -16,8 +17,11 @@ public final class CallIntake implements LoopPart {
     private final Consumer<Request> taker = this::onRequest;
     private final LongConsumer forwarder = this::forward;
 
-    /** Tokens of reads that the state may answer as it is, in their order. */
+    /** Tokens of reads that the state may answer as it is, and that wait for a turn with time for them, in their order. */
     private LongArrayQueue late = new LongArrayQueue();
+
+    /** Tokens of reads that wait until {@link Queries} admits them, in their order. */
+    private LongArrayQueue refused = new LongArrayQueue();
 
     private final PendingCalls calls;
     private final Sender sender;
@@ -33,10 +37,15 @@ public final class CallIntake implements LoopPart {
     /** Takes what callers have queued, and answers reads that an earlier turn had no time for. @return how many calls these were */
     public int take(long nowNs) {
         forwardsReads = queries.checkBehindFullDisk(forwarder);
-        int work = calls.take(nowNs, taker);
+        int work = 0;
+        while (!refused.isEmpty() && leavesQueue(calls.find(refused.peekLong()))) {
+            refused.pollLong();
+            work++;
+        }
+        work += calls.take(nowNs, taker);
         while (!late.isEmpty() && (calls.find(late.peekLong()) == null || queries.hasTimeNow())) {
             Request read = calls.find(late.pollLong());
-            if (read != null) {
+            if (read != null && !calls.refuseIfLate(read)) {
                 read(read);
             }
             work++;
@@ -44,12 +53,19 @@ public final class CallIntake implements LoopPart {
         return work;
     }
 
+    private boolean leavesQueue(@Nullable Request read) {
+        return read == null || calls.refuseIfLate(read) || offer(read);
+    }
+
     /** Gives up a queue that has grown, when it is empty. */
     @Override
     public void releaseBuffers() {
-        if (late.isEmpty() && late.capacity() > LongArrayQueue.MIN_CAPACITY) {
-            late = new LongArrayQueue();
-        }
+        late = shrunk(late);
+        refused = shrunk(refused);
+    }
+
+    private static LongArrayQueue shrunk(LongArrayQueue queue) {
+        return queue.isEmpty() && queue.capacity() > LongArrayQueue.MIN_CAPACITY ? new LongArrayQueue() : queue;
     }
 
     @Override
@@ -62,18 +78,24 @@ public final class CallIntake implements LoopPart {
             sender.add(request);
             return;
         }
-        request.onReadLocally();
+        calls.enqueue(request);
         if (request.kind() == CallForms.QUERY) {
             query(request);
         } else if (late.isEmpty() && queries.hasTimeNow()) {
             read(request);
         } else {
-            late.addLong(request.token());
+            defer(request, late);
         }
+    }
+
+    private void defer(Request request, LongArrayQueue queue) {
+        queue.addLong(request.token());
+        calls.onDeferred(request);
     }
 
     private void read(Request request) {
         if (queries.isNewEnough(request.leastIndex(), request.ageNs())) {
+            request.onReadLocally();
             queries.answerNow(requester.local(request.token()), request.buffer(), request.offset(), request.length());
         } else {
             query(request);
@@ -89,18 +111,35 @@ public final class CallIntake implements LoopPart {
     }
 
     private void query(Request request) {
-        if (forwardsReads) {
-            forward(request.token());
-            return;
+        if (!refused.isEmpty() || !offer(request)) {
+            queries.load.onReadRefused();
+            defer(request, refused);
         }
-        if (!queries.add(
-                requester.local(request.token()),
+    }
+
+    /** @return false if the read has to wait. At the limits of memory only a blocking one does */
+    private boolean offer(Request request) {
+        if (forwardsReads) {
+            request.onReadLocally();
+            forward(request.token());
+            return true;
+        }
+        if (!queries.admits(requester.local(request.token()))) {
+            return false;
+        }
+        boolean isAdded = queries.add(
+                requester,
                 request.deadlineNs(),
                 request.leastIndex(),
                 request.buffer(),
                 request.offset(),
-                request.length())) {
+                request.length());
+        if (isAdded) {
+            request.onReadLocally();
+        } else if (!request.isBlocking()) {
             calls.notAppended(request, Reason.BUSY);
+            return true;
         }
+        return isAdded;
     }
 }

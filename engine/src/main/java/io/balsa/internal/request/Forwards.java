@@ -122,6 +122,7 @@ public final class Forwards implements Sender.Listener, LoopPart {
         if (isOther || leader != 0 && (!wasLed || stoodStill)) {
             if (isOther) {
                 sender.cancelRetransmissions(epoch);
+                sender.onOtherNode();
             }
             knownLeader = leader;
             knownTerm = term;
@@ -141,7 +142,7 @@ public final class Forwards implements Sender.Listener, LoopPart {
         watchedAtNs = nowNs;
         if (isLossDue && nowNs - lossDueNs >= 0) {
             isLossDue = false;
-            sender.loseSentBefore(changedIn);
+            sender.onSilence(changedIn);
             sender.repeatSentBefore(foundIn);
         }
         if (leader != 0 && !context.isLeader()) {

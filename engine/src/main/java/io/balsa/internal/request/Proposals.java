@@ -17,13 +17,13 @@ import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.Features;
+import io.balsa.internal.wire.ReportedTrip;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.CommandNumber;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +52,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     private final PendingEntries pending;
     private final Answers answers;
     private final Queries queries;
+    private final LoadLimit load;
     private final ClusterRequests cluster;
     private final ProbeAnswers probes;
     private final ClusterVersion clusterVersion;
@@ -70,7 +71,6 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     private CommandOrder order = CommandOrder.NONE;
 
     private int commandsInTurn;
-    private BooleanSupplier isOverloaded = () -> false;
 
     public Proposals(
             LoopContext context,
@@ -88,6 +88,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         this.pending = pending;
         this.answers = answers;
         this.queries = queries;
+        this.load = queries.load;
         this.cluster = cluster;
         this.probes = probes;
         this.clusterVersion = clusterVersion;
@@ -97,11 +98,6 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         this.callerIds = new CallerIds(context, clusterVersion);
         this.cursors = new CursorRequests(context, service, clusterVersion, answers);
         this.space = new SpaceGate(context, service);
-    }
-
-    /** Refuses the commands of clients and other members while the condition holds. */
-    public void refuseCommandsWhile(BooleanSupplier condition) {
-        isOverloaded = condition;
     }
 
     /** Requests that a member forwards. */
@@ -122,9 +118,12 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     private void onRemote(int kind, long source, DuplicateFilter seen, RequestsDecoder frame) {
         client = kind == Requester.CLIENT ? context.authorizer().principalOf(source) : null;
         version = frame.actingVersion();
+        long roundTripNs = ReportedTrip.ns(frame, Requester.EARLIER_RELEASE);
         for (RequestDecoder request = frame.request(); request.hasNext(); ) {
             request.next();
             from.set(kind, source, request.correlationId());
+            from.roundTripNs = roundTripNs;
+            from.timeoutNs = TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
             int offset = frame.limit() + RequestDecoder.payloadHeaderLength();
             onRemote(request, seen, frame.buffer(), offset, request.payloadLength());
             request.skipPayload();
@@ -148,7 +147,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         } else if (length > context.limits().maxCommandLength() && kind != RequestKind.SESSION) {
             answers.notAppended(from, Reason.TOO_LARGE);
         } else if (kind == RequestKind.QUERY) {
-            query(request.timeoutMs(), payload, offset, length);
+            query(payload, offset, length);
         } else if (kind == RequestKind.READ) {
             queries.addRemote(from, request, payload, offset, length);
         } else if (kind == RequestKind.PROBE) {
@@ -212,12 +211,12 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
                 && CommandNumber.number(sequence) > seen.expectedNumber(raft.term())) {
             // This only saves space in the log: every replica checks the order when it applies.
             answers.outOfOrder(from, seen.expectedNumber(raft.term()));
-        } else if (isOverloaded.getAsBoolean() || (isOnce(kind) && !hasRoomForResults(session, sequence, count))) {
+        } else if (isOnce(kind) && !hasRoomForResults(session, sequence, count)) {
             answers.notAppended(from, Reason.BUSY);
         } else if (isBatch(kind) ? length > raft.maxBatchLength() : !raft.admitsCommand(length)) {
             // The sender splits a batch.
             answers.notAppended(from, Reason.TOO_LARGE);
-        } else {
+        } else if (admit(count, length)) {
             if (stages.isDue()) {
                 stages.begin(stages.nowNs());
             }
@@ -230,6 +229,19 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         if (raft.lastIndex() == lastIndex && isOnce(kind)) {
             onRefused(session);
         }
+    }
+
+    /** Rule 89. @return false if the commands were refused */
+    private boolean admit(int count, int length) {
+        if (load.isTooMuch(count, length)) {
+            answers.putOff(from, Reason.TOO_LARGE);
+            return false;
+        }
+        if (!load.admitsCommands(from, count, length)) {
+            answers.putOff(from, Reason.BUSY);
+            return false;
+        }
+        return true;
     }
 
     /** Rule 77: a client that is refused still lives. */
@@ -261,13 +273,14 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         }
         if (request.isRead()) {
             // It was to be forwarded, and this node has become the leader since.
-            return queries.add(
+            queries.offer(
                     from,
                     request.deadlineNs(),
                     request.leastIndex(),
                     request.buffer(),
                     request.offset(),
                     request.length());
+            return true;
         }
         return submitLocal(request, session, sequence);
     }
@@ -283,6 +296,10 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             onRefused(session);
             return true;
         }
+        if (raft.takesCommands() && !admit(request.count(), request.length())) {
+            onRefused(session);
+            return true;
+        }
         if (stages.isDue()) {
             stages.begin(request.calledAtNs());
         }
@@ -291,7 +308,10 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             return true;
         }
         onRefused(session);
-        return false;
+        if (raft.takesCommands()) {
+            answers.putOff(from, Reason.BUSY);
+        }
+        return raft.takesCommands();
     }
 
     private boolean appendCommands(
@@ -348,12 +368,12 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         return index;
     }
 
-    private void query(long timeoutMs, DirectBuffer payload, int offset, int length) {
-        long deadlineNs = context.clock().nowNs() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    private void query(DirectBuffer payload, int offset, int length) {
+        long deadlineNs = context.clock().nowNs() + from.timeoutNs;
         if (!context.isLeader()) {
             answers.notAppended(from, Reason.NOT_LEADER);
-        } else if (!queries.add(from, deadlineNs, 0, payload, offset, length)) {
-            answers.notAppended(from, Reason.BUSY);
+        } else {
+            queries.offer(from, deadlineNs, 0, payload, offset, length);
         }
     }
 

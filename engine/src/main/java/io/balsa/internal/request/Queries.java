@@ -13,8 +13,8 @@ import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Plausible;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -27,6 +27,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * again, and whichever answer comes first counts: a read changes nothing, so that is always allowed. Loop thread.
  */
 public final class Queries implements LoopPart {
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
+
     private static final int SOURCE_OFFSET = 0;
     private static final int CORRELATION_OFFSET = 8;
     private static final int DEADLINE_OFFSET = 16;
@@ -35,6 +37,8 @@ public final class Queries implements LoopPart {
     private static final int LEAST_INDEX_OFFSET = 32;
     private static final int HEADER_LENGTH = 40;
     private static final long NEVER = Long.MIN_VALUE;
+
+    final LoadLimit load;
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
     private final ReadIndexRequestEncoder request = new ReadIndexRequestEncoder();
@@ -62,7 +66,9 @@ public final class Queries implements LoopPart {
     /** Whatever was acknowledged before is in the state; {@link #NEVER} while that is not known. */
     private long freshAtNs = NEVER;
 
-    public Queries(LoopContext context, GuardedStateMachine machine, ResultBuffer result, Answers answers) {
+    public Queries(
+            LoopContext context, GuardedStateMachine machine, ResultBuffer result, Answers answers, LoadLimit load) {
+        this.load = load;
         this.context = context;
         this.machine = machine;
         this.result = result;
@@ -74,6 +80,19 @@ public final class Queries implements LoopPart {
         this.questions = new ReadQuestions(backlogs.maxReadRounds());
     }
 
+    /** Whether the reads that wait are few enough for another (Rule 89). */
+    boolean admits(Requester from) {
+        return load.admitsRead(from, waiting, answers.repliesWaitNs(from));
+    }
+
+    /** Takes a read over, or refuses it, so that its {@code Sender} repeats it. */
+    void offer(Requester from, long deadlineNs, long leastIndex, DirectBuffer query, int offset, int length) {
+        if (!admits(from) || !add(from, deadlineNs, leastIndex, query, offset, length)) {
+            load.onReadRefused();
+            answers.putOff(from, Reason.BUSY);
+        }
+    }
+
     /**
      * Takes a read over.
      *
@@ -81,7 +100,7 @@ public final class Queries implements LoopPart {
      * @return false when there is no room
      */
     boolean add(Requester from, long deadlineNs, long leastIndex, DirectBuffer query, int offset, int length) {
-        if (waiting >= context.limits().maxPendingReads()) {
+        if (isFull()) {
             return false;
         }
         long position = reads.claim(HEADER_LENGTH + length);
@@ -105,13 +124,16 @@ public final class Queries implements LoopPart {
     void addRemote(Requester from, RequestDecoder read, DirectBuffer query, int offset, int length) {
         long index = read.session();
         long ageNs = read.sequence();
-        long deadlineNs = context.clock().nowNs() + TimeUnit.MILLISECONDS.toNanos(read.timeoutMs());
+        long deadlineNs = context.clock().nowNs() + from.timeoutNs;
         if (index < 0 || ageNs < 0) {
             answers.notAppended(from, Reason.FAILED);
-        } else if (isNewEnough(index, ageNs) && answers.hasRoomFor(from) && hasTimeNow()) {
+        } else if (isNewEnough(index, ageNs)
+                && answers.hasRoomFor(from)
+                && !load.readCost.hasBacklog()
+                && hasTimeNow()) {
             answerNow(from, query, offset, length);
-        } else if (!add(from, deadlineNs, index, query, offset, length)) {
-            answers.notAppended(from, Reason.BUSY);
+        } else {
+            offer(from, deadlineNs, index, query, offset, length);
         }
     }
 
@@ -139,7 +161,11 @@ public final class Queries implements LoopPart {
 
     /** Answers a read from the state as it is. */
     void answerNow(Requester from, DirectBuffer query, int offset, int length) {
+        long beganNs = context.clock().elapsedNs();
         answer(from, query, offset, length);
+        long tookNs = context.clock().elapsedNs() - beganNs;
+        load.readCost.addUnqueued(tookNs);
+        warnIfSlow(tookNs);
         context.counters().add(Counter.QUERIES, 1);
     }
 
@@ -237,7 +263,11 @@ public final class Queries implements LoopPart {
             appliedIndex = reflected;
             context.counters().set(Counter.APPLIED_INDEX, reflected);
         }
-        if (questions.isEmpty() || !machine.service().isReadable()) {
+        if (questions.isEmpty()) {
+            load.readCost.onIdle();
+            return 0;
+        }
+        if (!machine.service().isReadable()) {
             return 0;
         }
         if (context.leaderId() != knownLeader || context.raft().term() != knownTerm) {
@@ -246,9 +276,17 @@ public final class Queries implements LoopPart {
         }
         long confirmed = context.isLeader() ? context.raft().confirmedRound() : Long.MAX_VALUE;
         if (!questions.isAnswered(confirmed, appliedIndex)) {
+            load.readCost.onIdle();
             return 0;
         }
+        long roundNs =
+                questions.takeRoundNs(confirmed, appliedIndex, context.clock().nowNs());
+        if (roundNs >= 0) {
+            load.readRounds.add(roundNs);
+        }
+        share.begin(waiting, load.beginSlice(load.readCost));
         int served = serveConfirmed(confirmed);
+        warnIfSlow(load.readCost.end(served, questions.isAnswered(confirmed, appliedIndex)));
         context.counters().add(Counter.QUERIES, served);
         return served;
     }
@@ -256,7 +294,6 @@ public final class Queries implements LoopPart {
     private int serveConfirmed(long confirmed) {
         int most = context.limits().appliesPerTurn();
         int served = 0;
-        share.begin(waiting);
         while (questions.isAnswered(confirmed, appliedIndex)) {
             freshAtNs = questions.oldestAskedAtNs();
             long end = questions.oldestEnd();
@@ -270,6 +307,16 @@ public final class Queries implements LoopPart {
             questions.removeOldest();
         }
         return served;
+    }
+
+    private void warnIfSlow(long tookNs) {
+        if (tookNs > context.raftConfig().electionTimeoutNs()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "node " + context.raft().envelope().nodeId() + ": a query took " + tookNs / 1_000_000
+                            + " ms, which is longer than the election timeout. The node sent no heartbeats or replies"
+                            + " meanwhile. Divide the query into shorter ones (docs/develop/calls.md#slow-queries)");
+        }
     }
 
     /** Between turns: gives up memory that is not in use. */
@@ -330,6 +377,7 @@ public final class Queries implements LoopPart {
     }
 
     private void askAnew() {
+        load.readCost.onIdle();
         questions.clear();
         askedUpTo = reads.head();
     }

@@ -15,6 +15,8 @@ final class ReadQuestions {
     private long[] askedAtNs = Rings.EMPTY;
     private long oldest;
     private long next;
+    /** The first that {@link #takeRoundNs} has not found answered. */
+    private long timed;
 
     /** @param capacity a power of two */
     ReadQuestions(int capacity) {
@@ -63,11 +65,24 @@ final class ReadQuestions {
 
     /** Whether the oldest has its answer: its number is confirmed, its read index known and applied. */
     boolean isAnswered(long confirmedNumber, long appliedIndex) {
-        int slot = (int) oldest & mask;
-        return !isEmpty()
+        return isAnswered(oldest, confirmedNumber, appliedIndex);
+    }
+
+    private boolean isAnswered(long question, long confirmedNumber, long appliedIndex) {
+        int slot = (int) question & mask;
+        return question < next
                 && numbers[slot] <= confirmedNumber
                 && readIndices[slot] != NO_ANSWER
                 && readIndices[slot] <= appliedIndex;
+    }
+
+    /** How long the newest question has taken that got its answer since the last call; negative if none did. */
+    long takeRoundNs(long confirmedNumber, long appliedIndex, long nowNs) {
+        long roundNs = -1;
+        for (timed = Math.max(timed, oldest); isAnswered(timed, confirmedNumber, appliedIndex); timed++) {
+            roundNs = nowNs - askedAtNs[(int) timed & mask];
+        }
+        return roundNs;
     }
 
     /** Whether any waits for its answer: then the newest does. */

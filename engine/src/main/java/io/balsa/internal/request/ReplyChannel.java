@@ -1,6 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.internal.client.RecordQueue;
+import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.Transport;
 import org.agrona.DirectBuffer;
@@ -10,6 +11,7 @@ import org.agrona.MutableDirectBuffer;
 final class ReplyChannel {
     private final Transport transport;
     private final Envelope envelope;
+    private final LoopClock clock;
     /** 0 for a client. */
     final int memberId;
 
@@ -21,6 +23,7 @@ final class ReplyChannel {
     /** Of the buffer in which the owner encodes frames, if that is long. */
     private int encoderBytes;
 
+    private long waitingSinceNs;
     private long lostBytes;
     private long countedBytes;
 
@@ -28,6 +31,7 @@ final class ReplyChannel {
     ReplyChannel(LoopContext context, int kind, long source, int maxBytes) {
         this.transport = context.transport();
         this.envelope = context.raft().envelope();
+        this.clock = context.clock();
         this.memberId = kind == Requester.MEMBER ? (int) source : 0;
         this.clientLink = source;
         this.memory = context.clientMemory();
@@ -94,6 +98,11 @@ final class ReplyChannel {
         return waiting.isEmpty();
     }
 
+    /** For how long the queue has not been empty. */
+    long waitNs() {
+        return waiting.isEmpty() ? 0 : clock.nowNs() - waitingSinceNs;
+    }
+
     /** Sends what waits, as far as the transport takes it. @return whether nothing is left */
     boolean flush() {
         while (!waiting.isEmpty()) {
@@ -116,6 +125,7 @@ final class ReplyChannel {
         if (waiting.isEmpty() && offer(frame, 0, length)) {
             return true;
         }
+        waitingSinceNs = clock.nowNs() - waitNs();
         long needed = waiting.size() + length;
         if (needed > waiting.buffer().capacity() / 2 && !mayGrowTo(needed)) {
             return false;

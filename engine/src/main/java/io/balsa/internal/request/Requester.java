@@ -11,14 +11,23 @@ public final class Requester {
     /** A member that passed a command on; its source is its id. */
     public static final int MEMBER = 3;
 
+    /** The {@link #roundTripNs} of a sender of an earlier release, which reports none. */
+    static final long EARLIER_RELEASE = -1;
+
     public int kind;
     long source;
     public long correlationId;
+
+    // Of a remote request while it is admitted; otherwise 0.
+    long roundTripNs;
+    long timeoutNs;
 
     Requester set(int kind, long source, long correlationId) {
         this.kind = kind;
         this.source = source;
         this.correlationId = correlationId;
+        roundTripNs = 0;
+        timeoutNs = 0;
         return this;
     }
 

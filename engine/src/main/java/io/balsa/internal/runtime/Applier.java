@@ -5,8 +5,10 @@ import io.balsa.core.Raft;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.eventloop.TimeBudget;
+import io.balsa.internal.eventloop.WorkCost;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Answers;
+import io.balsa.internal.request.LoadLimit;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.Requester;
@@ -54,6 +56,8 @@ final class Applier implements LoopPart, CommittedEntries {
     private final PendingEntries pending;
     private final Answers answers;
 
+    private final LoadLimit load;
+    private final WorkCost cost;
     private final TimeBudget share;
     /** Fewer while a turn has no time for so many. */
     private int readBytes = MOST_READ_BYTES;
@@ -66,6 +70,9 @@ final class Applier implements LoopPart, CommittedEntries {
 
     /** Commands that this turn may still apply. */
     private int quota;
+
+    /** Commands that the present slice has applied. */
+    private int commands;
 
     private long appliedBytes;
     private long clusterTimeMs;
@@ -80,6 +87,7 @@ final class Applier implements LoopPart, CommittedEntries {
             PendingEntries pending,
             Answers answers,
             DivergenceMonitor divergence,
+            LoadLimit load,
             @Nullable SnapshotHead restored) {
         this.context = context;
         this.journal = journal;
@@ -88,6 +96,8 @@ final class Applier implements LoopPart, CommittedEntries {
         this.pending = pending;
         this.answers = answers;
         this.divergence = divergence;
+        this.load = load;
+        this.cost = load.commandCost;
         this.share = new TimeBudget(context.clock(), context.raftConfig().electionTimeoutNs());
         this.appliedIndex = restored != null
                 ? restored.index()
@@ -182,7 +192,12 @@ final class Applier implements LoopPart, CommittedEntries {
 
     /** Applies what is committed, at most {@code balsa.limits.applies-per-turn}, as far as the turn has time for it. @return how much there was to do */
     int apply() {
-        int work = isStopped() ? 0 : applyCommitted();
+        int work = 0;
+        if (isStopped() || wholeIndex >= context.raft().commitIndex()) {
+            cost.onIdle();
+        } else {
+            work = applyCommitted();
+        }
         divergence.poll(appliedIndex);
         return work;
     }
@@ -192,7 +207,7 @@ final class Applier implements LoopPart, CommittedEntries {
         long from = appliedIndex;
         long commit = raft.commitIndex();
         quota = context.limits().appliesPerTurn();
-        share.begin(Math.max(0, commit - appliedIndex));
+        share.begin(commit - appliedIndex, load.beginSlice(cost));
         boolean goesOn = true;
         long repliedAtNs = 0;
         // A batch is divided between turns only where it is too long for one.
@@ -215,7 +230,16 @@ final class Applier implements LoopPart, CommittedEntries {
         if (applied > 0) {
             context.counters().add(Counter.APPLIED, applied);
         }
+        endSlice();
         return service.isFiring() && !isReading ? applied + 1 : applied;
+    }
+
+    /** Other entries cost next to nothing, and would make the first commands seem cheap. */
+    private void endSlice() {
+        if (commands > 0 || service.isFiring()) {
+            cost.end(commands, wholeIndex < commitIndex());
+        }
+        commands = 0;
     }
 
     private void read(long fromIndex) {
@@ -245,6 +269,7 @@ final class Applier implements LoopPart, CommittedEntries {
         int at = offset;
         readEnd = end;
         quota = Integer.MAX_VALUE;
+        cost.begin();
         share.begin(lastIndex - from);
         boolean goesOn = true;
         for (; goesOn && at < end && share.allowsAnother(); at += entry.frameLength()) {
@@ -255,6 +280,7 @@ final class Applier implements LoopPart, CommittedEntries {
             }
         }
         readEnd = 0;
+        endSlice();
         readBytes = at < end ? Math.max(readBytes / 2, LEAST_READ_BYTES) : Math.min(2 * readBytes, MOST_READ_BYTES);
         context.counters().add(Counter.APPLIED, appliedIndex - from);
         context.counters().add(Counter.APPLIED_COLD, appliedIndex - from);
@@ -294,6 +320,7 @@ final class Applier implements LoopPart, CommittedEntries {
             ResultBlock results = machine.next(entry, quota, share, this);
             appliedIndex += results.count();
             quota -= results.count();
+            commands += entry.isCommand() || entry.isOnce() ? results.count() : 0;
             answer(results);
             if (service.remaining() > 0 && (quota <= 0 || !share.allowsAnother())) {
                 return false;

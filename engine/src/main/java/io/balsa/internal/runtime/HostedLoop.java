@@ -4,7 +4,6 @@ import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.ClusterVersion;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 
@@ -13,12 +12,6 @@ public record HostedLoop(NodeLoop loop) {
     /** Decides what clients may do. Loop thread, or before the first turn. */
     public Authorizer authorizer() {
         return loop.parts.context.authorizer();
-    }
-
-    /** Refuses new commands as {@code BUSY} while the condition holds, which any thread may evaluate. Before the first turn. */
-    public void refuseCommandsWhile(BooleanSupplier isOverloaded) {
-        loop.pendingCalls().refuseCommandsWhile(isOverloaded);
-        loop.parts.proposals.refuseCommandsWhile(isOverloaded);
     }
 
     /** A reply to a member whose host is down then does not keep the loop awake. Before the first turn. */
@@ -75,7 +68,8 @@ public record HostedLoop(NodeLoop loop) {
         return raft.lastIndex() > lastIndex
                 && raft.writtenIndex() == raft.lastIndex()
                 && raft.members().configurationIndex() == configurationIndex
-                && loop.parts.journal.hasKeptNotes();
+                && loop.parts.journal.hasKeptNotes()
+                && loop.parts.load.mayDeferApplying();
     }
 
     /**

@@ -26,6 +26,7 @@ import io.balsa.internal.request.ClockMonitor;
 import io.balsa.internal.request.ClusterRequests;
 import io.balsa.internal.request.ClusterVersion;
 import io.balsa.internal.request.Forwards;
+import io.balsa.internal.request.LoadLimit;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.ProbeAnswers;
@@ -67,6 +68,7 @@ final class LoopParts {
     final StageTimes stages;
     final ClockMonitor clocks;
     final ClusterRequests cluster;
+    final LoadLimit load;
     final Queries queries;
     final ReadGrants grants;
     final ProbeAnswers probes;
@@ -109,20 +111,29 @@ final class LoopParts {
         cluster = add(new ClusterRequests(context, answers, version, clocks, service));
         int maxResult = setup.limits.maxResultLength();
         var machine = new GuardedStateMachine(service, maxResult, counters, pendingCalls.interrupts(), setup.pool);
-        queries = add(new Queries(context, machine, new ResultBuffer(maxResult, setup.pool), answers));
+        load = add(new LoadLimit(context, setup.admission, setup.host, this::appliedIndex));
+        queries = add(new Queries(context, machine, new ResultBuffer(maxResult, setup.pool), answers, load));
         grants = add(new ReadGrants(context));
         probes = new ProbeAnswers(context, queries, answers);
         proposals = add(new Proposals(context, service, pending, answers, queries, cluster, probes, version, stages));
         forwards = add(new Forwards(context, pendingCalls, sender, session, proposals, pending));
         intake = add(new CallIntake(pendingCalls, sender, queries));
-        var divergence = add(new DivergenceMonitor(context, machine, journal, setup.listener, version.members));
-        applier = add(new Applier(context, journal, machine, pending, answers, divergence, setup.restored()));
+        applier = addApplier(setup, machine);
         messages = add(new SessionMessages(context, service, session, applier::appliedIndex));
         snapshots = addSnapshots(setup, names);
         connectCore(events);
         feed = addFeed();
         repairer = addRepairer(loop, setup.transferWindows());
         router = new FrameRouter(this, new StatusAnswers(loop, context, events.refusals(), setup.snapshots));
+    }
+
+    private Applier addApplier(ReplicaAssembly setup, GuardedStateMachine machine) {
+        var divergence = add(new DivergenceMonitor(context, machine, journal, setup.listener, version.members));
+        return add(new Applier(context, journal, machine, pending, answers, divergence, load, setup.restored()));
+    }
+
+    private long appliedIndex() {
+        return applier.appliedIndex();
     }
 
     void watchLag(long nowNs) {

@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.core.RaftView;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.divergence.DivergenceMonitor;
+import io.balsa.internal.request.LoadLimit;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.node.Counters;
 import java.util.List;
@@ -30,6 +31,9 @@ public interface LoopView {
 
     /** Numbers about this loop; any thread. */
     Counters counters();
+
+    /** The admission, for its totals. Loop thread. */
+    LoadLimit load();
 
     /** Compares the state machine with those of the other members. Loop thread, or before the first turn. */
     DivergenceMonitor divergence();

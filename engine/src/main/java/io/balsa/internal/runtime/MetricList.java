@@ -42,6 +42,7 @@ final class MetricList {
     NodeMetrics read() {
         commands();
         queues();
+        values.addAll(loop.details.load().metrics());
         raft();
         datagrams();
         log();

@@ -18,6 +18,7 @@ import io.balsa.internal.feed.Feed;
 import io.balsa.internal.peer.PortWatch;
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Latencies;
+import io.balsa.internal.request.LoadLimit;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.request.SessionExpiry;
 import io.balsa.internal.statemachine.Service;
@@ -58,6 +59,8 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     private final boolean isHosted;
     /** Null for a group, whose host watches the disk. */
     private final @Nullable SlowDiskLog slowDisks;
+    /** Null for a group, whose host measures all groups together. */
+    final @Nullable RecentLoad recentLoad;
 
     /** As of the last status that was published. Any thread. */
     volatile StatusDetails details;
@@ -88,6 +91,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
                 ? null
                 : new PortWatch(transport, setup.raft.heartbeatIntervalNs(), setup.raft.electionTimeoutNs());
         slowDisks = setup.sharesDisk ? null : new SlowDiskLog("node", setup.raft);
+        recentLoad = isHosted ? null : new RecentLoad();
         statusBoard = new StatusBoard(this::publishStatus, setup.clocks.monotonic());
         details = StatusDetails.INITIAL;
         parts.applier.replyEarlyBy(this::replyEarly);
@@ -107,6 +111,9 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
             long nowNs = clock.turn();
             if (!isHosted) {
                 latencies.beforeTurn(nowNs, wasLively);
+            }
+            if (recentLoad != null) {
+                recentLoad.poll(nowNs, parts.load.busyNs(), parts.load.refusals());
             }
             work = 0;
             upkeep = 0;
@@ -130,6 +137,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     /** Reads frames from members and clients. A leader appends their requests as they come. Timers come last: what arrived may reset them. */
     private void receive(long nowNs) {
         raft.onTime(nowNs);
+        pendingCalls.onTurn(nowNs);
         if (hasStored) {
             applyStored();
         }
@@ -226,6 +234,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         parts.stages.afterApplying(applied);
         raft.onApplied(parts.applier.reportedIndex());
         work += parts.queries.serve(applied);
+        parts.load.poll();
         work += parts.grants.grant();
         parts.cluster.poll();
         parts.probes.poll(applied);
@@ -358,6 +367,11 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     }
 
     @Override
+    public LoadLimit load() {
+        return parts.load;
+    }
+
+    @Override
     public DivergenceMonitor divergence() {
         return parts.applier.divergence;
     }
@@ -446,7 +460,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     @Override
     public long dueInNs() {
-        return raft.nextRoundNs();
+        return Math.min(raft.nextRoundNs(), pendingCalls.throttledNs());
     }
 
     /** Whether a command or a read moved within the last moments; heartbeats and the upkeep of links do not count. */

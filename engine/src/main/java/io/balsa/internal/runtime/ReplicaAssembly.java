@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
+import io.balsa.config.AdmissionConfig;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
@@ -12,6 +13,7 @@ import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
+import io.balsa.internal.request.LoadLimit;
 import io.balsa.internal.snapshot.SnapshotRestore;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
@@ -41,7 +43,10 @@ public final class ReplicaAssembly {
 
     RaftListener listener = SILENT;
     BufferPool pool = BufferPool.NONE;
+    AdmissionConfig admission = AdmissionConfig.DEFAULT;
     boolean sharesDisk;
+
+    LoadLimit.@Nullable Host host;
 
     @Nullable
     SnapshotSetup snapshots;
@@ -82,6 +87,13 @@ public final class ReplicaAssembly {
     /** With an elastic pool the loop starts without buffers, borrows them under load, and returns them in {@link NodeLoop#releaseBuffers}. */
     public ReplicaAssembly bufferPool(BufferPool lender) {
         pool = lender;
+        return this;
+    }
+
+    /** How long a queue the replica admits. @param shared the host, if other groups wait for the turns of this one */
+    public ReplicaAssembly admission(AdmissionConfig config, LoadLimit.@Nullable Host shared) {
+        admission = config;
+        host = shared;
         return this;
     }
 

@@ -5,6 +5,7 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.Reason;
 import io.balsa.api.Refusal;
 import io.balsa.internal.peer.Refusals;
+import io.balsa.internal.request.LoadLimit;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.wire.Envelope;
@@ -134,11 +135,19 @@ final class StatusAnswers {
         code.add(loop);
         code.putInto(values);
         StatusValues.addStorage(values, context.counters());
-        StatusValues.addSyncTime(
-                values, context.raft().members().replication().syncNs(status.nodeId()), context.raftConfig());
+        addLoad(values, status.nodeId());
         for (Counter counter : Counter.values()) {
             values.putIfAbsent(StatusValues.word(counter), context.counters().get(counter));
         }
         return values;
+    }
+
+    /** Of the disk and of the state machine. */
+    private void addLoad(Map<String, Object> values, int nodeId) {
+        StatusValues.addSyncTime(values, context.raft().members().replication().syncNs(nodeId), context.raftConfig());
+        if (loop.recentLoad != null) {
+            LoadLimit load = loop.load();
+            loop.recentLoad.putInto(values, context.clock().nowNs(), load.busyNs(), load.refusals());
+        }
     }
 }

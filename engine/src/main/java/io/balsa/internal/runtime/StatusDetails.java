@@ -15,10 +15,11 @@ public record StatusDetails(
         boolean isCatchingUp,
         Obstacle obstacle,
         StateGauges gauges,
+        LoadTotals load,
         StandbyLag.@Nullable Reading standby) {
     /** Shared, because most replicas of a host are never asked. */
     static final StatusDetails INITIAL =
-            new StatusDetails(false, true, Obstacle.NOT_CAUGHT_UP, new StateGauges(), null);
+            new StatusDetails(false, true, Obstacle.NOT_CAUGHT_UP, new StateGauges(), LoadTotals.NONE, null);
 
     /** Loop thread. */
     static StatusDetails of(NodeLoop loop) {
@@ -31,6 +32,7 @@ public record StatusDetails(
                 !loop.raft().readiness().isReady(),
                 loop.raft().obstacle(),
                 gauges,
+                LoadTotals.NONE.plus(loop.load()),
                 standby == null ? null : standby.report());
     }
 }

@@ -44,6 +44,7 @@ public final class Outbox {
     private int maxCommandLength = ReportedLimits.NONE;
     private int electionTimeoutMs = ReportedLimits.NONE;
     private int maxEntryLength = ReportedLimits.NONE;
+    private int commandCostNs = ReportedLimits.NONE;
 
     public Outbox(Transport transport, Envelope envelope) {
         this.transport = transport;
@@ -67,6 +68,11 @@ public final class Outbox {
     /** What replies say from now on of the disk; see {@link Journal#spareBytes}. */
     public void reportSpace(LongSupplier spare) {
         spareBytes = spare;
+    }
+
+    /** Replies say from now on that a command takes this node so long. */
+    public void reportCommandCost(long ns) {
+        commandCostNs = Math.clamp(ns, 1, ReportedLimits.NONE - 1);
     }
 
     /** What replies say from now on of how well this node could serve. */
@@ -204,9 +210,10 @@ public final class Outbox {
 
     private boolean sendWithLimits(int peer, int templateId, int blockLength) {
         envelope.write(frame, peer, templateId, blockLength);
-        int length = ReportedLimits.put(
-                frame, Envelope.LENGTH + blockLength, maxCommandLength, electionTimeoutMs, maxEntryLength);
-        return transport.send(peer, frame, 0, length);
+        int blockEnd = Envelope.LENGTH + blockLength;
+        ReportedLimits.put(frame, blockEnd, maxCommandLength, electionTimeoutMs, maxEntryLength);
+        ReportedLimits.putCommandCost(frame, blockEnd, commandCostNs);
+        return transport.send(peer, frame, 0, blockEnd + ReportedLimits.LENGTH);
     }
 
     private boolean send(int peer, int templateId, int blockLength) {

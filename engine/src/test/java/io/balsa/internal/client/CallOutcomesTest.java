@@ -61,7 +61,7 @@ class CallOutcomesTest {
 
     @ParameterizedTest
     @EnumSource(
-            names = {"NO_LEADER", "NOT_LEADER", "CLOSED"},
+            names = {"NO_LEADER", "NOT_LEADER", "CLOSED", "BUSY"},
             mode = EnumSource.Mode.EXCLUDE)
     void refusalThatAnotherNodeWouldRepeatIsToldToTheCaller(Reason reason) {
         client.submit(1, "a");

@@ -131,7 +131,7 @@ class EncodedCallsTest implements EncodedCalls.Encoder<String> {
     }
 
     @Test
-    void aBlockingCallIsQueuedAgainAfterABusyLeader() {
+    void aBlockingCommandThatTheLoopGivesUpIsNotQueuedAgain() {
         var outcome = CompletableFuture.supplyAsync(
                 () -> calls.submitAndWait("a", Duration.ofHours(1)), Thread::startVirtualThread);
         Request first = awaitRequest();
@@ -139,9 +139,7 @@ class EncodedCallsTest implements EncodedCalls.Encoder<String> {
         fixture.calls.notAppended(first, Reason.BUSY);
         fixture.calls.completions().drain();
 
-        assertThat(CallsFixture.echo(fixture.calls, awaitRequest())).containsExactly("a");
-        fixture.calls.completions().drain();
-        assertThat(outcome.join().isApplied()).isTrue();
+        assertThat(outcome.join()).isEqualTo(new Outcome.NotAppended(Reason.BUSY));
     }
 
     private Request awaitRequest() {

@@ -157,7 +157,12 @@ public final class NodeFrames {
 
     static List<Request> requests(byte[] frame) {
         RequestsDecoder decoder = new RequestsDecoder();
-        decoder.wrap(new UnsafeBuffer(frame), Envelope.LENGTH, RequestsDecoder.BLOCK_LENGTH, 1);
+        UnsafeBuffer buffer = new UnsafeBuffer(frame);
+        decoder.wrap(
+                buffer,
+                Envelope.LENGTH,
+                new MessageHeaderDecoder().wrap(buffer, 0).blockLength(),
+                1);
         List<Request> requests = new ArrayList<>();
         for (RequestsDecoder.RequestDecoder request : decoder.request()) {
             byte[] payload = new byte[request.payloadLength()];

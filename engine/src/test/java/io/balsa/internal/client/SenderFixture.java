@@ -3,6 +3,7 @@ package io.balsa.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Reason;
+import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.ReplyStatus;
@@ -125,7 +126,8 @@ final class SenderFixture implements FrameSink {
         }
         room--;
         RequestsDecoder decoder = new RequestsDecoder();
-        decoder.wrap(frame, offset + Envelope.LENGTH, RequestsDecoder.BLOCK_LENGTH, RequestsDecoder.SCHEMA_VERSION);
+        int blockLength = new MessageHeaderDecoder().wrap(frame, offset).blockLength();
+        decoder.wrap(frame, offset + Envelope.LENGTH, blockLength, RequestsDecoder.SCHEMA_VERSION);
         for (RequestDecoder request : decoder.request()) {
             UnsafeBuffer payload = new UnsafeBuffer(0, 0);
             request.wrapPayload(payload);

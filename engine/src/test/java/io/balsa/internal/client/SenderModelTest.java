@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.agrona.collections.Long2LongHashMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SenderModelTest {
     private static final int STEPS = 5_000;
     private static final int MAX_PENDING = 256;
+    private static final long LONGEST_PAUSE_NS = 64 * MS;
     private static final int[] KINDS = {CallForms.SUBMIT, CallForms.PLAIN, CallForms.QUERY};
 
     private final SenderFixture link = new SenderFixture(LimitsConfig.builder()
@@ -38,6 +40,8 @@ class SenderModelTest {
     private final Set<Long> waiting = new HashSet<>();
     private final Set<Long> mayBeApplied = new HashSet<>();
     private final Map<Long, Long> numbers = new HashMap<>();
+    private final Long2LongHashMap kinds = new Long2LongHashMap(0);
+    private final Map<Long, Long> refusedAtNs = new HashMap<>();
     private final Set<String> kindsOfOutcome = new HashSet<>();
     private long calls;
 
@@ -92,6 +96,7 @@ class SenderModelTest {
         for (int left = 1 + random.nextInt(6); left > 0; left--) {
             int length = random.nextInt(40) == 0 ? random.nextInt(35_000) : random.nextInt(60);
             if (queue.call(kind, calls, calls + ":" + "x".repeat(length), timeoutNs)) {
+                kinds.put(calls, kind);
                 waiting.add(calls++);
             }
         }
@@ -100,21 +105,34 @@ class SenderModelTest {
     private void send(Random random) {
         link.room = random.nextInt(4);
         List<Long> commands = new ArrayList<>();
+        List<Long> plain = new ArrayList<>();
         for (Sent request : link.send()) {
             assertThat(tokens.add(request.token())).as("a new token").isTrue();
             underWay.add(request);
             if (request.kind() != RequestKind.QUERY) {
                 checkRepetition(request);
-                commands.addAll(ids(request));
+                (request.session() == SenderFixture.SESSION ? commands : plain).addAll(ids(request));
             }
         }
         assertThat(commands).isSorted();
+        assertThat(plain).isSorted();
         checkOutcomes();
         if (link.room > 0) {
             Set<Long> unsent = new HashSet<>(waiting);
             underWay.forEach(request -> ids(request).forEach(unsent::remove));
+            unsent.removeIf(id -> isHeldBack(kinds.get((long) id)));
             assertThat(unsent).as("calls that still wait to be sent").isEmpty();
         }
+    }
+
+    /** After a refusal, calls wait for a pause, or for the results of others of their kind. */
+    private boolean isHeldBack(long kind) {
+        long inFlight = underWay.stream()
+                .flatMap(request -> ids(request).stream())
+                .filter(id -> waiting.contains(id) && kinds.get((long) id) == kind)
+                .count();
+        Long atNs = refusedAtNs.get(kind);
+        return atNs != null && (inFlight > 0 || queue.nowNs - atNs <= LONGEST_PAUSE_NS);
     }
 
     private static List<Long> ids(Sent request) {
@@ -144,8 +162,7 @@ class SenderModelTest {
         long ignored = link.sender.ignoredReplies();
         switch (random.nextInt(8)) {
             case 0 -> link.refuse(request, ReplyStatus.NOT_APPENDED, Reason.NOT_LEADER);
-            case 1 ->
-                link.refuse(request, ReplyStatus.NOT_APPENDED, random.nextBoolean() ? Reason.BUSY : Reason.TOO_LARGE);
+            case 1 -> refuse(request, random.nextBoolean() ? Reason.BUSY : Reason.TOO_LARGE);
             case 2 -> lose(request);
             default -> apply(request, random);
         }
@@ -153,6 +170,13 @@ class SenderModelTest {
         ignored = link.sender.ignoredReplies();
         link.applied(request, 1, false, request.payloads());
         assertThat(link.sender.ignoredReplies()).as("a second answer").isEqualTo(ignored + 1);
+    }
+
+    private void refuse(Sent request, Reason reason) {
+        if (reason == Reason.BUSY) {
+            refusedAtNs.put(kinds.get((long) ids(request).getFirst()), queue.nowNs);
+        }
+        link.refuse(request, ReplyStatus.NOT_APPENDED, reason);
     }
 
     private void lose(Sent request) {

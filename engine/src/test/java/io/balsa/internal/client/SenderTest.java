@@ -180,9 +180,9 @@ class SenderTest {
 
     @Test
     void aRefusalEndsEveryCommandOfTheBatchAndClosesItsNumbers() {
-        link.refuse(sendBatch(SUBMIT), NOT_APPENDED, Reason.BUSY);
+        link.refuse(sendBatch(SUBMIT), NOT_APPENDED, Reason.FAILED);
 
-        assertThat(outcomes).containsExactly("1 not BUSY", "2 not BUSY", "3 not BUSY", "4 not BUSY");
+        assertThat(outcomes).containsExactly("1 not FAILED", "2 not FAILED", "3 not FAILED", "4 not FAILED");
         assertThat(queue.calls.numbers().lowest()).isEqualTo(5);
         assertNothingIsHeld();
     }

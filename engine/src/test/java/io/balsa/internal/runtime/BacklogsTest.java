@@ -98,11 +98,23 @@ class BacklogsTest {
         return node.calls.call(kind, new UnsafeBuffer(Adder.add(1)), 0, Long.BYTES, timeoutNs);
     }
 
+    /** Leader and follower learn that commands cost next to nothing, so that they hold none of a burst back. */
+    private static void measureCosts(TurnedCluster of, Node follower, int kind) {
+        for (int round = 0; round < 3; round++) {
+            List<CompletableFuture<Outcome>> calls = new ArrayList<>();
+            for (int i = 0; i < of.limits.maxPendingCalls() / 2; i++) {
+                calls.add(follower.calls.call(kind, new UnsafeBuffer(Adder.add(0)), 0, Long.BYTES));
+            }
+            calls.forEach(of::outcome);
+        }
+    }
+
     /** So many commands of a follower are applied while it takes no answers. */
     private List<CompletableFuture<Outcome>> appliedUnheard(int kind, int count) {
         Node leader = cluster.leader();
         Node follower = cluster.follower();
         cluster.openSession(follower);
+        measureCosts(cluster, follower, kind);
         List<CompletableFuture<Outcome>> calls = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             calls.add(alone(follower, kind, i));
@@ -151,6 +163,7 @@ class BacklogsTest {
                         .build());
         Node leader = large.leader();
         Node follower = large.follower();
+        measureCosts(large, follower, CallForms.PLAIN);
         List<CompletableFuture<Outcome>> calls = new ArrayList<>();
         for (int i = 0; i < many; i++) {
             calls.add(alone(follower, CallForms.PLAIN, i));

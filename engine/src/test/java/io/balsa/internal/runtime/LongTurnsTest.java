@@ -88,7 +88,7 @@ class LongTurnsTest {
         Node leader = cluster.leader();
         cluster.openSession(leader);
         cluster.nodes.values().forEach(node -> node.journal.holdDurability(true));
-        List<CompletableFuture<Outcome>> commands = place(3, () -> {
+        List<CompletableFuture<Outcome>> commands = place(4, () -> {
             cluster.turn();
             return leader.add(1);
         });
@@ -101,8 +101,10 @@ class LongTurnsTest {
         };
         cluster.nodes.values().forEach(node -> node.journal.holdDurability(false));
         cluster.until("the first reply", commands.getFirst()::isDone);
+        assertThat(answered).as("the first slice is short").containsExactly(0L);
+        cluster.turn();
 
-        assertThat(answered).as("as each of one turn's commands is applied").containsExactly(0L, 1L, 2L);
+        assertThat(answered).as("as each of one turn's commands is applied").containsExactly(0L, 1L, 2L, 3L);
     }
 
     /** So many timers with the numbers from 1 on, which {@link #passTime} makes due at one moment. @return the sum of these numbers */

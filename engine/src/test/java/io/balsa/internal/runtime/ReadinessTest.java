@@ -81,6 +81,7 @@ class ReadinessTest {
 
         assertThat(leader.adder.sum()).isLessThan(2 * COMMANDS);
         cluster.until("the backlog", () -> !isCatchingUp(leader));
+        cluster.until("the commands that waited", () -> leader.adder.sum() >= 2 * COMMANDS);
         cluster.turns(100);
         assertThat(cluster.nodes.values()).allMatch(node -> node.adder.sum() == 2 * COMMANDS);
     }

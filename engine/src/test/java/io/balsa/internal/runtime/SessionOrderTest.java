@@ -51,7 +51,7 @@ class SessionOrderTest extends OrderFixture {
     void aCommandThatIsDelayedUntilItsDeadlineIsNotAppended() {
         holdDisks(true);
         var outcomes = pipeline(caller, 1, 400);
-        assertThat(cluster.await(send(caller, -1, SHORT))).isEqualTo(new Outcome.NotAppended(Reason.DEADLINE));
+        assertThat(cluster.await(send(caller, -1, SHORT))).isEqualTo(new Outcome.NotAppended(Reason.BUSY));
         outcomes.addAll(pipeline(caller, 401, 410));
         holdDisks(false);
         awaitApplied(outcomes);

@@ -6,6 +6,7 @@ import io.balsa.api.Identity;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.config.SnapshotConfig;
+import io.balsa.core.Obstacle;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.wire.Envelope;
@@ -50,6 +51,36 @@ class StatusAnswersTest {
             assertThat(values).anyMatch(line -> line.startsWith(StatusValues.word(counter) + ":"));
         }
         assertThat(leader.loop.counters().get(DropReason.CLUSTER)).isZero();
+    }
+
+    @Test
+    void anOverloadShowsWhileItLastsAndFailsNoReadiness() {
+        cluster = new TurnedCluster(1);
+        Node leader = cluster.leader();
+        cluster.openSession(leader);
+        leader.adder.labour = () -> cluster.clock.advanceNs(5_000_000);
+        long endNs = cluster.clock.nowNs() + 2_500_000_000L;
+        while (cluster.clock.nowNs() - endNs < 0) {
+            for (int i = 0; i < 20; i++) {
+                var _ = leader.add(1);
+                var _ = leader.sum();
+            }
+            cluster.turn();
+        }
+
+        Map<String, String> values = StatusFrames.parse(String.join("\r\n", ask(leader, null)));
+        assertThat(Long.parseLong(values.getOrDefault(RecentLoad.UTILIZATION, "")))
+                .isBetween(80L, 100L);
+        assertThat(Long.parseLong(values.getOrDefault(RecentLoad.REFUSALS, ""))).isPositive();
+        StatusDetails details = StatusDetails.of(leader.loop);
+        assertThat(details.load().metrics()).hasSize(4).allMatch(metric -> metric.value() > 0);
+        assertThat(details.isCatchingUp()).isFalse();
+        assertThat(details.obstacle()).isEqualTo(Obstacle.NONE);
+
+        leader.adder.labour = () -> {};
+        cluster.until("the last call", leader.loop::isQuiet);
+        cluster.turns(2_100);
+        assertThat(ask(leader, null)).contains("utilization_percent:0", "refusals_per_second:0");
     }
 
     @Test

@@ -70,7 +70,8 @@ public final class Generators {
             of("port-hints", 0.3, PortHints::draw),
             of("spare-links", 0.6, FeatureChoice::withSpareLinks),
             of("mixed-limits", 0.1, LimitTrouble::draw),
-            exclusive("rollouts", 0.04, Rollouts::draw));
+            exclusive("rollouts", 0.04, Rollouts::draw),
+            exclusive("lasting-overload", 0.055, Overloads::draw));
 
     private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
 

@@ -49,8 +49,9 @@ public final class PlanOnHosts implements Run.Hosts {
         this.log = log;
         Chance chance = new Chance(Chance.mix(plan.seed()));
         int checkMs = plan.parameters().get(Parameter.CHECK_MS);
-        String settings = HostSettings.ofHosts(chance) + "balsa.divergence { check-interval = " + checkMs
-                + "ms, repair-backoff = " + checkMs + "ms }";
+        boolean hasDefaultLimits = plan.parameters().hasDefaultLimits();
+        String settings = (hasDefaultLimits ? "" : HostSettings.ofHosts(chance))
+                + "balsa.divergence { check-interval = " + checkMs + "ms, repair-backoff = " + checkMs + "ms }";
         // Such a plan is about one group's leader, and a snapshot would spare its replay.
         boolean isAboutLeaders = plan.parameters().get(Parameter.PRIORITY_DELAY_MS) != 0;
         settings += isAboutLeaders ? "\nbalsa.host { retained-bytes = 64MiB, snapshot-bytes = 64MiB }" : "";
@@ -59,7 +60,7 @@ public final class PlanOnHosts implements Run.Hosts {
             cluster.adjustment = PlanOnHosts::withoutPreferredLeaders;
         }
         List<Integer> hosts = new ArrayList<>(cluster.catalogue.spec.founders());
-        for (int id = 1; id <= (isAboutLeaders ? 1 : GROUPS); id++) {
+        for (int id = 1; id <= (isAboutLeaders && !hasDefaultLimits ? 1 : GROUPS); id++) {
             groups.add(cluster.group(new GroupSpec(id, "g" + id, "registers", hosts)));
             Collections.rotate(hosts, 1);
         }

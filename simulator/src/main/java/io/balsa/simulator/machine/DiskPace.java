@@ -3,6 +3,7 @@ package io.balsa.simulator.machine;
 /** How long one node's disk takes. Outlives the processes that use it. */
 public final class DiskPace {
     private static final long RECHECK_NS = 10_000_000;
+    private static final long SECOND_NS = 1_000_000_000;
     private static final int SNAPSHOTS = 1;
 
     private final Chance chance;
@@ -13,6 +14,7 @@ public final class DiskPace {
     private long minSnapshotNs;
     private long maxSnapshotNs;
     private long stalledUntilNs;
+    private long bytesPerSecond = Long.MAX_VALUE;
     private final Chance ofSnapshots;
 
     public DiskPace(Chance chance) {
@@ -24,6 +26,11 @@ public final class DiskPace {
     public void sync(long minNs, long maxNs) {
         minSyncNs = requireOrder(minNs, maxNs);
         maxSyncNs = maxNs;
+    }
+
+    /** The rate at which a sync writes; {@link Long#MAX_VALUE} for no limit. */
+    public void bandwidth(long rate) {
+        bytesPerSecond = Math.max(1, rate);
     }
 
     /** How long a cold read or a deletion takes; several at a time do not wait for each other. */
@@ -47,8 +54,8 @@ public final class DiskPace {
         return maxSyncNs;
     }
 
-    long syncNs() {
-        return chance.between(minSyncNs, maxSyncNs);
+    long syncNs(long bytes) {
+        return chance.between(minSyncNs, maxSyncNs) + bytes * SECOND_NS / bytesPerSecond;
     }
 
     long readNs() {

@@ -37,8 +37,8 @@ public final class SimJournalThreads implements JournalThreads {
         Sync step = sync;
         if (step != null && !isStopped && !syncing.isQueued() && step.hasWork()) {
             step.begin();
-            store.beginSync();
-            time.scheduleIn(syncing, pace.syncNs());
+            long bytes = store.beginSync();
+            time.scheduleIn(syncing, pace.syncNs(bytes));
         }
     }
 

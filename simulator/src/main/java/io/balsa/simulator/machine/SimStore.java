@@ -51,6 +51,7 @@ public final class SimStore implements RecordStore {
     private boolean isMetadataChanged;
     private @Nullable StoredSegment current;
     private int claimed;
+    private long newBytes;
 
     /** What becomes of a note that cannot be replaced. */
     private enum FailedNote {
@@ -225,14 +226,17 @@ public final class SimStore implements RecordStore {
         return Arrays.copyOf(content.cached(), content.length());
     }
 
-    /** A sync of what is written up to now begins; {@link #force} ends it. */
-    void beginSync() {
+    /** A sync of what is written up to now begins; {@link #force} ends it. @return the bytes that were written since the previous one began */
+    long beginSync() {
         for (StoredSegment segment : segments.descendingMap().values()) {
             if (!segment.isDirty()) {
-                return;
+                break;
             }
             segment.beginSync();
         }
+        long bytes = newBytes;
+        newBytes = 0;
+        return bytes;
     }
 
     // The port.
@@ -316,6 +320,7 @@ public final class SimStore implements RecordStore {
     public void commit(int length) {
         current().commit(length);
         reserve.use(length);
+        newBytes += length;
     }
 
     @Override

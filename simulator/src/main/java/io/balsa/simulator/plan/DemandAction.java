@@ -97,6 +97,38 @@ public sealed interface DemandAction extends Action {
     }
 
     /**
+     * The load that is offered from now on exceeds the capacity for {@code overloadMs}, and is then below it. The cluster must serve at its capacity, serve
+     * a bystander, and recover. The verdict comes one timeout of a call after {@code ms}.
+     *
+     * @param perSecond the capacity that the plan leaves
+     * @param roundMs what distances and slow syncs add to a call
+     */
+    record KeepCapacity(int perSecond, long roundMs, long overloadMs, long ms) implements DemandAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.clients.test(this);
+        }
+
+        @Override
+        public boolean repairs() {
+            return true;
+        }
+    }
+
+    /** Each call that is offered for so long, and each of a bystander, must be applied. The verdict comes one timeout of a call later. */
+    record AnswerAll(long ms) implements DemandAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.clients.test(this);
+        }
+
+        @Override
+        public boolean repairs() {
+            return true;
+        }
+    }
+
+    /**
      * All that is wrong ends. What is done after this, which must leave a majority whole that sees each other, stays until a leader
      * has committed and stands.
      */

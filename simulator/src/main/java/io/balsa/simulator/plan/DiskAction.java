@@ -41,6 +41,14 @@ public sealed interface DiskAction extends Action {
         }
     }
 
+    /** Each sync also takes the time that its bytes need at that rate. */
+    record NarrowDisk(int node, long bytesPerSecond) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.ifThere(node, victim -> victim.storage().bandwidth(bytesPerSecond));
+        }
+    }
+
     /** Each cold read and each deletion takes so long; they overtake each other. */
     record SlowRead(int node, long minUs, long maxUs) implements DiskAction {
         @Override

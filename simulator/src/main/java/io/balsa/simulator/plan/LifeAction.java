@@ -25,6 +25,18 @@ public sealed interface LifeAction extends Action {
         }
     }
 
+    /** The follower with the highest id is killed, and begins again after so long. */
+    record CrashFollower(long ms) implements LifeAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.nodes().reversed().stream()
+                    .filter(node -> node.isUp() && !node.isLeader())
+                    .findFirst()
+                    .map(follower -> stage.crash(follower, Duration.ofMillis(ms)))
+                    .orElse(false);
+        }
+    }
+
     /** The power fails; what was written and not synced meets that fate. */
     record PowerCut(int node, PageCache fate) implements LifeAction {
         @Override
@@ -130,6 +142,24 @@ public sealed interface LifeAction extends Action {
         }
     }
 
+    /** Each query costs the node that answers it so much time. */
+    record SlowQueries(long us) implements LifeAction {
+        @Override
+        public boolean perform(Stage stage) {
+            stage.sites().slowApplying.slowDownQueries(Duration.ofNanos(us * Stage.US));
+            return true;
+        }
+    }
+
+    /** The next command costs every node so much more time. */
+    record SlowCommand(long ms) implements LifeAction {
+        @Override
+        public boolean perform(Stage stage) {
+            stage.sites().slowApplying.slowDownNext(stage.nodes(), Duration.ofMillis(ms));
+            return true;
+        }
+    }
+
     /** Each command that the node's log has now costs it so much time when it is applied again. */
     record SlowReplay(int node, long us) implements LifeAction {
         @Override
@@ -158,7 +188,7 @@ public sealed interface LifeAction extends Action {
         }
     }
 
-    /** The process stands still, as in a long collection of garbage. */
+    /** The process stands still, as in a long collection of garbage. Node 0 is the leader. */
     record Pause(int node, long ms) implements LifeAction {
         @Override
         public boolean perform(Stage stage) {

@@ -126,6 +126,22 @@ public sealed interface LinkAction extends Action {
         }
     }
 
+    /** Every message from or to a remote client takes so long. */
+    record DistantClients(long ms) implements LinkAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.each((from, to) -> from < 0 || to < 0, link -> link.delay(ms * Stage.MS, (ms + 1) * Stage.MS));
+        }
+    }
+
+    /** As {@link Narrow}, for all links between nodes, and for none of a client. */
+    record NarrowMembers(long bytesPerSecond) implements LinkAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.each((from, to) -> from > 0 && to > 0, link -> link.narrow(bytesPerSecond));
+        }
+    }
+
     /** Messages wait for each other, up to so long, and those that would wait longer are refused. */
     record Throttle(int from, int to, long bytesPerSecond, long queueMs) implements LinkAction {
         @Override

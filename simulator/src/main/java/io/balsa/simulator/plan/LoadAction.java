@@ -15,4 +15,48 @@ public sealed interface LoadAction extends Action {
             return stage.clients.test(this);
         }
     }
+
+    /** Where the callers of an offered load run. Those in nodes move when their node ends. */
+    enum Place {
+        /** Each in a process of its own. */
+        REMOTE,
+        LEADER,
+        /** Spread over the followers, which forward their commands. */
+        FOLLOWER
+    }
+
+    /** What the callers of an offered load ask for. */
+    enum Calls {
+        COMMANDS,
+        /** Commands without a session. */
+        PLAIN,
+        READS,
+        /** Commands and reads, by chance. */
+        MIXED
+    }
+
+    /**
+     * An open loop: calls arrive at that rate for so long, whatever becomes of them. On hosts only the first group gets them.
+     *
+     * @param bytes of each command
+     * @param perSecond of all callers together
+     */
+    record OfferLoad(Place at, int callers, Calls calls, int bytes, int perSecond, long ms) implements LoadAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.clients.test(this);
+        }
+    }
+
+    /**
+     * So many calls are made at once. On hosts only the first group gets them.
+     *
+     * @param refillMs for so long, each call that ends is replaced, as in a closed loop
+     */
+    record OfferBurst(Place at, int callers, Calls calls, int count, long refillMs) implements LoadAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.clients.test(this);
+        }
+    }
 }

@@ -146,7 +146,9 @@ public enum Parameter {
     /** At each start, a node halves {@link #COMMAND_BYTES} up to so many times. */
     MIXED_LIMITS(0, 0, 4),
     /** 1: a node's heartbeat interval is a part of its own election timeout. 0: of the plan's. */
-    OWN_HEARTBEATS(0, 0, 1);
+    OWN_HEARTBEATS(0, 0, 1),
+    /** 1: windows, queues and the work of a turn have their default limits, whatever other parameters say, and buffers hold megabytes. */
+    DEFAULT_LIMITS(0, 0, 1);
 
     /** Drawn apart from all others: what else a seed gives does not depend on them. */
     public static final List<Parameter> OF_SNAPSHOTS =
@@ -160,6 +162,7 @@ public enum Parameter {
         APART.add(SPARE_LINKS);
         APART.add(MIXED_LIMITS);
         APART.add(OWN_HEARTBEATS);
+        APART.add(DEFAULT_LIMITS);
         APART.add(LEASE_DRIFT_PPM);
         APART.add(MESSAGES);
         APART.add(SESSION_MS);

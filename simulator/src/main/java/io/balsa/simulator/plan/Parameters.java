@@ -43,6 +43,12 @@ public final class Parameters {
     private static final int RING_COMMANDS = 8;
 
     private static final int RING_OVERHEAD = 128;
+    // With DEFAULT_LIMITS: less than the defaults, which every simulated process would allocate, but enough for seconds
+    // of load.
+    private static final int AMPLE_RING_BYTES = 1 << 21;
+    private static final int AMPLE_TAIL_BYTES_LOG2 = 22;
+    private static final int AMPLE_TAIL_ENTRIES_LOG2 = 14;
+
     private static final int RECORD_OVERHEAD = KIB;
 
     private static final int STYLE = 1;
@@ -64,6 +70,17 @@ public final class Parameters {
     /** What is so small in some plans that the load alone fills it: then who is held up has to go on again. */
     private static final Set<Parameter> SOON_FULL =
             EnumSet.of(Parameter.WINDOW_MESSAGES, Parameter.WINDOW_BYTES, Parameter.UNCOMMITTED_BYTES);
+
+    private static final Set<Parameter> LIMITS = EnumSet.of(
+            Parameter.APPEND_BYTES,
+            Parameter.WINDOW_MESSAGES,
+            Parameter.WINDOW_BYTES,
+            Parameter.UNCOMMITTED_BYTES,
+            Parameter.FRAMES_PER_TURN,
+            Parameter.COMMANDS_PER_TURN,
+            Parameter.APPLIES_PER_TURN,
+            Parameter.PENDING_CALLS,
+            Parameter.PENDING_READS);
 
     private final EnumMap<Parameter, Integer> values = new EnumMap<>(Parameter.class);
 
@@ -99,6 +116,21 @@ public final class Parameters {
         for (Map.Entry<Parameter, Integer> setting : Reference.SETTINGS.entrySet()) {
             changed = changed.with(setting.getKey(), setting.getValue());
         }
+        return changed;
+    }
+
+    /** Whether the plan has {@link Parameter#DEFAULT_LIMITS}. */
+    public boolean hasDefaultLimits() {
+        return get(Parameter.DEFAULT_LIMITS) != 0;
+    }
+
+    private Parameters withLimitsInForce() {
+        if (!hasDefaultLimits()) {
+            return this;
+        }
+        Parameters changed = with(Parameter.TAIL_BYTES_LOG2, AMPLE_TAIL_BYTES_LOG2)
+                .with(Parameter.TAIL_ENTRIES_LOG2, AMPLE_TAIL_ENTRIES_LOG2);
+        LIMITS.forEach(limit -> changed.values.put(limit, Reference.SETTINGS.get(limit)));
         return changed;
     }
 
@@ -171,7 +203,8 @@ public final class Parameters {
     }
 
     /** How a node of such a cluster is configured that has some settings of its own. */
-    NodeOptions nodeOptions(Parameters own) {
+    NodeOptions nodeOptions(Parameters given) {
+        Parameters own = given.withLimitsInForce();
         Durability durability = own.get(Parameter.PAGE_CACHE) == 0 ? Durability.FSYNC : Durability.PAGE_CACHE;
         return NodeOptions.DEFAULT
                 .raft(own.raft((get(Parameter.OWN_HEARTBEATS) == 0 ? this : own).ns(Parameter.ELECTION_MS)))
@@ -274,7 +307,8 @@ public final class Parameters {
 
     private int ringBytes() {
         int bytes = RING_COMMANDS * (get(Parameter.COMMAND_BYTES) + RING_OVERHEAD);
-        return Math.max(LEAST_RING_BYTES, BitUtil.findNextPositivePowerOfTwo(bytes));
+        return Math.max(
+                hasDefaultLimits() ? AMPLE_RING_BYTES : LEAST_RING_BYTES, BitUtil.findNextPositivePowerOfTwo(bytes));
     }
 
     private LimitsConfig limits() {
@@ -288,7 +322,7 @@ public final class Parameters {
                 .submitRingBytes(ringBytes())
                 .maxPendingCalls(get(Parameter.PENDING_CALLS))
                 .maxPendingReads(get(Parameter.PENDING_READS))
-                .maxClients(CLIENT_LINKS)
+                .maxClients(hasDefaultLimits() ? Reference.config().limits().maxClients() : CLIENT_LINKS)
                 .framesPerTurn(get(Parameter.FRAMES_PER_TURN))
                 .commandsPerTurn(get(Parameter.COMMANDS_PER_TURN))
                 .appliesPerTurn(get(Parameter.APPLIES_PER_TURN))

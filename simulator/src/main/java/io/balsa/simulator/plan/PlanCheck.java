@@ -16,6 +16,8 @@ final class PlanCheck {
     private static final Set<String> NODES = Set.of("node", "by", "crash");
     /** Where 0 stands for everybody, or for anybody. */
     private static final Set<String> ENDS = Set.of("from", "to", "successor");
+
+    private static final Set<String> POSITIVE = Set.of("bytesPerSecond", "everyMs", "perSecond", "callers");
     /** Clocks go back, too. */
     private static final Set<Class<?>> MAY_BE_NEGATIVE = Set.of(ClockAction.Jump.class, ClockAction.Drift.class);
 
@@ -28,8 +30,11 @@ final class PlanCheck {
             Parameter.LEARNERS,
             Parameter.FIRST_VERSION);
     /** Where node 0 stands for the leader. */
-    private static final Set<Class<?>> MAY_NAME_LEADER =
-            Set.of(LifeAction.SlowApply.class, DiskAction.SlowSync.class, DiskAction.RunOutOfSpace.class);
+    private static final Set<Class<?>> MAY_NAME_LEADER = Set.of(
+            LifeAction.Pause.class,
+            LifeAction.SlowApply.class,
+            DiskAction.SlowSync.class,
+            DiskAction.RunOutOfSpace.class);
 
     private PlanCheck() {}
 
@@ -156,11 +161,7 @@ final class PlanCheck {
             } else if (name.equals(PERCENT)) {
                 require(number.longValue(), 0, ALL_PERCENT, name);
             } else if (!mayBeNegative) {
-                require(
-                        number.longValue(),
-                        name.equals("bytesPerSecond") || name.equals("everyMs") ? 1 : 0,
-                        Integer.MAX_VALUE,
-                        name);
+                require(number.longValue(), POSITIVE.contains(name) ? 1 : 0, Integer.MAX_VALUE, name);
             }
         }
     }

@@ -5,13 +5,19 @@ import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The time that commands cost the state machines of nodes, which their turns see on their clocks. */
+/** The time that commands and queries cost the state machines of nodes, which their turns see on their clocks. */
 final class SlowApplying implements NodeObserver {
     private final Map<Integer, Cost> costs = new TreeMap<>();
     private final Map<Node, Replay> replays = new LinkedHashMap<>();
+    private final Map<Node, SlowCommand> slowCommands = new LinkedHashMap<>();
+    private Duration queryCost = Duration.ZERO;
+
+    /** The first command after that index. */
+    private record SlowCommand(long afterIndex, Duration cost) {}
 
     private record Cost(Duration following, Duration leading) {}
 
@@ -30,6 +36,16 @@ final class SlowApplying implements NodeObserver {
         replays.put(node, new Replay(node.lastIndex(), cost));
     }
 
+    void slowDownQueries(Duration cost) {
+        queryCost = cost;
+    }
+
+    /** The first command that none of these nodes has applied yet, once on each. */
+    void slowDownNext(List<Node> nodes, Duration cost) {
+        long applied = nodes.stream().mapToLong(Node::appliedIndex).max().orElse(0);
+        nodes.forEach(node -> slowCommands.put(node, new SlowCommand(applied, cost)));
+    }
+
     boolean isSlow(int node) {
         return costs.containsKey(node);
     }
@@ -37,6 +53,8 @@ final class SlowApplying implements NodeObserver {
     void heal() {
         costs.clear();
         replays.clear();
+        slowCommands.clear();
+        queryCost = Duration.ZERO;
     }
 
     @Override
@@ -46,6 +64,19 @@ final class SlowApplying implements NodeObserver {
         }
         if (!replays.isEmpty() && replays.get(node) instanceof Replay replay && command.index() <= replay.lastIndex) {
             node.compute(replay.cost);
+        }
+        if (!slowCommands.isEmpty()
+                && slowCommands.get(node) instanceof SlowCommand slow
+                && command.index() > slow.afterIndex) {
+            slowCommands.remove(node);
+            node.compute(slow.cost);
+        }
+    }
+
+    @Override
+    public void onQuery(Node node) {
+        if (!queryCost.isZero()) {
+            node.compute(queryCost);
         }
     }
 }

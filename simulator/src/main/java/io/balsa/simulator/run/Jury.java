@@ -1,6 +1,7 @@
 package io.balsa.simulator.run;
 
 import io.balsa.simulator.Simulation;
+import io.balsa.simulator.check.AnswersInTime;
 import io.balsa.simulator.check.Checkers;
 import io.balsa.simulator.check.FeedTruth;
 import io.balsa.simulator.check.LeadSettles;
@@ -9,6 +10,7 @@ import io.balsa.simulator.check.OneHistory;
 import io.balsa.simulator.check.OneHistoryServes;
 import io.balsa.simulator.check.OperatorRecord;
 import io.balsa.simulator.check.ReplayTruth;
+import io.balsa.simulator.check.ServesAtCapacity;
 import io.balsa.simulator.plan.Demand;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +44,8 @@ public final class Jury {
                 OneHistoryServes.NAME,
                 MajorityServes.NAME,
                 LeadSettles.NAME,
+                ServesAtCapacity.NAME,
+                AnswersInTime.NAME,
                 FeedTruth.NAME,
                 ReplayTruth.NAME,
                 ORACLE,

@@ -33,6 +33,7 @@ final class Workload {
     private final FeedReaders readers;
     private final ClientChurn churn;
     private final SteadyLoad steady;
+    private final OfferedLoad offered;
     private final @Nullable ReplayTruth replays;
 
     /** @param number of the group among those on the same hosts, from 0 */
@@ -55,11 +56,16 @@ final class Workload {
         readers = new FeedReaders(record, parameters, jury, new Chance(seed).branch(FEED), mayFork);
         churn = new ClientChurn(record, plan, new Chance(seed).branch(CHURN));
         steady = new SteadyLoad(simulation, judge, plan, jury);
+        offered = new OfferedLoad(simulation, judge, plan, jury, number);
         stage = new Stage(record, parameters, sites);
         stage.onClientAction(action -> switch (action) {
             case LoadAction.Burst burst -> bursts.perform(burst, stage);
             case DemandAction.KeepServing demand -> steady.keepServing(stage, demand);
             case DemandAction.KeepConditions demand -> steady.keepConditions(stage, demand);
+            case LoadAction.OfferLoad offer -> offered.offer(offer);
+            case LoadAction.OfferBurst burst -> offered.offer(burst);
+            case DemandAction.KeepCapacity demand -> offered.keepCapacity(demand);
+            case DemandAction.AnswerAll demand -> offered.answerAll(demand);
             default -> false;
         });
         stage.restartNodes();
@@ -75,6 +81,7 @@ final class Workload {
     /** The time of the plan's actions is over. */
     void endActions() {
         steady.end();
+        offered.end();
         churn.end();
     }
 

@@ -28,7 +28,7 @@ class PlanTest {
     @Test
     void seedsDrawEveryKindOfAction() {
         Set<Class<?>> drawn = new HashSet<>();
-        for (long seed = 1; seed <= 500; seed++) {
+        for (long seed = 1; seed <= 2_000; seed++) {
             Generators.draw(seed)
                     .actions()
                     .forEach(timed -> drawn.add(timed.action().getClass()));
@@ -56,7 +56,7 @@ class PlanTest {
         seed=1 window-message=3                | did you mean 'window-messages'?
         seed=1 keys=99999999999                | 'keys=99999999999' is beyond
         seed=1; crash node=1                   | has no time
-        seed=1; 1.5s explode node=1            | there is no action 'explode'; there are add, add-learner, bridge
+        seed=1; 1.5s explode node=1            | there is no action 'explode'; there are add, add-learner, answer-all
         seed=1; 1.5s powercut node=1 fate=lost | there is no action 'powercut'; did you mean 'power-cut'?
         seed=1; 1.5s crash                     | needs node=
         seed=1; 1.5s crash node=many           | cannot have 'node=many': it needs a whole number

@@ -150,6 +150,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
 
     private int turnParts() {
         long nowNs = clock.nanoTime();
+        pendingCalls.onTurn(nowNs);
         int work = receive(nowNs);
         if (isGroupDeleted()) {
             return work + refuseAll(nowNs);
@@ -195,6 +196,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         int work = transport.poll(incoming.at(nowNs), framesPerTurn);
         if (watch.isReplaced(connection.isAtLeader(), search.nodeId(), search.term(), nowNs)) {
             transport.onReplaced();
+            sender.onSilence(Long.MAX_VALUE);
             connection.onGoodbye(nowNs);
         }
         return work;

@@ -422,6 +422,7 @@ final class NodeConnection implements Sender.Listener {
     private int connect(String address, long nowNs) {
         transport.connect(address);
         greeting.begin();
+        requests.onOtherNode();
         state = State.CONNECTING;
         sinceNs = nowNs;
         uselessTries = 0;
@@ -551,6 +552,7 @@ final class NodeConnection implements Sender.Listener {
         if (!(transport instanceof SharedLinks shared) || shared.logsOutages()) {
             unreached.onTimeout(transport, search.hasFailed(search.aimedAt()), nowNs);
         }
+        requests.onSilence(Long.MAX_VALUE);
         return lose(nowNs);
     }
 

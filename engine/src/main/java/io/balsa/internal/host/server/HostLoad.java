@@ -1,12 +1,13 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.config.RaftConfig;
+import io.balsa.internal.request.LoadLimit;
 
 /**
  * Judges the load of a host by how long its groups wait for their turns. A <em>busy</em> host saves heartbeats and idle turns, and an
- * <em>overloaded</em> one also refuses new commands. Shard thread, except {@link #isOverloaded}.
+ * <em>overloaded</em> one also admits no commands or reads, and begins no moves. Shard thread.
  */
-final class HostLoad {
+final class HostLoad implements LoadLimit.Host {
     /** A command takes about so many turns in a row. If they last a heartbeat interval, heartbeats add to the load. */
     private static final int TURNS_PER_COMMAND = 4;
 
@@ -18,12 +19,14 @@ final class HostLoad {
 
     private long busyAtNs;
     private long aboveLimitNs;
-    private volatile boolean isOverloaded;
+    private long appliedAtNs;
+    private long waitNs;
 
     HostLoad(RaftConfig config, long maxDelayNs, long nowNs) {
         this.config = config;
         this.maxDelayNs = maxDelayNs;
         this.roundNs = nowNs;
+        this.appliedAtNs = nowNs;
         this.busyAtNs = nowNs - 2 * config.journalStallNs();
     }
 
@@ -31,17 +34,21 @@ final class HostLoad {
     void onRound(long nowNs, long waitNs) {
         long elapsedNs = nowNs - roundNs;
         roundNs = nowNs;
+        this.waitNs = waitNs;
         delayNs = Math.min(Math.max(waitNs, delayNs - elapsedNs / TURNS_PER_COMMAND), config.electionTimeoutNs() / 2);
         busyAtNs = isBusy() ? nowNs : busyAtNs;
         // One pause of the process is no overload, however long it is.
         aboveLimitNs = waitNs > maxDelayNs ? aboveLimitNs + Math.min(elapsedNs, maxDelayNs / TURNS_PER_COMMAND) : 0;
-        if (isOverloaded != (aboveLimitNs > maxDelayNs)) {
-            isOverloaded = aboveLimitNs > maxDelayNs;
-        }
     }
 
-    boolean isBusy() {
+    @Override
+    public boolean isBusy() {
         return TURNS_PER_COMMAND * delayNs >= config.heartbeatIntervalNs();
+    }
+
+    /** A group has applied entries. */
+    void onApplied() {
+        appliedAtNs = roundNs;
     }
 
     /** Whether load may explain a slow sync. A host soon runs out of work while it waits for one. */
@@ -49,9 +56,10 @@ final class HostLoad {
         return roundNs - busyAtNs < 2 * config.journalStallNs();
     }
 
-    /** Any thread. */
-    boolean isOverloaded() {
-        return isOverloaded;
+    @Override
+    public boolean isOverloaded() {
+        // Callers that were put off cost turns too. Those alone must not keep all calls out for good.
+        return aboveLimitNs > maxDelayNs && roundNs - appliedAtNs <= waitNs;
     }
 
     /** The shortest time after which a replica without work gets another turn. */

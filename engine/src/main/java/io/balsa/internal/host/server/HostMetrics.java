@@ -29,6 +29,7 @@ public final class HostMetrics {
         List<Metric> all = new ArrayList<>(gauges(host));
         all.add(gauge("stalled", "1 while no group gets a turn.", isStalled ? 1 : 0));
         all.addAll(counters(host));
+        all.addAll(host.totals().load().metrics());
         all.addAll(host.gauges().metrics());
         all.addAll(StorageMetrics.of(host.storage().counters()));
         all.addAll(DivergenceMetrics.gauges(host.fenced(), host.disputed()));

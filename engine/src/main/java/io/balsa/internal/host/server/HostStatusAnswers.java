@@ -132,6 +132,7 @@ final class HostStatusAnswers {
         }
         HostReport.Groups.of(shard.groupsHoldingVersion()).putInto(values, HostValues.HOLDING_VERSION);
         nameUnhealthyGroups(values);
+        addLoad(values);
         // Tools would take it for balsa.cluster.group-id.
         values.remove("group_id");
         // Unlimited in length; the report names a few.
@@ -142,6 +143,18 @@ final class HostStatusAnswers {
             values.put(HostValues.REFUSES_REPLICAS, failedJoin);
         }
         return values;
+    }
+
+    private void addLoad(Map<String, String> values) {
+        shard.groupLoads.putInto(values, shard.hosts.nowNs());
+        long most = 0;
+        for (Replica replica : shard.replicas()) {
+            long refusals = shard.groupLoads.recentRefusals(replica.spec.id());
+            if (refusals > most) {
+                most = refusals;
+                values.put(HostValues.MOST_REFUSED, replica.spec.name());
+            }
+        }
     }
 
     /** The catalogue's own state is among the other values. */

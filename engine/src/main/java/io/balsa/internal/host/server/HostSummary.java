@@ -4,6 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.core.Obstacle;
 import io.balsa.internal.host.HostReport;
+import io.balsa.internal.runtime.LoadTotals;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.StateGauges;
 import io.balsa.node.Counter;
@@ -46,8 +47,8 @@ public record HostSummary(
         StateGauges gauges) {
 
     /** Counters summed over all replicas since the start, also over those that are gone. */
-    public record Totals(long commands, long applied, long elections, long divergences, long repairs) {
-        static final Totals NONE = new Totals(0, 0, 0, 0, 0);
+    public record Totals(long commands, long applied, long elections, long divergences, long repairs, LoadTotals load) {
+        static final Totals NONE = new Totals(0, 0, 0, 0, 0, LoadTotals.NONE);
 
         Totals plus(Replica replica) {
             LoopView loop = replica.loop();
@@ -58,7 +59,8 @@ public record HostSummary(
                             applied + loop.counters().get(Counter.APPLIED),
                             elections + loop.counters().get(Counter.ELECTIONS),
                             divergences + loop.counters().get(Counter.DIVERGENCES),
-                            repairs + loop.counters().get(Counter.DIVERGENCE_REPAIRS));
+                            repairs + loop.counters().get(Counter.DIVERGENCE_REPAIRS),
+                            load.plus(loop.load()));
         }
     }
 

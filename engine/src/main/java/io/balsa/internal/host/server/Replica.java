@@ -6,6 +6,7 @@ import io.balsa.api.Membership;
 import io.balsa.api.Reason;
 import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
+import io.balsa.config.AdmissionConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.config.LimitsConfig;
@@ -19,6 +20,7 @@ import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.catalogue.Place;
+import io.balsa.internal.request.LoadLimit;
 import io.balsa.internal.runtime.HostedLoop;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeHandle;
@@ -231,6 +233,7 @@ public final class Replica extends RunQueue.Item {
                         shard.setup.clocks())
                 .bufferPool(shard.pool)
                 .sharedDisk()
+                .admission(config.section(AdmissionConfig.class), isCatalogue() ? null : shard.load)
                 .clientBudget(shard.clientBudget)
                 .transferWindows(shard.transferWindows)
                 .sharedLatencies(shard.latencies)
@@ -294,7 +297,6 @@ public final class Replica extends RunQueue.Item {
         if (isCatalogue()) {
             hosted.clusterVersion().holdWhile(shard.hosts::isUpgradeHeld);
         } else {
-            hosted.refuseCommandsWhile(shard.load::isOverloaded);
             hosted.loop().raft().members().allowReturns(this::mayLeave);
             hosted.clusterVersion().follow(shard::clusterVersion);
             hosted.loop().raft().members().foundWithBatchesIf(shard::allHostsStoreBatches);
@@ -322,7 +324,7 @@ public final class Replica extends RunQueue.Item {
         isWaiting = false;
         storableBytes = 0;
         sleeping.beforeTurn(nowNs, isHeld, shard.load.isBusy() && !isCatalogue());
-        turnLoop(running, sleeping);
+        turnAndReportLoad(running, sleeping);
         sleeping.watchLeadership();
         forgetStoppedPeers(running);
         Raft raft = running.raft();
@@ -344,6 +346,20 @@ public final class Replica extends RunQueue.Item {
         }
         shard.onTurn(running.isLively());
         schedule(running, sleeping, nowNs, isHeld);
+    }
+
+    private void turnAndReportLoad(NodeLoop running, GroupSleep sleeping) {
+        LoadLimit load = running.load();
+        long busyNs = load.busyNs();
+        long refusals = load.refusals();
+        long appliedIndex = running.appliedIndex();
+        turnLoop(running, sleeping);
+        if (!isCatalogue()) {
+            if (running.appliedIndex() != appliedIndex) {
+                shard.load.onApplied();
+            }
+            shard.groupLoads.onTurn(spec.id(), load.busyNs() - busyNs, load.refusals() - refusals);
+        }
     }
 
     /** If an outcome handler makes the next call on a busy host, a second turn takes it while the group's memory is still in the cache. */

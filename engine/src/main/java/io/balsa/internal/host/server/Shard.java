@@ -72,6 +72,7 @@ public final class Shard implements Loop {
     final BackgroundTasks tasks;
     final RunQueue<Replica> queue;
     final HostLoad load;
+    final GroupLoads groupLoads = new GroupLoads();
     final HostLinks hosts;
     final LocalCatalogue localCatalogue;
     final Placement placement;
@@ -204,6 +205,7 @@ public final class Shard implements Loop {
         long nowNs = nowNs();
         latencies.beforeTurn(nowNs, isLively());
         hosts.onTime(nowNs);
+        groupLoads.poll(nowNs);
         int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted(TASKS_PER_ROUND);
         hosts.poll(!isStopping && readmission.isAdmitted(), disk.poll(nowNs, hosts));
         readmission.poll(nowNs);

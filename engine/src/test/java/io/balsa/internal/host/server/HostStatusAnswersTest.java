@@ -2,9 +2,12 @@ package io.balsa.internal.host.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.internal.client.CallForms;
 import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.server.TurnedHosts.Host;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.StatusFrames;
+import io.balsa.metrics.NodeMetrics;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
@@ -24,6 +27,56 @@ class HostStatusAnswersTest {
         hosts.store(1).ofGroup(Catalogue.GROUP_ID).leaveFree(999);
 
         assertThat(statusOf(hosts, 1)).contains("kind:host", "disk_free:999", "disk_free_limit:1000");
+    }
+
+    @Test
+    void theMostRefusedGroupIsNamedAndItsTotalsOutliveIt() {
+        TurnedHosts hosts = new TurnedHosts(1, "");
+        Host host = hosts.host(1);
+        for (String name : List.of("g1", "g2", "g3")) {
+            hosts.await(host.catalogue().create(name, "count", 1_000_000, 1, host.shard.hosts.ids()));
+        }
+        hosts.pass(100);
+        Replica led = host.shard.replicas().stream()
+                .filter(replica -> replica.spec.name().equals("g2"))
+                .findFirst()
+                .orElseThrow();
+        overload(hosts, host, led.spec.id());
+
+        assertThat(statusOf(hosts, 1))
+                .contains("most_refused_group:g2")
+                .anyMatch(line -> line.matches("utilization_percent:([5-9][0-9]|100)"))
+                .anyMatch(line -> line.matches("refusals_per_second:[1-9][0-9]*"));
+        NodeMetrics before = metricsOf(host);
+        assertThat(before.value("balsa.state.machine.busy")).isGreaterThan(1);
+        assertThat(before.value("balsa.admission.refused")).isPositive();
+
+        host.beforeApply = () -> {};
+        hosts.await(host.catalogue().delete(led.spec.name()));
+        hosts.until("the replica is gone", () -> host.shard.find(led.spec.id()) == null);
+        hosts.pass(2_100);
+
+        for (String name : List.of("balsa.state.machine.busy", "balsa.admission.refused")) {
+            assertThat(metricsOf(host).value(name)).isGreaterThanOrEqualTo(before.value(name));
+        }
+        assertThat(statusOf(hosts, 1))
+                .contains("utilization_percent:0", "refusals_per_second:0")
+                .noneMatch(line -> line.startsWith("most_refused_group"));
+    }
+
+    private static void overload(TurnedHosts hosts, Host host, int groupId) {
+        CallForms calls = hosts.await(host.shard.handle(groupId)).calls();
+        hosts.await(host.submit(groupId, TurnedHosts.ADD));
+        host.beforeApply = () -> hosts.pause(5);
+        for (long endMs = hosts.nowMs() + 2_500; hosts.nowMs() < endMs; hosts.pass(1)) {
+            for (int i = 0; i < 20; i++) {
+                var _ = calls.call(CallForms.SUBMIT, new UnsafeBuffer(new byte[] {TurnedHosts.ADD}), 0, 1);
+            }
+        }
+    }
+
+    private static NodeMetrics metricsOf(Host host) {
+        return HostMetrics.of(host.summary(), new NodeMetrics(List.of(), List.of()), false);
     }
 
     static List<String> statusOf(TurnedHosts hosts, int host) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
-import io.balsa.api.Reason;
 import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.client.CallForms;
@@ -28,6 +27,7 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 64. Every group has a caller on its first leader, with one command in flight. Group 1 is led by host 1. */
@@ -35,6 +35,8 @@ class OverloadTest {
     private static final int GROUPS = 60;
     /** The hosts are busy, and each group still has several commands in half an election timeout. */
     private static final long CHEAP_CLOCK_NS = 60_000;
+
+    private static final int COSTLY_MS = 20;
 
     private final List<CallForms> callers = new ArrayList<>();
     private final Map<CallForms, CompletableFuture<Outcome>> inFlight = new HashMap<>();
@@ -183,18 +185,48 @@ class OverloadTest {
     }
 
     @Test
-    void anOverloadedHostRefusesNewCommandsAndFinishesThoseThatItTook() {
+    void anOverloadedHostPutsNewCommandsOffAndFinishesThoseThatItTook() {
         start("balsa.host.max-turn-delay = 50ms", 2_000_000);
 
-        load(10_000);
+        load(40_000);
 
-        assertThat(outcomes)
-                .filteredOn(outcome -> !(outcome instanceof Outcome.Applied))
-                .containsOnly(new Outcome.NotAppended(Reason.BUSY));
+        assertThat(IntStream.rangeClosed(1, GROUPS).mapToObj(group -> (NodeLoop) loop((group - 1) % 3 + 1, group)))
+                .anyMatch(leader -> leader.load().refusedCommands() > 0);
+        assertThat(outcomes).hasSizeGreaterThan(GROUPS).allMatch(Outcome.Applied.class::isInstance);
         assertThat(terms()).containsOnly(1L);
         hosts.clockCostNs = 0;
         hosts.untilAsleep();
         assertThat(hosts.await(hosts.host(1).submit(1, ADD))).isInstanceOf(Outcome.Applied.class);
+    }
+
+    /** No group has a queue of its own, because each gets only a command or two in a round of its host. */
+    @ParameterizedTest
+    @CsvSource({"500ms, true", "1h, false"})
+    void onlyTheHostsOwnLimitServesAnOverloadThatIsSpreadOverAllGroups(String maxTurnDelay, boolean isServed) {
+        hosts = new TurnedHosts(3, "balsa.limits.submit-timeout = 10s\nbalsa.host.max-turn-delay = " + maxTurnDelay);
+        createGroups(0);
+        hosts.up.values().forEach(host -> host.beforeApply = () -> hosts.work(COSTLY_MS));
+        List<CompletableFuture<Outcome>> calls = new ArrayList<>();
+
+        // Three hosts share one processor, so this is three times the capacity.
+        for (long beginMs = hosts.nowMs(); hosts.nowMs() < beginMs + 60_000; hosts.pass(1)) {
+            while (calls.size() < (hosts.nowMs() - beginMs) / COSTLY_MS) {
+                CallForms caller = callers.get(calls.size() % GROUPS);
+                calls.add(caller.call(CallForms.SUBMIT, new UnsafeBuffer(new byte[] {ADD}), 0, 1));
+            }
+        }
+
+        long capacity = 60_000 / 3 / COSTLY_MS;
+        long applied = calls.stream()
+                .filter(call -> call.isDone() && call.join().isApplied())
+                .count();
+        long unknown = calls.stream()
+                .filter(call -> call.getNow(null) instanceof Outcome.Unknown)
+                .count();
+        assertThat(100 * applied >= 85 * capacity && 100 * unknown < calls.size())
+                .as("%d applied, %d unknown", applied, unknown)
+                .isEqualTo(isServed);
+        assertThat(terms()).containsOnly(1L);
     }
 
     @Test

@@ -260,6 +260,11 @@ final class TurnedHosts {
         return calls.call(kind, new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
+    /** The one processor of all hosts computes for so long. */
+    void work(int ms) {
+        nowNs += ms * 1_000_000L;
+    }
+
     MemorySnapshotStore store(int id) {
         return stores.computeIfAbsent(id, unused -> new MemorySnapshotStore());
     }

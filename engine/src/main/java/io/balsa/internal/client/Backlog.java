@@ -1,0 +1,146 @@
+package io.balsa.internal.client;
+
+/**
+ * Judges the calls that a {@link Throttle} holds back by their deadlines (Rule 90). A call is not sent if its answer would come too late.
+ *
+ * <p>Once that happens to a queue that has been served for half a timeout, the overload is <em>lasting</em>. New calls are then refused at once
+ * if those before them would take half of their time. A burst, a failover or a pause never gets that far. Loop thread.
+ */
+final class Backlog {
+    /** A longer time without a result is an outage, which says nothing about the capacity. So is an eighth of a shorter timeout. */
+    private static final long LONGEST_GAP_NS = 250_000_000;
+
+    /** The rate of results is that of about so long. */
+    private static final long RATE_OVER_NS = 1_000_000_000;
+
+    /** From so many round trips on, one that met a stall no longer sets the usual time. */
+    private static final int CREDIBLE_ROUNDS = 3;
+
+    /** Whether calls have been waiting ever since a node or a link had no room. */
+    private boolean exists;
+
+    // Of the results that have arrived meanwhile.
+    private long servedNs;
+    private long servedAtNs;
+    private double rateCalls;
+    private double rateNs;
+    private int rounds;
+
+    /** Twice the longest time that was left to a call which had waited here, and then expired in flight. Such calls time no round trip. */
+    private long tooShortNs;
+
+    /** The longest timeout of a call that this backlog has made late; 0 unless the overload is lasting. */
+    private long missedNs;
+
+    /** When the queue was last long. The overload lasts for half a timeout more, even if the queue runs empty. */
+    private long overloadedAtNs;
+
+    boolean exists() {
+        return exists;
+    }
+
+    boolean isLasting() {
+        return missedNs != 0;
+    }
+
+    boolean hasBeenServed() {
+        return servedNs != 0;
+    }
+
+    /** Calls have to wait. */
+    void begin(long nowNs) {
+        if (exists) {
+            return;
+        }
+        exists = true;
+        servedAtNs = nowNs;
+        if (!isLasting() || nowNs - overloadedAtNs > missedNs / 2) {
+            missedNs = 0;
+            servedNs = 0;
+            rounds = 0;
+            tooShortNs = 0;
+            rateCalls = 0;
+            rateNs = 0;
+        }
+    }
+
+    void onResults(long timeoutNs, int calls, long nowNs) {
+        if (exists) {
+            long gapNs = Math.min(nowNs - servedAtNs, Math.min(LONGEST_GAP_NS, timeoutNs / 8));
+            double kept = 1 - (double) gapNs / RATE_OVER_NS;
+            servedAtNs = nowNs;
+            servedNs += gapNs;
+            rateCalls = kept * rateCalls + calls;
+            rateNs = kept * rateNs + gapNs;
+        }
+    }
+
+    /** A round trip was timed. */
+    void onRound() {
+        rounds = Math.min(CREDIBLE_ROUNDS, rounds + 1);
+        tooShortNs /= 2;
+    }
+
+    void onOtherNode() {
+        rounds = 0;
+    }
+
+    /** A request has expired in flight. It had waited here for so long, and left with so much time. */
+    void onExpired(long waitedNs, long leftNs) {
+        if (3 * leftNs < waitedNs) {
+            tooShortNs = Math.max(tooShortNs, 2 * leftNs);
+        }
+    }
+
+    /**
+     * Whether a request that could leave now is to be refused instead.
+     *
+     * @param leftNs until its deadline
+     * @param newestLeftNs until the deadline of the last of the open requests
+     * @param roundNs the expected time until its result
+     */
+    boolean isLate(long timeoutNs, long leftNs, boolean isChained, long newestLeftNs, long openCalls, long roundNs) {
+        long waitNs = waitNs(openCalls);
+        boolean isLasting = timeoutNs <= missedNs;
+        // Dropping a numbered batch ends its chain, which costs a round trip.
+        if (isLasting && waitNs > timeoutNs / 4 * 3 && !isChained) {
+            return true;
+        }
+        long responseNs = Math.max(rounds < CREDIBLE_ROUNDS ? Math.min(roundNs, timeoutNs / 16) : roundNs, tooShortNs);
+        long marginNs = responseNs;
+        // A newer call with a shorter timeout says nothing about the time for all.
+        long timeForAllNs = newestLeftNs >= leftNs ? newestLeftNs : timeoutNs;
+        // If some calls fail anyway, these should be the ones that are at risk.
+        if (isLasting || waitNs + responseNs > timeForAllNs) {
+            marginNs = Math.max(2 * responseNs, timeoutNs / (isLasting ? 4 : 6));
+            marginNs = isChained ? marginNs / 4 * 3 : marginNs;
+        }
+        // Young calls always leave, or no result could ever correct the estimate.
+        return leftNs <= Math.min(marginNs, timeoutNs / 4 * 3);
+    }
+
+    /** A request ends as {@code BUSY}, because it has waited here for too long. */
+    void onMissed(long timeoutNs, long nowNs) {
+        if (servedNs >= timeoutNs / 2) {
+            // Deadlines of one timeout differ a little, because a batch has the latest of its commands.
+            missedNs = Math.max(missedNs, timeoutNs + timeoutNs / 8);
+            overloadedAtNs = nowNs;
+        }
+    }
+
+    /** At the end of a turn. @return the timeout below which new calls are to be refused at once; 0 for none */
+    long afterSending(long openCalls, boolean areAllInFlight, long nowNs) {
+        exists &= !areAllInFlight;
+        if (!isLasting()) {
+            return 0;
+        }
+        overloadedAtNs = exists && waitNs(openCalls) > missedNs / 4 ? nowNs : overloadedAtNs;
+        missedNs = nowNs - overloadedAtNs > missedNs / 2 ? 0 : missedNs;
+        return exists ? Math.min(missedNs, 2 * waitNs(openCalls)) : 0;
+    }
+
+    /** How long so many calls take at the rate of results; 0 while that is not known. */
+    private long waitNs(long calls) {
+        return rateCalls == 0 ? 0 : (long) (calls * rateNs / rateCalls);
+    }
+}

@@ -1,0 +1,380 @@
+package io.balsa.internal.client;
+
+import io.balsa.internal.eventloop.QueueDelay;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds one kind of this process's calls back while the cluster is busy (Rule 90). The long queue stands here, where a refusal is certain and
+ * costs the cluster nothing. Its {@link Backlog} decides which calls would be too late.
+ *
+ * <p>There is no limit until a node answers {@code BUSY}. The <em>window</em> is then what that node had admitted, and grows with each result, the
+ * faster the longer nothing is refused. Loop thread.
+ */
+final class Throttle {
+    /** Commands of the session, commands without one, and reads. */
+    static final int SLOTS = 3;
+
+    private static final long MIN_PAUSE_NS = 1_000_000;
+    private static final long MAX_PAUSE_NS = 64_000_000;
+    private static final double UNLIMITED = 1e18;
+
+    // Calls by which the window grows for each result.
+    private static final double MIN_GROWTH = 1.0 / 8;
+    private static final double GROWTH_AFTER_LOSS = 1.0 / 2;
+    private static final double MAX_GROWTH = 4;
+
+    /**
+     * A window leaves at so many times the rate of its results, plus its growth. All at once, it would also be synced and answered at once, and
+     * disks and links would work by turns.
+     */
+    private static final double PACE = 1.5;
+
+    /** Sending may be so far ahead of that pace, because a loop does not wake more exactly. */
+    private static final long BURST_NS = 10_000_000;
+
+    /** A node does not see what queues on the way to it. So the calls in flight are also limited to what takes this much longer than one alone. */
+    private static final long LINK_DELAY_NS = 100_000_000;
+
+    /** Links are taken to carry half a megabyte a second until round trips show more or less. */
+    private static final int HOPED_NS_PER_BYTE = 2_000;
+
+    /** So many bytes in flight are no queue. */
+    private static final int FEW_BYTES = 1024;
+
+    /** About what a call and its result take on a link beside the payload. */
+    private static final int CALL_BYTES = 16;
+
+    private final Backlog backlog = new Backlog();
+
+    /** Its units are bytes. */
+    private QueueDelay path = new QueueDelay(LINK_DELAY_NS, HOPED_NS_PER_BYTE);
+
+    /** The shortest time in which the present node has refused a request; negative before the first. Longer ones have queued on the way. */
+    private long refusalNs = -1;
+
+    /** The requests without an outcome, oldest first. */
+    private @Nullable Request first;
+
+    private @Nullable Request last;
+
+    /** No earlier request waits to be sent; null if none does. */
+    private @Nullable Request cursor;
+
+    /** The request whose round trip is timed, or else the last that left in this turn. */
+    private @Nullable Request timed;
+
+    private long open;
+    private long openBytes;
+    private long inFlight;
+    // In the present round trip, and in the last.
+    private long mostInFlight;
+    private long lastMostInFlight;
+
+    /** When the calls that have left would have left at an even pace. */
+    private long pacedUntilNs;
+
+    private double window = UNLIMITED;
+    private double growth = MIN_GROWTH;
+    private double growsFasterAt;
+    private boolean isPaused;
+    private long pauseNs;
+    private long pausedAtNs;
+    private long nowNs;
+
+    Throttle(long nowNs) {
+        this.nowNs = nowNs;
+        pacedUntilNs = nowNs;
+    }
+
+    /** Which throttle the calls of a kind have; negative for none. */
+    static int slotOf(int kind) {
+        return switch (kind) {
+            case CallKinds.SUBMIT, CallKinds.RESERVED -> 0;
+            case CallKinds.PLAIN -> 1;
+            case CallKinds.QUERY, CallKinds.READ -> 2;
+            default -> -1;
+        };
+    }
+
+    void onTurn(long turnNs) {
+        nowNs = turnNs;
+        isPaused &= nowNs - pausedAtNs < pauseNs;
+    }
+
+    /** @param before null for the end */
+    void add(Request request, @Nullable Request before) {
+        Request earlier = before == null ? last : before.previousOfKind;
+        link(earlier, request);
+        link(request, before);
+        cursor = cursor == before ? request : cursor;
+        open += request.count();
+        openBytes += request.size();
+        request.throttle = this;
+        if (isPathFull(open - request.count())) {
+            onBacklog();
+        }
+    }
+
+    void remove(Request request) {
+        cursor = cursor == request ? request.nextOfKind : cursor;
+        link(request.previousOfKind, request.nextOfKind);
+        open -= request.count();
+        openBytes -= request.size();
+        window = first == null ? UNLIMITED : window;
+    }
+
+    private void link(@Nullable Request earlier, @Nullable Request later) {
+        if (earlier == null) {
+            first = later;
+        } else {
+            earlier.nextOfKind = later;
+        }
+        if (later == null) {
+            last = earlier;
+        } else {
+            later.previousOfKind = earlier;
+        }
+    }
+
+    void onSent(Request request) {
+        if (inFlight == 0) {
+            path.onProgress(nowNs);
+        }
+        inFlight += request.count();
+        request.sentAtNs = nowNs;
+        timed = path.isTiming() ? timed : request;
+        mostInFlight = Math.max(mostInFlight, inFlight);
+        if (hasWindow()) {
+            pacedUntilNs = nowNs + pacedNs(request.count());
+        }
+    }
+
+    /** By how much sending is ahead of its pace once so many more calls have left. */
+    private long pacedNs(long calls) {
+        if (!hasWindow()) {
+            return 0;
+        }
+        double perRound = (PACE + growth) * Math.max(Math.max(1, window), lastMostInFlight);
+        long aheadNs = inFlight == 0 ? 0 : Math.clamp(pacedUntilNs - nowNs, 0, path.roundNs());
+        return aheadNs + (long) (calls * path.roundNs() / perRound);
+    }
+
+    /** It is in flight no longer. */
+    void onReturned(Request request) {
+        inFlight -= request.count();
+        if (nowNs - request.deadlineNs() >= 0) {
+            backlog.onExpired(request.sentAtNs - request.calledAtNs(), request.deadlineNs() - request.sentAtNs);
+        }
+        if (request == timed) {
+            timed = sentWith(request);
+            if (timed == null) {
+                path.abandon(nowNs);
+            }
+        }
+    }
+
+    /** A node refuses the last of those that left together, so an earlier one that is still in flight is timed instead. */
+    private static @Nullable Request sentWith(Request request) {
+        Request earlier = request.previousOfKind;
+        while (earlier != null && earlier.sentAtNs == request.sentAtNs) {
+            if (earlier.state().isInFlight()) {
+                return earlier;
+            }
+            earlier = earlier.previousOfKind;
+        }
+        return null;
+    }
+
+    /** Whether requests leave by {@link #next}, and not as they come. */
+    boolean isLimiting() {
+        return backlog.exists() || hasWindow();
+    }
+
+    boolean isBacklogged() {
+        return backlog.exists();
+    }
+
+    boolean hasWindow() {
+        return window < UNLIMITED;
+    }
+
+    boolean isPaused() {
+        return isPaused;
+    }
+
+    /** Until a pause ends, or the pace allows more; {@link Long#MAX_VALUE} if only a result can make room. */
+    long idleNs() {
+        if (isPaused) {
+            return pauseNs - (nowNs - pausedAtNs);
+        }
+        return pacedNs(0) > BURST_NS ? pacedNs(0) - BURST_NS : Long.MAX_VALUE;
+    }
+
+    /** Whether another request may follow so many calls. */
+    boolean hasRoomAfter(long calls) {
+        if (calls <= window && path.hasQueue() && isPathFull(calls)) {
+            cutWindow(calls);
+        }
+        boolean hasRoom = !isPaused
+                && calls <= window
+                && !isPathFull(calls)
+                && pacedNs(Math.max(0, calls - inFlight)) <= BURST_NS;
+        if (!hasRoom) {
+            onBacklog();
+        }
+        return hasRoom;
+    }
+
+    private boolean isPathFull(long calls) {
+        long bytes = bytesOf(calls);
+        return bytes > FEW_BYTES && path.excessNs(bytes, nowNs) > LINK_DELAY_NS;
+    }
+
+    private long bytesOf(long calls) {
+        return calls * (CALL_BYTES + openBytes / Math.max(1, open));
+    }
+
+    boolean hasRoom() {
+        return hasRoomAfter(inFlight);
+    }
+
+    /** The oldest request that waits to be sent, if it may follow those in flight and so many more calls. It is returned once. */
+    @Nullable
+    Request next(long leaving) {
+        while (cursor != null && hasRoomAfter(inFlight + leaving)) {
+            Request request = cursor;
+            cursor = request.nextOfKind;
+            if (request.isUnsent()) {
+                return request;
+            }
+        }
+        return null;
+    }
+
+    /** Whether a batch outside a chain may be waiting to be sent again, which later ones should not overtake. */
+    boolean mayHoldAdmitted() {
+        return isLimiting() && cursor != null && cursor.stage() != Request.Stage.WAITING && !cursor.isChained();
+    }
+
+    /** Any request may have to be sent again. */
+    void rewind() {
+        cursor = first;
+    }
+
+    /** Calls wait here, because a node or a link has no room for them. */
+    void onBacklog() {
+        if (open > inFlight) {
+            backlog.begin(nowNs);
+        }
+    }
+
+    /** A node has refused a request, which waits here again. @param admitted calls in flight that it has not refused */
+    void onBusy(Request refused, long admitted) {
+        long tookNs = Math.max(0, nowNs - refused.sentAtNs);
+        refusalNs = refusalNs < 0 ? tookNs : Math.min(refusalNs, tookNs);
+        cutWindow(admitted);
+        if (!isPaused) {
+            pause(2 * pauseNs);
+        }
+        onBacklog();
+    }
+
+    private void cutWindow(long calls) {
+        // Just below those calls, so that the next one waits for a result.
+        window = Math.max(0, calls - 0.5);
+        mostInFlight = calls;
+        // Without calls of its own in the node's queue, this process has not learned how many fit.
+        growth = calls == 0 ? MAX_GROWTH / 2 : MIN_GROWTH;
+        growsFasterAt = (1 + growth) * window;
+    }
+
+    void onBusy(Request refused) {
+        onBusy(refused, inFlight);
+    }
+
+    /** How long a refusal takes to arrive; 0 before the first. */
+    long refusalNs() {
+        return Math.clamp(refusalNs, 0, path.baseNs());
+    }
+
+    /** Requests go to another node from now on. */
+    void onOtherNode() {
+        refusalNs = -1;
+        path = new QueueDelay(LINK_DELAY_NS, HOPED_NS_PER_BYTE);
+        path.onProgress(nowNs);
+        timed = null;
+        backlog.onOtherNode();
+    }
+
+    /** A batch was lost while so many calls were in flight. */
+    void onLoss(long sent) {
+        window = Math.min(window, sent) / 2;
+        growth = GROWTH_AFTER_LOSS;
+        growsFasterAt = UNLIMITED;
+        pause();
+    }
+
+    /** Gives the refusals of later batches time to arrive. A batch that is sent again without its refusal is in doubt. */
+    void pause() {
+        pause(MIN_PAUSE_NS);
+    }
+
+    private void pause(long ns) {
+        isPaused = true;
+        pausedAtNs = nowNs;
+        pauseNs = Math.clamp(ns, MIN_PAUSE_NS, MAX_PAUSE_NS);
+    }
+
+    /** So many calls of a request have their results, which makes room at the node. */
+    void onResults(Request request, int calls) {
+        // A window that is not used would grow into a flood.
+        window = Math.max(
+                window, Math.min(window + growth * calls, (1 + growth) * Math.max(mostInFlight, lastMostInFlight)));
+        if (window >= growsFasterAt) {
+            growth = Math.min(MAX_GROWTH, 2 * growth);
+            growsFasterAt = (1 + growth) * window;
+        }
+        isPaused = false;
+        pauseNs = 0;
+        path.onProgress(nowNs);
+        if (request == timed && path.isTiming() && calls == request.unanswered()) {
+            path.end(nowNs);
+            timed = null;
+            backlog.onRound();
+            lastMostInFlight = mostInFlight;
+            mostInFlight = inFlight - calls;
+            window = open > inFlight || backlog.exists() || backlog.isLasting() ? window : UNLIMITED;
+        }
+        backlog.onResults(timeoutOf(request), calls, nowNs);
+    }
+
+    /** Whether a request that could leave now is to be refused instead, because its answer might come too late. The caller then ends it. */
+    boolean refusesAsLate(Request request) {
+        // A link that takes nothing and brings nothing is no sign of load.
+        if (last == null || !backlog.exists() || request.mayApply() || !(hasWindow() || backlog.hasBeenServed())) {
+            return false;
+        }
+        long roundNs = Math.max(path.roundNs(), path.hasQueue() ? path.predictNs(bytesOf(inFlight), nowNs) : 0);
+        long timeoutNs = timeoutOf(request);
+        long leftNs = request.deadlineNs() - nowNs;
+        long newestLeftNs = last.deadlineNs() - nowNs;
+        boolean isLate = backlog.isLate(timeoutNs, leftNs, request.isChained(), newestLeftNs, open, roundNs);
+        if (isLate) {
+            backlog.onMissed(timeoutNs, nowNs);
+        }
+        return isLate;
+    }
+
+    private static long timeoutOf(Request request) {
+        return request.deadlineNs() - request.calledAtNs();
+    }
+
+    /** At the end of a turn. @return the timeout below which new calls are to be refused at once; 0 for none */
+    long afterSending() {
+        if (timed != null && !path.isTiming()) {
+            long bytes = bytesOf(inFlight);
+            path.begin(nowNs, bytes, inFlight <= 2L * timed.count() || bytes <= 2 * FEW_BYTES);
+        }
+        return backlog.afterSending(open, open == inFlight, nowNs);
+    }
+}

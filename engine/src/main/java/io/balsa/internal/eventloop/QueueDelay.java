@@ -1,0 +1,150 @@
+package io.balsa.internal.eventloop;
+
+/**
+ * Predicts the wait in a queue that cannot be seen, such as that of a disk or a link, from round trips through it.
+ *
+ * <p>A slow round alone shows no queue: a distant member or a slow sync takes any amount in the same time. So a round is compared with the
+ * <em>base</em>, one that had next to nothing in flight. Only after a much longer round does the amount in flight count, at the cost that it had
+ * then. That ends when a round is far cheaper, because the long one was a stall, or when the base has grown as long. Loop thread.
+ */
+public final class QueueDelay {
+    /** A round contradicts the long one if a unit costs it less by this factor. */
+    private static final int CHEAPER_FACTOR = 3;
+
+    /** Without a sign of a queue, a unit is hoped to cost less than in the cheapest round by this factor. */
+    private static final int HOPED_FACTOR = 8;
+
+    private final RecentMedian rounds = new RecentMedian();
+    private final long delayNs;
+    private long progressAtNs;
+
+    // One round is timed at a time.
+    private long timedUnits;
+    private long timedAtNs;
+    private long headStartNs;
+    private boolean isTimedSmall;
+
+    private boolean hasBase;
+    private long baseNs;
+    private long lastSmallNs = Long.MAX_VALUE;
+
+    // Of the last long round; 0 if there is none, or it was contradicted.
+    private long longNs;
+    private double longUnitNs;
+
+    // Every round gives an upper bound of what a unit costs.
+    private double lastUnitNs = Double.MAX_VALUE;
+    private double unitNs;
+
+    /** The cost that is assumed without a sign of a queue. It limits only a burst far above anything that has passed before. */
+    private double hopedUnitNs;
+
+    /**
+     * @param delayNs the wait beyond the base from which there is a queue
+     * @param hopedUnitNs the highest cost that is assumed without a sign of a queue
+     */
+    public QueueDelay(long delayNs, double hopedUnitNs) {
+        this.delayNs = delayNs;
+        this.hopedUnitNs = hopedUnitNs;
+        unitNs = HOPED_FACTOR * hopedUnitNs;
+    }
+
+    /** Something has left the queue, or has entered it while it was empty. */
+    public void onProgress(long nowNs) {
+        progressAtNs = nowNs;
+    }
+
+    public boolean isTiming() {
+        return timedUnits != 0;
+    }
+
+    /**
+     * Times what has just entered the queue.
+     *
+     * @param units in flight, its own included
+     * @param isSmall whether that is about the least that can be in flight
+     */
+    public void begin(long nowNs, long units, boolean isSmall) {
+        timedAtNs = nowNs;
+        timedUnits = Math.max(1, units);
+        isTimedSmall = isSmall;
+        // What is ahead of it may be almost through.
+        headStartNs = Math.max(0, nowNs - progressAtNs);
+    }
+
+    /** What is timed will not leave the queue. A round that is long already counts. */
+    public void abandon(long nowNs) {
+        if (hasBase && isOverdue(nowNs)) {
+            onRound(nowNs - timedAtNs, (double) (headStartNs + nowNs - timedAtNs) / timedUnits, false);
+        }
+        cancel();
+    }
+
+    public void cancel() {
+        timedUnits = 0;
+    }
+
+    /** What is timed has left the queue. */
+    public void end(long nowNs) {
+        long tookNs = Math.max(0, nowNs - timedAtNs);
+        rounds.add(tookNs);
+        onRound(tookNs, (double) (headStartNs + tookNs) / timedUnits, isTimedSmall);
+        cancel();
+    }
+
+    private void onRound(long tookNs, double sampleNs, boolean isSmall) {
+        // One small round may have met a stall or the traffic of others, so it does not lift a limit.
+        baseNs = !hasBase || (isSmall && !hasQueue()) ? tookNs : Math.min(tookNs, isSmall ? lastSmallNs : baseNs);
+        hasBase = true;
+        lastSmallNs = isSmall ? tookNs : lastSmallNs;
+        if (isLong(tookNs)) {
+            longNs = tookNs;
+            longUnitNs = sampleNs;
+        } else if (CHEAPER_FACTOR * sampleNs < longUnitNs || !isLong(longNs)) {
+            longNs = 0;
+        }
+        unitNs = Math.min(sampleNs, longNs == 0 || isLong(tookNs) ? lastUnitNs : unitNs);
+        lastUnitNs = sampleNs;
+        hopedUnitNs = Math.min(hopedUnitNs, sampleNs / HOPED_FACTOR);
+    }
+
+    /** A round may first wait for the one before it, as for a sync. */
+    private boolean isLong(long roundNs) {
+        return roundNs > 2 * baseNs + delayNs;
+    }
+
+    /** How long a round takes without a queue; {@link Long#MAX_VALUE} before the first. */
+    public long baseNs() {
+        return hasBase ? baseNs : Long.MAX_VALUE;
+    }
+
+    /** How long a round usually takes; 0 before the first. */
+    public long roundNs() {
+        return rounds.get();
+    }
+
+    /** Whether a long round has shown a queue. */
+    public boolean hasQueue() {
+        return longNs != 0;
+    }
+
+    /** How long so many units take; 0 unless a round has been long, or is becoming so. */
+    public long predictNs(long units, long nowNs) {
+        return hasQueue() || isOverdue(nowNs) ? (long) (units * unitNs) : 0;
+    }
+
+    /** A small round that takes long shows no queue. */
+    private boolean isOverdue(long nowNs) {
+        return isTiming() && !(isTimedSmall && hasBase) && isLong(nowNs - timedAtNs);
+    }
+
+    /** As {@link #excessNs}, without any assumed cost. */
+    public long measuredExcessNs(long units, long nowNs) {
+        return hasBase ? Math.max(0, predictNs(units, nowNs) - 2 * baseNs) : 0;
+    }
+
+    /** As {@link #predictNs}, beyond a round without a queue. */
+    public long excessNs(long units, long nowNs) {
+        return Math.max(0, Math.max(predictNs(units, nowNs), (long) (units * hopedUnitNs)) - 2 * baseNs);
+    }
+}

@@ -1,0 +1,73 @@
+package io.balsa.internal.request;
+
+import io.balsa.core.Raft;
+import io.balsa.internal.eventloop.QueueDelay;
+
+/** Times a leader's rounds of replication, to predict how long entries queue for disks and links (Rule 89). Loop thread. */
+final class CommitDelay {
+    /** So many uncommitted bytes are no queue, and neither is one command. */
+    private static final int FEW_BYTES = 1024;
+
+    /** Disks and links are taken to carry half a megabyte a second until rounds show more or less. */
+    private static final int HOPED_NS_PER_BYTE = 2_000;
+
+    /** Its units are bytes. */
+    final QueueDelay queue;
+
+    private final Raft raft;
+    private long timedIndex;
+
+    // As of the last turn.
+    private long term;
+    private long lastIndex;
+    private long commitIndex;
+
+    CommitDelay(Raft raft, long delayNs) {
+        this.raft = raft;
+        this.queue = new QueueDelay(delayNs, HOPED_NS_PER_BYTE);
+    }
+
+    /** On a leader, once a turn, after the commit index has advanced. */
+    void poll(long nowNs) {
+        boolean isFirst = term != raft.term();
+        if (isFirst) {
+            queue.cancel();
+        } else if (queue.isTiming() && raft.commitIndex() >= timedIndex) {
+            queue.end(nowNs);
+        }
+        if (isFirst || commitIndex != raft.commitIndex() || commitIndex == lastIndex) {
+            queue.onProgress(nowNs);
+        }
+        if (!queue.isTiming() && (isFirst || lastIndex != raft.lastIndex()) && raft.commitIndex() < raft.lastIndex()) {
+            timedIndex = raft.lastIndex();
+            // The followers may already have what an earlier leader has left uncommitted.
+            long bytes = isFirst ? Math.min(FEW_BYTES, uncommittedBytes()) : uncommittedBytes();
+            queue.begin(nowNs, bytes, areFew(bytes, 2));
+        }
+        term = raft.term();
+        lastIndex = raft.lastIndex();
+        commitIndex = raft.commitIndex();
+    }
+
+    private boolean areFew(long bytes, int times) {
+        return bytes <= (long) times * FEW_BYTES || raft.lastIndex() - raft.commitIndex() <= times;
+    }
+
+    /** How much longer than a round without a queue the uncommitted entries will take. @param mayAssume false for a sender that might not repeat a refused command */
+    long excessNs(boolean mayAssume, long nowNs) {
+        long bytes = uncommittedBytes();
+        if (areFew(bytes, 1)) {
+            return 0;
+        }
+        return mayAssume ? queue.excessNs(bytes, nowNs) : queue.measuredExcessNs(bytes, nowNs);
+    }
+
+    /** What so many bytes add to the queue; 0 unless a round has shown one. */
+    long predictNs(int bytes, long nowNs) {
+        return queue.hasQueue() ? queue.predictNs(bytes, nowNs) : 0;
+    }
+
+    private long uncommittedBytes() {
+        return raft.members().replication().uncommittedBytes();
+    }
+}
