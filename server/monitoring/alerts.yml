@@ -90,8 +90,25 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} refuses commands because its queues are full"
-          action: "Clients send more than the cluster can process: see \"Limits and back-pressure\" in docs/sizing.md."
+          summary: "calls on {{ $labels.instance }} fail with BUSY"
+          action: "If BalsaOverloaded fires too, begin there. Otherwise a queue is full: see \"Limits and back-pressure\" in docs/sizing.md."
+
+      - alert: BalsaOverloaded
+        # The window is shorter than "for", so that the refusals of one burst raise no alert.
+        expr: sum by (job, instance) (rate(balsa_admission_refused_total[2m])) > 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing calls for overload, so callers wait or get BUSY"
+          action: "Send less, or raise the capacity. balsa status --config FILE shows whether the state machine is the limit. See docs/sizing.md#capacity-and-overload."
+
+      - alert: BalsaStateMachineBusy
+        expr: sum by (job, instance) (rate(balsa_state_machine_busy_seconds_total[5m])) > 0.8
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} spends more than 80% of its time in the state machine"
+          action: "Little capacity is left. Send less, or make commands and queries cheaper: see docs/sizing.md#capacity-and-overload."
 
       - alert: BalsaSnapshotsFail
         expr: increase(balsa_snapshots_failed_total[30m]) > 0

@@ -259,3 +259,39 @@ tests:
             exp_annotations:
               summary: "a held or unfinished upgrade has kept c from compacting its log for 30 minutes"
               action: *release
+
+  - name: a is overloaded, b refuses one burst, and the callers on c fail
+    interval: 15s
+    input_series:
+      - { series: 'balsa_admission_refused_total{job="balsa", instance="a", kind="commands"}', values: "0x60" }
+      - { series: 'balsa_admission_refused_total{job="balsa", instance="a", kind="reads"}', values: "0+3000x60" }
+      - { series: 'balsa_admission_refused_total{job="balsa", instance="b", kind="commands"}', values: "0 500000 900000x58" }
+      - { series: 'balsa_calls_refused_total{job="balsa", instance="a", reason="busy"}', values: "0x60" }
+      - { series: 'balsa_calls_refused_total{job="balsa", instance="c", reason="busy"}', values: "0+300x60" }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: BalsaOverloaded }
+      - eval_time: 5m20s
+        alertname: BalsaOverloaded
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: warning }, exp_annotations: {
+          summary: "a keeps refusing calls for overload, so callers wait or get BUSY",
+          action: "Send less, or raise the capacity. balsa status --config FILE shows whether the state machine is the limit. See docs/sizing.md#capacity-and-overload." } } ]
+      - eval_time: 10m
+        alertname: BalsaRefusesCommands
+        exp_alerts: [ { exp_labels: { job: balsa, instance: c, severity: warning }, exp_annotations: {
+          summary: "calls on c fail with BUSY",
+          action: "If BalsaOverloaded fires too, begin there. Otherwise a queue is full: see \"Limits and back-pressure\" in docs/sizing.md." } } ]
+
+  - name: commands and reads together keep a busy, b has room, and c replays its log for ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'balsa_state_machine_busy_seconds_total{job="balsa", instance="a", kind="commands"}', values: "0+30x30" }
+      - { series: 'balsa_state_machine_busy_seconds_total{job="balsa", instance="a", kind="reads"}', values: "0+24x30" }
+      - { series: 'balsa_state_machine_busy_seconds_total{job="balsa", instance="b", kind="commands"}', values: "0+42x30" }
+      - { series: 'balsa_state_machine_busy_seconds_total{job="balsa", instance="c", kind="commands"}', values: "0+60x10 600x19" }
+    alert_rule_test:
+      - { eval_time: 14m, alertname: BalsaStateMachineBusy }
+      - eval_time: 21m
+        alertname: BalsaStateMachineBusy
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: warning }, exp_annotations: {
+          summary: "a spends more than 80% of its time in the state machine",
+          action: "Little capacity is left. Send less, or make commands and queries cheaper: see docs/sizing.md#capacity-and-overload." } } ]

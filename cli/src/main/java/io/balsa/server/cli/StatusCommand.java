@@ -4,6 +4,7 @@ import io.balsa.server.console.Table;
 import io.balsa.server.survey.ClusterReport;
 import io.balsa.server.survey.HostsStatus;
 import io.balsa.server.survey.LearnerReport;
+import io.balsa.server.survey.LoadReport;
 import io.balsa.server.survey.MemberReport;
 import io.balsa.server.survey.ReleaseReport;
 import io.balsa.server.survey.StorageReport;
@@ -52,7 +53,8 @@ final class StatusCommand implements Callable<Integer> {
                 options.isJson()
                         ? new JsonMapper().writeValueAsString(status)
                         : (HostTables.status(status)
-                                        + histories(status.histories())
+                                        + paragraph(LoadReport.lines(status.load(), "host"))
+                                        + paragraph(status.histories())
                                         + releases(status.releases())
                                         + tls(status.tls()))
                                 .stripTrailing());
@@ -94,11 +96,12 @@ final class StatusCommand implements Callable<Integer> {
             cells.add(member.isWell() ? "ok" : member.note());
             table.row(cells.toArray());
         }
-        return report.summary() + "\n\n" + table + histories(report.histories()) + learners(report.learners())
-                + releases(report.releases()) + storage(report.storage()) + tls(report.tls());
+        return report.summary() + "\n\n" + table + paragraph(LoadReport.lines(report.load(), "node"))
+                + paragraph(report.histories()) + learners(report.learners()) + releases(report.releases())
+                + storage(report.storage()) + tls(report.tls());
     }
 
-    private static String histories(List<String> lines) {
+    private static String paragraph(List<String> lines) {
         return lines.isEmpty() ? "" : "\n" + String.join("\n", lines) + "\n";
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
  * @param tls         of the members that answer, by id
  * @param storage     of the same members
  * @param releases    of the same members
+ * @param load        of the same members
  * @param learners    all members that do not vote, by id
  * @param histories   sentences that describe the cluster's history, or each of several
  */
@@ -27,6 +28,7 @@ public record ClusterReport(
         List<TlsReport> tls,
         List<StorageReport> storage,
         List<ReleaseReport> releases,
+        List<LoadReport> load,
         List<LearnerReport> learners,
         List<String> histories) {
     public ClusterReport {
@@ -34,6 +36,7 @@ public record ClusterReport(
         tls = List.copyOf(tls);
         storage = List.copyOf(storage);
         releases = List.copyOf(releases);
+        load = List.copyOf(load);
         learners = List.copyOf(learners);
         histories = List.copyOf(histories);
     }
@@ -49,6 +52,7 @@ public record ClusterReport(
                 tls,
                 storage,
                 releases,
+                load,
                 learners,
                 found.lines());
     }

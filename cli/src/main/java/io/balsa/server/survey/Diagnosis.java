@@ -119,7 +119,18 @@ final class Diagnosis {
         long commit =
                 answers.values().stream().mapToLong(NodeInfo::commitIndex).max().orElse(0);
         return new ClusterReport(
-                isWell, leaderId, term, commit, summary, reports, tls(), storage(), releases(), learners(), List.of());
+                isWell,
+                leaderId,
+                term,
+                commit,
+                summary,
+                reports,
+                tls(),
+                storage(),
+                releases(),
+                LoadReport.of(answers.values().stream()),
+                learners(),
+                List.of());
     }
 
     /** Id of a leader that works and does not answer this question; 0 for none. A majority has to name it, itself included. */

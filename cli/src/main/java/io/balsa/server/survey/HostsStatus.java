@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param hosts by id
  * @param tls of the hosts that answer, by id
  * @param releases of the same hosts
+ * @param load of the same hosts
  * @param histories sentences that describe the catalogue's history, or each of several
  */
 public record HostsStatus(
@@ -31,6 +32,7 @@ public record HostsStatus(
         List<Host> hosts,
         List<TlsReport> tls,
         List<ReleaseReport> releases,
+        List<LoadReport> load,
         List<String> histories) {
     private static final Groups NONE = new Groups(0, List.of());
 
@@ -85,6 +87,7 @@ public record HostsStatus(
                 hosts,
                 tls,
                 ReleaseReport.of(values.stream()),
+                LoadReport.of(values.stream()),
                 histories.lines());
     }
 

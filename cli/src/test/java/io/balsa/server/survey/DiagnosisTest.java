@@ -51,6 +51,18 @@ class DiagnosisTest {
     }
 
     @Test
+    void aLeaderThatRefusesCallsForOverloadIsWell() {
+        Map<String, String> fields = new HashMap<>(leader(100).fields());
+        fields.putAll(Map.of("utilization_percent", "99", "refusals_per_second", "5000"));
+        Map<Integer, NodeInfo> answers = Map.of(1, new NodeInfo(fields), 2, follower(100));
+
+        ClusterReport report = diagnosis(answers, answers).report();
+
+        assertThat(report.isWell()).isTrue();
+        assertThat(report.load()).containsExactly(new LoadReport(1, 99, 5000, ""), new LoadReport(2, -1, -1, ""));
+    }
+
+    @Test
     void aMemberThatAppliesWhatWasJustCommittedIsWell() {
         Map<Integer, NodeInfo> before = answers(100, 80);
         assertThat(diagnosis(before, before).hasLag())
