@@ -131,7 +131,8 @@ final class Overloads {
         boolean kills = limit != Limit.SLOW_MINORITY && chance.happens(0.45);
         longBytes = kills && limit == Limit.LINKS ? LONGER_BYTES : LONG_BYTES;
         if (kills && place == Place.LEADER && calls == Calls.PLAIN) {
-            // The callers that replace those of a dead leader send to it until they learn of its end, which leaves all in doubt.
+            // The callers that replace those of a dead leader send to it until they learn of its end, which leaves all
+            // in doubt.
             calls = Calls.COMMANDS;
         }
         limitBy(limit);
