@@ -92,26 +92,24 @@ final class Backlog {
         }
     }
 
+    /** Whether so many calls are more than a lasting overload allows, so that the oldest are to be refused. */
+    boolean isTooLong(long timeoutNs, long openCalls) {
+        return timeoutNs <= missedNs && waitNs(openCalls) > timeoutNs / 4 * 3;
+    }
+
     /**
      * Whether a request that could leave now is to be refused instead.
      *
      * @param leftNs until its deadline
-     * @param newestLeftNs until the deadline of the last of the open requests
+     * @param spareNs how long before its deadline the last of the open requests would leave
      * @param roundNs the expected time until its result
      */
-    boolean isLate(long timeoutNs, long leftNs, boolean isChained, long newestLeftNs, long openCalls, long roundNs) {
-        long waitNs = waitNs(openCalls);
+    boolean isLate(long timeoutNs, long leftNs, boolean isChained, long spareNs, long roundNs) {
         boolean isLasting = timeoutNs <= missedNs;
-        // Dropping a numbered batch ends its chain, which costs a round trip.
-        if (isLasting && waitNs > timeoutNs / 4 * 3 && !isChained) {
-            return true;
-        }
         long responseNs = Math.max(rounds < CREDIBLE_ROUNDS ? Math.min(roundNs, timeoutNs / 16) : roundNs, tooShortNs);
         long marginNs = responseNs;
-        // A newer call with a shorter timeout says nothing about the time for all.
-        long timeForAllNs = newestLeftNs >= leftNs ? newestLeftNs : timeoutNs;
         // If some calls fail anyway, these should be the ones that are at risk.
-        if (isLasting || waitNs + responseNs > timeForAllNs) {
+        if (isLasting || responseNs > spareNs) {
             marginNs = Math.max(2 * responseNs, timeoutNs / (isLasting ? 4 : 6));
             marginNs = isChained ? marginNs / 4 * 3 : marginNs;
         }
@@ -140,7 +138,7 @@ final class Backlog {
     }
 
     /** How long so many calls take at the rate of results; 0 while that is not known. */
-    private long waitNs(long calls) {
+    long waitNs(long calls) {
         return rateCalls == 0 ? 0 : (long) (calls * rateNs / rateCalls);
     }
 }

@@ -358,7 +358,11 @@ final class Throttle {
         long timeoutNs = timeoutOf(request);
         long leftNs = request.deadlineNs() - nowNs;
         long newestLeftNs = last.deadlineNs() - nowNs;
-        boolean isLate = backlog.isLate(timeoutNs, leftNs, request.isChained(), newestLeftNs, open, roundNs);
+        // A newer call with a shorter timeout says nothing about the time for all.
+        long spareNs = (newestLeftNs >= leftNs ? newestLeftNs : timeoutNs) - backlog.waitNs(open);
+        // Dropping a numbered batch ends its chain, which costs a round trip.
+        boolean isShed = !request.isChained() && backlog.isTooLong(timeoutNs, open);
+        boolean isLate = isShed || backlog.isLate(timeoutNs, leftNs, request.isChained(), spareNs, roundNs);
         if (isLate) {
             backlog.onMissed(timeoutNs, nowNs);
         }

@@ -138,12 +138,7 @@ final class Overloads {
         limitBy(limit);
         drawCallers();
         if (chance.happens(0.3)) {
-            // No leader knows what a command costs before one is committed, and a long round of this load would outlast
-            // the timeout.
-            actions.replaceAll(timed -> new Plan.Timed(BEGIN_MS - LEARNING_MS, timed.action()));
-            at(-LEARNING_MS, new LoadAction.OfferLoad(place, callers, calls, bytes, capacity / 5, LEARNING_MS / 2));
-            // On a disk that is also the limit, a short queue and a high throughput would exclude each other.
-            addLatency(limit != Limit.DISKS);
+            addLongRounds(limit);
         }
         long afterMs = timeoutMs + 1_500L;
         at(0, new DemandAction.KeepCapacity(capacity, roundMs, overloadMs, overloadMs + afterMs));
@@ -156,6 +151,15 @@ final class Overloads {
                     chance.happens(0.6) ? new LifeAction.CrashLeader(awayMs) : new LifeAction.CrashFollower(awayMs));
         }
         return overloadMs + afterMs;
+    }
+
+    private void addLongRounds(Limit limit) {
+        // No leader knows what a command costs before one is committed, and a long round of this load would outlast
+        // the timeout.
+        actions.replaceAll(timed -> new Plan.Timed(BEGIN_MS - LEARNING_MS, timed.action()));
+        at(-LEARNING_MS, new LoadAction.OfferLoad(place, callers, calls, bytes, capacity / 5, LEARNING_MS / 2));
+        // On a disk that is also the limit, a short queue and a high throughput would exclude each other.
+        addLatency(limit != Limit.DISKS);
     }
 
     private void limitBy(Limit limit) {
