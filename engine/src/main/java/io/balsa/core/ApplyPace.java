@@ -5,7 +5,7 @@ import io.balsa.internal.membership.Quorum;
 
 /**
  * What a leader makes of the costs of a command that its followers report (Rule 89). The fastest majority sets the pace, so that a failover
- * inherits no backlog. A member of an earlier release reports no cost, and holds nobody back. Safety depends on none of this.
+ * inherits no backlog. A member of an earlier release reports no cost, and sets no pace. Safety depends on none of this.
  */
 final class ApplyPace {
     /** A member that is ready still catches up while it lags by this part of {@code max-apply-lag}. */
@@ -82,7 +82,7 @@ final class ApplyPace {
         return peer == null ? 0 : isApplying(peer) ? -peer.commandCostNs : NONE;
     }
 
-    /** A much slower member is left out, because a slow minority holds nobody back. */
+    /** A much slower member is left out, because a slow minority must not set the pace. */
     long catchUpPaceNs(long commandNs) {
         long paceNs = 0;
         for (Progress peer : progress.all()) {
