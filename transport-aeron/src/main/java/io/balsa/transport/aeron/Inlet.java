@@ -4,6 +4,7 @@ import io.aeron.Aeron;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
+import io.balsa.spi.Backoff;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ final class Inlet {
     Inlet(Media media, int streamId, AeronConfig.LinkConfig links, ErrorLog log, Consumer<Image> arrivals) {
         this.media = media;
         this.streamId = streamId;
-        this.backoff = new Backoff(links);
+        this.backoff = new Backoff(links.retryMinNs(), links.retryMaxNs());
         this.log = log;
         this.arrivals = arrivals;
     }
@@ -35,7 +36,7 @@ final class Inlet {
     void target(String channel) {
         close();
         this.channel = channel;
-        backoff.succeeded();
+        backoff.reset();
     }
 
     /** Makes what is missing. Called whenever the client had its turn. */
@@ -65,7 +66,7 @@ final class Inlet {
             }
             askedFor = NOT_ASKED;
             failure = null;
-            backoff.succeeded();
+            backoff.reset();
         } catch (AeronException e) {
             askedFor = NOT_ASKED;
             backoff.failed(nowNs);

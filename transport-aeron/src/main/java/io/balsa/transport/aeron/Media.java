@@ -1,6 +1,7 @@
 package io.balsa.transport.aeron;
 
 import io.aeron.Aeron;
+import io.balsa.spi.Backoff;
 import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.TransportException;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class Media implements AutoCloseable {
         this.admission = starter.admission();
         this.starter = starter;
         this.log = log;
-        this.backoff = new Backoff(config.links());
+        this.backoff = new Backoff(config.links().retryMinNs(), config.links().retryMaxNs());
         this.closeTimeoutNs = config.driver().closeTimeoutNs();
     }
 
@@ -199,7 +200,7 @@ final class Media implements AutoCloseable {
         release();
         try {
             build();
-            backoff.succeeded();
+            backoff.reset();
         } catch (TransportException e) {
             backoff.failed(nowNs);
             log.warn(String.valueOf(e.getMessage()));

@@ -9,6 +9,7 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.balsa.spi.Backoff;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -68,7 +69,7 @@ final class Outbound {
     Outbound(Media media, int streamId, AeronConfig.LinkConfig links, ErrorLog log) {
         this.media = media;
         this.streamId = streamId;
-        this.backoff = new Backoff(links);
+        this.backoff = new Backoff(links.retryMinNs(), links.retryMaxNs());
         this.log = log;
         this.frameLimit = new FrameLimit(links.maxFrameLength(), streamId == Channels.PEER_STREAM);
     }
@@ -78,7 +79,7 @@ final class Outbound {
         if (!channel.equals(this.channel)) {
             close();
             this.channel = channel;
-            backoff.succeeded();
+            backoff.reset();
         }
     }
 
@@ -200,7 +201,7 @@ final class Outbound {
             sentCounter = aeron.countersReader()
                     .findByTypeIdAndRegistrationId(AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID, made.registrationId());
             hasFoundWindow = false;
-            backoff.succeeded();
+            backoff.reset();
         } catch (AeronException e) {
             askedFor = NOT_ASKED;
             backoff.failed(nowNs);

@@ -5,6 +5,7 @@ import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures;
 import io.balsa.internal.security.TlsFailures.Failure;
+import io.balsa.spi.Backoff;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,8 @@ final class Uplink {
         this.members = members;
         int streamId = members == null ? Channels.CLIENT_STREAM : Channels.PEER_STREAM;
         outbound = new Outbound(security.media, streamId, security.config.links(), security.log);
-        redial = new Backoff(security.config.links());
+        redial = new Backoff(
+                security.config.links().retryMinNs(), security.config.links().retryMaxNs());
         view = security.view();
     }
 
@@ -88,7 +90,7 @@ final class Uplink {
         openAtNs = security.media.nowNs();
         disconnectedAtNs = openAtNs;
         if (members == null) {
-            redial.succeeded();
+            redial.reset();
         }
     }
 
@@ -215,7 +217,7 @@ final class Uplink {
     private boolean onNewCredentials() {
         view = security.view();
         closeDial();
-        redial.succeeded();
+        redial.reset();
         if (security.isOff() && session == null) {
             // The data stream may be waiting for a handshake.
             hasSentPlainText = false;
@@ -264,7 +266,7 @@ final class Uplink {
         if (end != null) {
             fail(end.failure());
             if (nowNs - establishedAtNs > security.config.links().retryMaxNs()) {
-                redial.succeeded();
+                redial.reset();
             } else {
                 redial.failed(nowNs);
             }
