@@ -376,7 +376,8 @@ final class Contacts {
         boolean isAdmitted = committedAt > 0;
         long namedAt = state.configurations.lastIndexWithMember(state.nodeId);
         boolean wasMember = isAdmitted && isAhead(namedAt, index, term) || admittedAt >= 0 && index > admittedAt;
-        boolean hasReturned = state.mayLeave != null && index <= committedAt;
+        // Rule 66. A restart forgets what was committed, so any return counts that this removal does not follow.
+        boolean hasReturned = state.mayLeave != null && (index <= admittedAt || !isAhead(namedAt, index, term));
         if (!isRemoved && wasMember && !hasReturned && mayLeave()) {
             isRemoved = true;
             state.observer.onRemoved(index);

@@ -18,6 +18,9 @@ class ContactsTest {
             MOVED,
             Scripted.members(3).voters().getLast()));
 
+    private static final Membership WITHOUT_ONE =
+            Membership.of(Scripted.members(4).voters().subList(1, 4));
+
     private final Scripted node = Scripted.of(3);
 
     private String addressOfTwo() {
@@ -77,6 +80,53 @@ class ContactsTest {
         Message.Entry first = new Message.Entry(2, 5, EntryType.NO_OP, "");
         node.hears(3, Message.Append.of(5).after(1, 4).commit(2).with(List.of(first)));
         assertThat(node.links.connected.find(4)).isNull();
+    }
+
+    /** After a restart the replica does not know that its return is committed, and the other members may have missed it. */
+    @Test
+    void aReplicaIgnoresARemovalFromBeforeTheReturnInItsLog() {
+        node.raft.members().allowReturns(() -> true);
+        node.hears(
+                2,
+                Message.Append.of(4)
+                        .with(List.of(
+                                configuration(1, Scripted.members(3)),
+                                configuration(2, Scripted.members(3)),
+                                configuration(3, WITHOUT_ONE),
+                                configuration(4, Scripted.members(3)))));
+        node.hears(2, new Message.Introduction(2, 4, true, Scripted.members(3)));
+        node.hears(3, new Message.Introduction(3, 4, true, WITHOUT_ONE));
+        assertThat(node.removedAt).isEmpty();
+
+        node.hears(3, new Message.Introduction(5, 4, true, WITHOUT_ONE));
+        assertThat(node.removedAt).containsExactly(5L);
+    }
+
+    @Test
+    void aReplicaIgnoresARemovalFromBeforeAReturnThatItWasToldOf() {
+        node.raft.members().allowReturns(() -> true);
+        node.hears(2, Message.Append.of(4).commit(1).with(List.of(configuration(1, Scripted.members(3)))));
+        node.hears(2, new Message.Introduction(4, 4, true, Scripted.members(3)));
+        node.hears(3, new Message.Introduction(3, 4, true, WITHOUT_ONE));
+        assertThat(node.removedAt).isEmpty();
+
+        node.hears(3, new Message.Introduction(5, 4, true, WITHOUT_ONE));
+        assertThat(node.removedAt).containsExactly(5L);
+    }
+
+    @Test
+    void aReturnThatALaterLeaderHasReplacedDoesNotKeepAReplica() {
+        node.raft.members().allowReturns(() -> true);
+        node.hears(
+                2,
+                Message.Append.of(4)
+                        .commit(1)
+                        .with(List.of(
+                                configuration(1, Scripted.members(3)),
+                                configuration(2, WITHOUT_ONE),
+                                configuration(3, Scripted.members(3)))));
+        node.hears(3, new Message.Introduction(3, 5, true, WITHOUT_ONE));
+        assertThat(node.removedAt).containsExactly(3L);
     }
 
     private static Message.Entry configuration(long index, Membership membership) {

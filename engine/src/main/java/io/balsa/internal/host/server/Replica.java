@@ -308,9 +308,15 @@ public final class Replica extends RunQueue.Item {
         return isCatalogue() ? Runnable::run : shard.setup.completers();
     }
 
+    /**
+     * After a restart the catalogue begins at its snapshot, which may precede this replica's return. A replica that stopped for that would stay
+     * stopped until the catalogue has a majority, although its group may need it.
+     */
     private boolean mayLeave() {
         Place place = shard.catalogue.placeOf(spec.id(), shard.hosts.self());
-        return place == Place.LEFT || place == Place.ELSEWHERE;
+        return (place == Place.LEFT || place == Place.ELSEWHERE)
+                && shard.catalogueLoop() instanceof LoopView catalogue
+                && catalogue.raft().readiness().hasBeenReady();
     }
 
     private NodeIdentity identity() {

@@ -9,6 +9,7 @@ import io.balsa.api.RoleName;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.core.Raft;
 import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.host.catalogue.Place;
 import io.balsa.internal.membership.Generations;
 import java.time.Duration;
 import java.util.List;
@@ -127,6 +128,30 @@ class ReturningReplicaTest {
         assertThat(hosts.host(4).shard.find(GROUP)).isNull();
     }
 
+    /** Its catalogue restarts from a snapshot in which it has left, and the group's log has its removal as the latest configuration. */
+    @Test
+    void aReturningReplicaGoesOnWhileItsRestartedHostCannotReachTheCatalogue() {
+        create(1, 2, 3);
+        move(3, 4);
+        hosts.until("the replica is erased", () -> hosts.host(3).shard.find(GROUP) == null);
+        requireNonNull(hosts.host(3).shard.catalogueLoop()).wantSnapshot();
+        hosts.pass(100);
+        List<Integer> others = List.of(1, 2, 4, 5);
+        others.forEach(other -> dropFramesOfTheGroup(other, 3));
+        begin(4, 3);
+        hosts.until("it is back", () -> hosts.host(3).shard.find(GROUP) != null);
+        hosts.pass(100);
+        hosts.kill(3);
+        others.forEach(other -> dropFramesOf(Catalogue.GROUP_ID, other, 3));
+
+        hosts.start(3);
+
+        awaitArrival();
+        assertThat(hosts.host(3).shard.catalogue.placeOf(GROUP, 3)).isEqualTo(Place.LEFT);
+        hosts.kill(2);
+        add(3);
+    }
+
     @Test
     void aReplicaReturnsToAHostThatWasWipedInBetween() {
         create(1, 2, 3);
@@ -174,9 +199,13 @@ class ReturningReplicaTest {
     }
 
     private void dropFramesOfTheGroup(int from, int to) {
+        dropFramesOf(GROUP, from, to);
+    }
+
+    private void dropFramesOf(int groupId, int from, int to) {
         hosts.network
                 .link(from, to)
-                .dropWhere(frame -> new MessageHeaderDecoder().wrap(frame, 0).groupId() == GROUP);
+                .dropWhere(frame -> new MessageHeaderDecoder().wrap(frame, 0).groupId() == groupId);
     }
 
     private void create(Integer... on) {
