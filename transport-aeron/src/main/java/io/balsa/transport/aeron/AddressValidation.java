@@ -2,6 +2,9 @@ package io.balsa.transport.aeron;
 
 import io.aeron.protocol.SetupFlyweight;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayQueue;
@@ -17,10 +20,35 @@ final class AddressValidation {
     /** A setup frame that waits for its echo. */
     record Pending(InetSocketAddress source, SetupFlyweight setup) {}
 
+    /**
+     * Unpredictable numbers: the hash of a secret and a counter. The receiver may be the event loop, which must not wait for the lock that the
+     * JVM's random generators share. So only the thread that opens the transport draws from one.
+     */
+    static final class Nonces {
+        private static final int SECRET_LENGTH = 32;
+
+        private final ByteBuffer input = ByteBuffer.allocate(SECRET_LENGTH + Long.BYTES);
+        private final MessageDigest digest;
+
+        Nonces() {
+            new SecureRandom().nextBytes(input.array());
+            try {
+                digest = MessageDigest.getInstance("SHA-256");
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("every Java platform has SHA-256", e);
+            }
+        }
+
+        long next() {
+            input.putLong(SECRET_LENGTH, input.getLong(SECRET_LENGTH) + 1);
+            return ByteBuffer.wrap(digest.digest(input.array())).getLong();
+        }
+    }
+
     /** Each takes a system call, and after a pause the socket holds many frames of every waiting client. */
     private static final int CLIENT_CHALLENGES_PER_TURN = 256;
 
-    private final SecureRandom random = new SecureRandom();
+    private final Nonces nonces;
     private final Long2ObjectHashMap<Pending> byNonce = new Long2ObjectHashMap<>();
     private final LongArrayQueue oldestFirst = new LongArrayQueue();
     private final int capacity;
@@ -28,7 +56,8 @@ final class AddressValidation {
     private int clientChallenges;
 
     /** Beyond {@code capacity} the oldest challenge is forgotten. Its sender repeats the setup frame. */
-    AddressValidation(int capacity) {
+    AddressValidation(Nonces nonces, int capacity) {
+        this.nonces = nonces;
         this.capacity = capacity;
     }
 
@@ -45,7 +74,7 @@ final class AddressValidation {
     long challenge(SetupFlyweight setup, InetSocketAddress source) {
         byte[] copy = new byte[SetupFlyweight.HEADER_LENGTH];
         setup.getBytes(0, copy);
-        long nonce = random.nextLong() >>> 1;
+        long nonce = nonces.next() >>> 1;
         byNonce.put(nonce, new Pending(source, new SetupFlyweight(new UnsafeBuffer(copy))));
         oldestFirst.addLong(nonce);
         if (oldestFirst.size() > capacity) {

@@ -18,6 +18,9 @@ final class EndpointFactory {
     final SharedSockets shared;
     final FeedbackRouter feedback;
     final @Nullable ClientAdmission admission;
+    /** Null on a client, which challenges no address. */
+    final AddressValidation.@Nullable Nonces nonces;
+
     final SendEndpoint.Linger linger = new SendEndpoint.Linger();
     /** Null for a driver with threads. */
     @Nullable
@@ -44,6 +47,7 @@ final class EndpointFactory {
         this.gate = gate;
         this.rejections = rejections;
         this.narrowPaths = narrowPaths;
+        nonces = shared.isNode ? new AddressValidation.Nonces() : null;
     }
 
     /**

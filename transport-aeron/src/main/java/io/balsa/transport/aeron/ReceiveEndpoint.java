@@ -64,7 +64,8 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         this.factory = factory;
         this.sockets = sockets;
         this.clock = context.receiverCachedNanoClock();
-        this.validation = factory.shared.isNode ? new AddressValidation(factory.shared.maxSetups) : null;
+        this.validation =
+                factory.nonces == null ? null : new AddressValidation(factory.nonces, factory.shared.maxSetups);
         this.queue =
                 factory.admission == null ? null : new SetupQueue(factory.admission.opening, factory.shared.maxSetups);
     }
