@@ -209,7 +209,7 @@ abstract class Handshake implements FragmentHandler {
         } else if (isTimed
                 && !isEstablished
                 && nowNs - startedAtNs > security.config.handshakes().timeoutNs()) {
-            end(LinkEnd.of(timeoutMessage()));
+            end(LinkEnd.timedOut(timeoutMessage()));
         }
     }
 

@@ -23,6 +23,10 @@ record LinkEnd(Rejection rejection, @Nullable Failure failure) {
         return of(new Failure(Cause.OTHER, message));
     }
 
+    static LinkEnd timedOut(String message) {
+        return new LinkEnd(Rejection.TIMED_OUT, new Failure(Cause.OTHER, message));
+    }
+
     static LinkEnd corrupted(String evidence) {
         String message = "altered data arrived (" + evidence + "), so the link restarts; check the network";
         return new LinkEnd(Rejection.CORRUPTED, new Failure(Cause.OTHER, message));

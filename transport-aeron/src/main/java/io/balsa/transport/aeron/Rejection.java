@@ -30,6 +30,8 @@ enum Rejection {
     TOO_MANY_CLIENTS,
     /** The rest of the space for buffers is kept for members. */
     NO_ROOM,
+    /** The handshake has taken too long. */
+    TIMED_OUT,
     OTHER;
 
     static final int MAX_NAME_LENGTH = 32;
@@ -73,6 +75,11 @@ enum Rejection {
                         Cause.OTHER,
                         "it has no room for the buffers of another client; close some, or give its"
                                 + " balsa.transport.driver.directory (/dev/shm) more space");
+            case TIMED_OUT ->
+                new Failure(
+                        Cause.OTHER,
+                        "the peer ended the TLS handshake after its balsa.transport.handshakes.timeout; if this lasts,"
+                                + " check the load of both machines, and the network in both directions");
             case CORRUPTED ->
                 new Failure(Cause.OTHER, "the peer received altered data, so the link restarts; check the network");
             default -> TlsFailures.refusedByPeer(Cause.valueOf(name()), own);

@@ -97,6 +97,26 @@ class HandshakeLimitsTest {
 
     @Test
     @Tag("thorough")
+    void theEndThatStillWaitsLearnsOfItsPeersTimeout() {
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        try (TlsNetwork network =
+                new TlsNetwork(directory, TlsNetwork.PATIENT + "balsa.transport.handshakes.timeout = 1s\n")) {
+            network.node(1, "require").security().compute(false, resumed::join);
+            network.settings(TlsNetwork.PATIENT);
+            network.client("require");
+
+            network.until(() -> network.hasLogged("client", "the peer"));
+
+            assertThat(network.hasLogged("client", "the peer", "balsa.transport.handshakes.timeout"))
+                    .as("%s", network.log())
+                    .isTrue();
+        } finally {
+            resumed.complete(true);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
     void aHandshakeThatOutlastsTheLivenessTimeoutIsNotRepeated() {
         CompletableFuture<Boolean> resumed = new CompletableFuture<>();
         String settings = "balsa.transport { handshakes.timeout = 1m, links.liveness-timeout = 5s }";
