@@ -24,6 +24,12 @@ final class ErrorLog implements ErrorHandler {
     /** Most lines that wait, and that are remembered as written. */
     static final int CAPACITY = 16;
 
+    /**
+     * Marks the driver's event for a stream that its receiver has rejected, which is how every link ends. The link explains a {@link Rejection}
+     * that is a failure. The event has no type or code of its own.
+     */
+    private static final String REJECTED_STREAM = "onPublicationError";
+
     private static final Logger LOGGER = new CarrierSafeLogger("io.balsa.transport.aeron");
 
     private final String who;
@@ -58,7 +64,10 @@ final class ErrorLog implements ErrorHandler {
     public void onError(Throwable error) {
         // Aeron's own messages carry a level and their kind already. Others may have no message at all.
         boolean isAerons = error instanceof AeronException || error instanceof AeronEvent;
-        if (add(isAerons ? String.valueOf(error.getMessage()) : error.toString())) {
+        String what = isAerons ? String.valueOf(error.getMessage()) : error.toString();
+        if (error instanceof AeronEvent && what.contains(REJECTED_STREAM)) {
+            LOGGER.log(Level.DEBUG, "{0}: {1}", who, what);
+        } else if (add(what)) {
             LOGGER.log(Level.DEBUG, "stack of an error of " + who, error);
         }
     }

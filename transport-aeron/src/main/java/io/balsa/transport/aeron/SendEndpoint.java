@@ -18,7 +18,6 @@ import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
-import org.agrona.LangUtil;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
@@ -194,7 +193,7 @@ final class SendEndpoint extends SendChannelEndpoint {
         return 0;
     }
 
-    /** The kernel reports a closed port to the next call on the socket, whether that sends or receives. */
+    /** The kernel reports a closed port, and a firewall's rejection, to the next call on the socket, whether that sends or receives. */
     @Override
     public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
         if (unused != null) {
@@ -209,7 +208,7 @@ final class SendEndpoint extends SendChannelEndpoint {
         } catch (PortUnreachableException e) {
             onPortClosed();
         } catch (IOException e) {
-            LangUtil.rethrowUnchecked(e);
+            errorHandler.onError(SendErrors.explain(e, destination));
         }
         return null;
     }

@@ -17,7 +17,10 @@ final class SendErrors {
             case "Invalid argument" -> ", which is how Linux reports a blackhole route. Check: ip route get " + host;
             case "Operation not permitted" -> ". Check the firewall of this machine";
             case "Message too long" -> ". Lower balsa.transport.udp.mtu";
-            default -> ". Check the interfaces and routes of this machine: ip route get " + host;
+            // ICMP "administratively prohibited" has the same error numbers as a missing route.
+            default ->
+                ". A firewall there or on the way rejects them, or this machine has no route. Open the UDP ports, and"
+                        + " check: ip route get " + host;
         };
         return new AeronEvent("cannot send datagrams to " + host + ": " + text + cause, AeronException.Category.WARN);
     }

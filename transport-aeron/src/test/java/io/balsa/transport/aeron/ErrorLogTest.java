@@ -7,9 +7,12 @@ import io.aeron.ExclusivePublication;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.RecordedFrames;
 import io.balsa.spi.Transport;
+import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +23,9 @@ import java.util.logging.Logger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No error of the transport is lost in silence. */
 class ErrorLogTest {
@@ -101,6 +107,34 @@ class ErrorLogTest {
             assertThat(written.lines)
                     .anyMatch(line -> line.startsWith("node 1: a client at 127.0.0.1 reaches this node"));
         }
+    }
+
+    /** A node rejects the stream of each link that it ends, and Aeron reports that as an error of the sender. */
+    @Test
+    void aLinkThatItsPeerHasEndedIsNoWarning(@TempDir Path directory) {
+        try (TlsNetwork network = new TlsNetwork(directory, TlsNetwork.PATIENT)) {
+            TlsNetwork.Node node = network.node(1, "require");
+            TlsNetwork.Client client = network.client("require");
+            network.untilFlowing(client.echoes);
+            long first = node.clientLink;
+
+            Objects.requireNonNull(node.transport.clients.find(first)).end(LinkEnd.CLOSED);
+            network.until(() -> node.clientLink != first);
+            network.untilFlowing(client.echoes);
+            client.security().log.flush();
+            node.security().log.flush();
+
+            assertThat(network.log()).noneMatch(line -> line.contains(Rejection.UNKNOWN_SESSION.name()));
+        }
+    }
+
+    /** Linux reports "administratively prohibited" with these errors, and the C library may translate their text. */
+    @ParameterizedTest
+    @ValueSource(strings = {"No route to host", "Network is unreachable", "Permission denied", "Keine Route"})
+    void aMissingRouteMayBeAFirewall(String text) {
+        InetSocketAddress peer = new InetSocketAddress(InetAddress.getLoopbackAddress(), 9001);
+        assertThat(SendErrors.explain(new IOException(text), peer))
+                .hasMessageContainingAll(text, "firewall", "ip route get");
     }
 
     @Test
