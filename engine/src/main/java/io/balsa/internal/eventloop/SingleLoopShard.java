@@ -88,8 +88,9 @@ public final class SingleLoopShard implements Loop {
             if (where != null) {
                 warnings.failed(
                         name + " has been blocked for " + warnAfterNs / 1_000_000
-                                + " ms, and sends no heartbeats or replies meanwhile. Move blocking work out of the"
-                                + " state machine and the outcome handlers",
+                                + " ms, and sends no heartbeats or replies meanwhile. "
+                                + StackAdvice.on(
+                                        where, "Move blocking work out of the state machine and the outcome handlers"),
                         ++longBlocks,
                         where);
             }

@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.eventloop.LoopThread;
+import io.balsa.internal.eventloop.StackAdvice;
 import io.balsa.internal.platform.ShutdownLog;
 import io.balsa.spi.HelperThreads;
 import java.lang.System.Logger.Level;
@@ -119,8 +120,11 @@ public final class ShardWatchdog {
         Exception stall = turn.stall(runner::stackTrace);
         String advice = turn.loop() == null
                 ? ""
-                : ". A state machine or outcome handler must not block or compute for long. If the stack is in a class"
-                        + " initializer, initialize that class before the start";
+                : ". "
+                        + StackAdvice.on(
+                                stall,
+                                "A state machine or outcome handler must not block or compute for long. If the stack"
+                                        + " is in a class initializer, initialize that class before the start");
         // A node may be a throwaway member of a warm-up, whose warnings are not shown.
         log.log(
                 turn.group() == null && turn.loop() != null ? Level.WARNING : Level.ERROR,

@@ -1,9 +1,11 @@
 package io.balsa.internal.eventloop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.balsa.CapturedLog;
 import io.balsa.spi.Arrivals;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -20,6 +22,8 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class SingleLoopShardTest {
@@ -172,6 +176,26 @@ class SingleLoopShardTest {
         assertThat(lines)
                 .filteredOn(line -> line.getMessage().contains("platform threads"))
                 .hasSize(1);
+    }
+
+    /** The classes of this test are in a package of the engine, so a library stands in for the application. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyABlockInTheApplicationIsBlamedOnIt(boolean isInApplication) {
+        try (CapturedLog log = new CapturedLog(LoopThread.LOGGER)) {
+            Runnable block = () -> {
+                while (log.containing("has been blocked").isEmpty()) {
+                    LockSupport.parkNanos(50_000_000);
+                }
+            };
+            Scripted loop = new Scripted(isInApplication ? () -> assertThatCode(block::run) : block);
+            SingleLoopShard shard = new SingleLoopShard("loop", loop, SystemNanoClock.INSTANCE, NEVER_NS, 1_000_000);
+            shard.turn();
+            shard.finish(true);
+
+            assertThat(log.containing("Move blocking work")).hasSize(isInApplication ? 1 : 0);
+            assertThat(log.containing("Balsa's own code")).hasSize(isInApplication ? 0 : 1);
+        }
     }
 
     @SuppressWarnings("WaitNotInLoop")

@@ -1,6 +1,7 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.config.RaftConfig;
+import io.balsa.internal.eventloop.StackAdvice;
 import io.balsa.internal.platform.FailureLog;
 import io.balsa.internal.runtime.ShardWatchdog;
 import io.balsa.spi.CarrierSafeLogger;
@@ -47,8 +48,9 @@ final class BlockedReplicas {
             if (where != null) {
                 log.failed(
                         "group " + replica.spec.name()
-                                + " is blocked, and sends no heartbeats or replies meanwhile. Move blocking work out"
-                                + " of its state machine and outcome handlers",
+                                + " is blocked, and sends no heartbeats or replies meanwhile. "
+                                + StackAdvice.on(
+                                        where, "Move blocking work out of its state machine and outcome handlers"),
                         ++replica.longBlocks,
                         where);
             }
