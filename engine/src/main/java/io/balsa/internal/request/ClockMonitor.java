@@ -130,12 +130,15 @@ public final class ClockMonitor {
     private void checkAsLeader(long nowNs) {
         majority.invalidate();
         long timeMs = majorityTimeMs(clock.wallMs());
-        skew.check(clock.wallMs() - timeMs);
-        ahead.check(Math.max(0, TimeStamps.millis(raft.lastTimeStamp()) - timeMs));
         long leapMs = clock.wallMs() - checkedAtMs - (nowNs - checkedAtNs) / NS_PER_MS;
         if (wasChecked && leapMs > limitMs && majority.isAlone()) {
             listener.onClock(ClockEvent.LEAPT, leapMs);
         }
+        if (majority.haveReportsWaited()) {
+            return;
+        }
+        skew.check(clock.wallMs() - timeMs);
+        ahead.check(Math.max(0, TimeStamps.millis(raft.lastTimeStamp()) - timeMs));
         if (majority.isAnySkewed()) {
             sendNotices(timeMs);
         }
@@ -143,8 +146,12 @@ public final class ClockMonitor {
 
     /** A follower goes by what it applied, because the end of its log may never be committed. While it replays an earlier era, that says nothing. */
     private void checkAsFollower(long appliedStamp) {
-        long timeMs = noticeChecksLeft > 0 ? majority.leaderTimeMs() : clock.wallMs();
+        boolean hasNotice = noticeChecksLeft > 0;
         noticeChecksLeft = Math.max(0, noticeChecksLeft - 1);
+        if (hasNotice && majority.hasLeaderTimeWaited()) {
+            return;
+        }
+        long timeMs = hasNotice ? majority.leaderTimeMs() : clock.wallMs();
         skew.check(clock.wallMs() - timeMs);
         boolean isOfLastEra = TimeStamps.era(appliedStamp) == TimeStamps.era(raft.lastTimeStamp());
         ahead.check(isOfLastEra ? Math.max(0, TimeStamps.millis(appliedStamp) - timeMs) : 0);

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * all be wrong, so it does not leave the time that it has chosen until a majority reports again.
  *
  * <p>Clocks are held as offsets from a steady time, so that they run on between reports. The steady time follows the monotonic clock, but by
- * at most an election timeout in one step: a monotonic clock may leap too, and must not carry the others' clocks along. Loop thread.
+ * at most an election timeout in one step: a monotonic clock may leap too, and must not carry the others' clocks along.
+ *
+ * <p>A pause of the process looks like such a leap, and the reports that waited through it look like clocks that are behind. Going by them only
+ * holds the cluster time back until the next reports. But they are no evidence of a wrong clock, so they are marked. Loop thread.
  */
 final class MajorityClock {
     private static final long NS_PER_MS = 1_000_000;
@@ -43,6 +46,10 @@ final class MajorityClock {
     private long steadyNs;
     private long hostLeapsNs;
     private long sleptNs;
+    /** The steady time until which a frame that arrives may have waited through a pause. */
+    private long waitedUntilNs;
+
+    private boolean hasLeaderTimeWaited;
     private boolean isChosen;
     private long ownOffsetMs;
     private long chosenOffsetMs;
@@ -54,6 +61,7 @@ final class MajorityClock {
     private static final class Report {
         private long offsetMs;
         private long atNs;
+        private boolean hasWaited;
     }
 
     MajorityClock(int self, long limitMs, long electionTimeoutNs) {
@@ -65,6 +73,9 @@ final class MajorityClock {
     /** The monotonic time of this turn. Before anything else of a turn, and in every turn. */
     void onTime(long nowNs) {
         steadyNs += isStarted ? Math.min(nowNs - monotonicNs, electionTimeoutNs) : 0;
+        if (isPause(nowNs)) {
+            onPause();
+        }
         monotonicNs = nowNs;
         isStarted = true;
     }
@@ -79,9 +90,25 @@ final class MajorityClock {
         long passedNs = isStarted ? nowNs - monotonicNs - (leapsNs - hostLeapsNs) : 0;
         steadyNs += passedNs;
         sleptNs += hasSlept ? passedNs : 0;
+        if (hasSlept ? leapsNs != hostLeapsNs : isPause(nowNs)) {
+            onPause();
+        }
         monotonicNs = nowNs;
         hostLeapsNs = leapsNs;
         isStarted = true;
+    }
+
+    /** Whether the last turn was so long ago that the reports may be off by more than the limit. */
+    private boolean isPause(long nowNs) {
+        return isStarted && limitMs > 0 && nowNs - monotonicNs > Math.min(electionTimeoutNs, limitMs * NS_PER_MS);
+    }
+
+    private void onPause() {
+        waitedUntilNs = steadyNs + electionTimeoutNs;
+        hasLeaderTimeWaited = true;
+        for (Report report : reports.values()) {
+            report.hasWaited = true;
+        }
     }
 
     /** The configuration in force, and its majorities. Cheap while it is the same object. */
@@ -115,11 +142,28 @@ final class MajorityClock {
         }
         report.offsetMs = offsetMs;
         report.atNs = steadyNs - sleptNs;
+        report.hasWaited = steadyNs < waitedUntilNs;
     }
 
     /** The time that another leader goes by. */
     void onLeaderTime(long timeMs) {
         agreedOffsetMs = timeMs - steadyMs();
+        hasLeaderTimeWaited = steadyNs < waitedUntilNs;
+    }
+
+    /** Whether {@link #leaderTimeMs} may be from before a pause. */
+    boolean hasLeaderTimeWaited() {
+        return hasLeaderTimeWaited;
+    }
+
+    /** Whether the last {@link #timeMs} may go by a report from before a pause. */
+    boolean haveReportsWaited() {
+        for (Report report : reports.values()) {
+            if (report.hasWaited && (isFresh(report) || hasOutlastedReports())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** What the clock of {@link #onLeaderTime} shows now. */

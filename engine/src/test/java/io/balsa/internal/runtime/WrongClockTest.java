@@ -8,6 +8,7 @@ import io.balsa.node.Counter;
 import io.balsa.spi.TimeStamps;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -99,6 +100,67 @@ class WrongClockTest {
         assertThat(cluster.clockEvents(wrong.id)).containsExactly(ClockEvent.SKEWED);
         assertThat(wrong.count(Counter.CLOCK_SKEW_MS)).isBetween(skewMs - 50, skewMs + 50);
         assertThat(cluster.clockEvents(cluster.leader().id)).isEmpty();
+    }
+
+    /** The machine stands still while replies are on their way. */
+    private Node pauseWithWaitingReplies() {
+        Node leader = cluster.leader();
+        write(leader);
+        cluster.turns(300);
+        leader.add(1).isDone();
+        leader.turn();
+        cluster.nodes.values().stream().filter(node -> node != leader).forEach(Node::turn);
+        cluster.clock.advanceNs(Duration.ofSeconds(19).toNanos());
+        return leader;
+    }
+
+    @Test
+    void repliesThatWaitedThroughAPauseSayNothingAboutClocks() {
+        pauseWithWaitingReplies().turn();
+        cluster.turns(3_000);
+
+        assertThat(cluster.nodes.keySet())
+                .allSatisfy(id -> assertThat(cluster.clockEvents(id)).isEmpty());
+    }
+
+    @Test
+    void aLeaderThatHearsOnlyWaitingRepliesDoesNotBlameItsClock() {
+        cluster = new TurnedCluster(
+                3,
+                TestConfigs.raft().toBuilder().electionTimeoutNs(1_500_000_000).build(),
+                TestConfigs.limits());
+        cluster.clock.jump(BEGIN_MS);
+        Node leader = pauseWithWaitingReplies();
+        leader.turn();
+        cluster.network.isolate(leader.id);
+        cluster.turns(3_000);
+
+        assertThat(cluster.clockEvents(leader.id)).isEmpty();
+    }
+
+    @Test
+    void aNoticeFromBeforeAPauseSaysNothingAboutClocks() {
+        Node leader = cluster.leader();
+        Node wrong = cluster.follower();
+        Node right = Objects.requireNonNull(cluster.nodes.get(6 - leader.id - wrong.id));
+        cluster.skewMs.put(wrong.id, YEAR_MS);
+        cluster.turns(2_000);
+        cluster.skewMs.clear();
+        cluster.turns(50);
+        cluster.clock.advanceNs(Duration.ofSeconds(19).toNanos());
+        cluster.turns(3_000);
+
+        assertThat(cluster.clockEvents(right.id)).isEmpty();
+    }
+
+    @Test
+    void aWrongClockIsStillReportedAfterAPause() {
+        Node leader = pauseWithWaitingReplies();
+        cluster.skewMs.put(leader.id, YEAR_MS);
+        cluster.turns(3_000);
+
+        assertThat(cluster.clockEvents(leader.id)).containsExactly(ClockEvent.SKEWED);
+        assertThat(leader.count(Counter.CLOCK_SKEW_MS)).isBetween(YEAR_MS - 50, YEAR_MS + 50);
     }
 
     @Test
