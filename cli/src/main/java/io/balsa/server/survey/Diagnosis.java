@@ -408,7 +408,9 @@ final class Diagnosis {
             case "other_data" -> "is rejected by the cluster: its data directory was replaced" + LOST_DATA;
             case "twice" ->
                 "is rejected by the cluster: another process runs, or ran, from a copy of its data directory";
-            case "no_member" -> "is rejected by the cluster: it is not a member; balsa member add adds it";
+            case "no_member" ->
+                "is rejected by the cluster: it is not a member; balsa member add adds it, under a new id if it was"
+                        + " removed";
             default -> "is rejected by the cluster: the others belong to another cluster";
         };
     }

@@ -12,22 +12,28 @@ final class RefusalAdvice {
             ". After balsa recover, the cause may instead be that only one of the two nodes took part in it; see balsa"
                     + " status";
 
+    /** Follows each advice to add a node. An empty node cannot know that it was a member once. */
+    private static final String IF_REMOVED =
+            ". The id of a removed member cannot be added again: stop such a node, move its data directory away, and"
+                    + " configure and add it with an id that no member ever had; see docs/membership.md";
+
     /** In the logs of both nodes. */
     static final String OTHER_HISTORY =
             "their logs have different histories. They were restored from different backups or to different points, or"
                 + " their clusters were bootstrapped separately under one name. Decide which data to keep. Stop each"
                 + " node that has the other, move its data directory away, and start it empty. If it is a member, it"
                 + " then gets the data from the leader, after balsa member readmit where its log asks for that; if"
-                + " not, run balsa member add";
+                + " not, run balsa member add" + IF_REMOVED;
 
     private RefusalAdvice() {}
 
     /** In the log of an empty node that a member of its file does not list. */
     static String notListed(int nodeId, String address) {
-        return "Editing balsa.cluster.members adds no member. To join, leave this node running and run balsa member add"
-                + " --config FILE " + nodeId + "=" + address
-                + " with the file of a member. To bootstrap a new cluster instead, stop all nodes, delete their data"
-                + " directories, and give them equal lists of members";
+        return "Editing balsa.cluster.members adds no member. If this node is new, leave it running and run balsa"
+                + " member add --config FILE " + nodeId + "=" + address
+                + " with the file of a member" + IF_REMOVED
+                + ". To bootstrap a new cluster instead, stop all nodes, delete their data directories, and give them"
+                + " equal lists of members";
     }
 
     /** In the log of the node that does not listen. */
@@ -45,7 +51,7 @@ final class RefusalAdvice {
                         + LOST;
             case NO_MEMBER ->
                 "it is not a member. Membership comes from the cluster's log, not from the configuration file. If it"
-                        + " is to join, run balsa member add";
+                        + " is to join, run balsa member add" + IF_REMOVED;
             case OTHER_CLUSTER ->
                 "it belongs to another cluster. Compare balsa.cluster.name, group-id and the addresses in both files";
         };
