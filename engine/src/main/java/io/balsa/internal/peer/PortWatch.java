@@ -24,14 +24,20 @@ public final class PortWatch {
     private final long heartbeatIntervalNs;
     private final long electionTimeoutNs;
     private int member;
-    private long incarnation;
+    /** Of the watched member; 0 while it is unknown. */
+    private long process;
+
+    /** Of the last frame from any member, which may be the one that begins a watch. */
+    private int lastSender;
+
+    private long lastProcess;
     private boolean isHeard;
     private long heardAtNs;
     private long usualGapNs;
     /** The member whose port was reported closed, until it is heard again; else 0. */
     private int suspect;
 
-    private long suspectIncarnation;
+    private long suspectProcess;
     /** The member about which a hint has proved false in this turn; else 0. */
     private int misjudged;
 
@@ -44,15 +50,20 @@ public final class PortWatch {
         this.electionTimeoutNs = electionTimeoutNs;
     }
 
-    /** A frame, or a part of one, has arrived from any member. */
-    public void onHeard(int sender, long senderIncarnation) {
+    /**
+     * A frame, or a part of one, has arrived from any member.
+     *
+     * @param senderProcess its incarnation with its origin, because a start with an empty directory repeats an incarnation
+     */
+    public void onHeard(int sender, long senderProcess) {
+        lastSender = sender;
+        lastProcess = senderProcess;
         if (sender == suspect) {
             suspect = 0;
-            // The incarnation is unknown if the hint came right after the frame that began the watch.
-            misjudged = senderIncarnation == suspectIncarnation || suspectIncarnation == 0 ? sender : 0;
+            misjudged = senderProcess == suspectProcess ? sender : 0;
         }
         if (sender == member) {
-            incarnation = senderIncarnation;
+            process = senderProcess;
             isHeard = true;
         }
     }
@@ -69,7 +80,7 @@ public final class PortWatch {
         }
         if (watched != member) {
             member = watched;
-            incarnation = 0;
+            process = watched == lastSender ? lastProcess : 0;
             usualGapNs = heartbeatIntervalNs;
             isHeard = true;
         }
@@ -86,7 +97,7 @@ public final class PortWatch {
             return false;
         }
         suspect = member;
-        suspectIncarnation = incarnation;
+        suspectProcess = process;
         return true;
     }
 

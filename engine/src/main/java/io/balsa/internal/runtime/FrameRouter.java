@@ -33,6 +33,7 @@ import io.balsa.core.Raft;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.feed.Feed;
+import io.balsa.internal.membership.Generations;
 import io.balsa.internal.peer.PortWatch;
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Authorizer;
@@ -160,7 +161,8 @@ final class FrameRouter implements FrameReceiver {
 
     private void onSenderRunning() {
         if (leaderPort != null) {
-            leaderPort.onHeard(received.sender(), received.senderIncarnation());
+            leaderPort.onHeard(
+                    received.sender(), Generations.addressOf(received.senderIncarnation(), received.senderOrigin()));
         }
     }
 

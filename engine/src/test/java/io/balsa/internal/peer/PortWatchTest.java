@@ -79,4 +79,20 @@ class PortWatchTest {
         hear(1, 50, 2);
         assertThat(msUntilHint()).isEqualTo(75);
     }
+
+    @Test
+    void aRestartRightAfterTheFrameThatBeganTheWatchDoesNotMakeAHintFalse() {
+        hear(1, 1, 1);
+        msUntilHint();
+        hear(1, 50, 2);
+        assertThat(msUntilHint()).isEqualTo(75);
+    }
+
+    @Test
+    void aHintRightAfterTheFrameThatBeganTheWatchCanProveFalse() {
+        hear(1, 1, 1);
+        msUntilHint();
+        hear(1, 1, 1);
+        assertThat(msUntilHint()).isEqualTo(10_000);
+    }
 }
