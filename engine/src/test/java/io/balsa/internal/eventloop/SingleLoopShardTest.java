@@ -188,7 +188,8 @@ class SingleLoopShardTest {
                     LockSupport.parkNanos(50_000_000);
                 }
             };
-            Scripted loop = new Scripted(isInApplication ? () -> assertThatCode(block::run) : block);
+            Scripted loop = new Scripted(
+                    isInApplication ? () -> assertThatCode(block::run).doesNotThrowAnyException() : block);
             SingleLoopShard shard = new SingleLoopShard("loop", loop, SystemNanoClock.INSTANCE, NEVER_NS, 1_000_000);
             shard.turn();
             shard.finish(true);
