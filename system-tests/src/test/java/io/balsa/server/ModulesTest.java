@@ -4,10 +4,14 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -78,6 +82,12 @@ class ModulesTest {
                 .resideInAnyPackage(
                         "io.balsa.journal..", "io.balsa.transport..", "io.balsa.simulator..", "io.balsa.server..")
                 .check(ALL);
+    }
+
+    @Test
+    void theBenchmarksNeedNoRedisExample() throws IOException {
+        Path pom = Path.of(System.getProperty("repository.root"), "benchmarks", "pom.xml");
+        assertThat(Files.readString(pom)).doesNotContain("balsa-server", "balsa-redis");
     }
 
     @Test

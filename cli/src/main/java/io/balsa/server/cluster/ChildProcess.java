@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** A process that can be started again and again, signalled and awaited. Local clusters and the benchmarks run their nodes in it. */
+@NullMarked
 public abstract class ChildProcess {
     private static final int LOG_LINES = 30;
 

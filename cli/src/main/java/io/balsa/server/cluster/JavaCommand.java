@@ -4,8 +4,10 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /** The command line that starts this very program again: the same java, the same flags, the same class path. */
+@NullMarked
 public final class JavaCommand {
     /** What is about this process alone: its memory, and what owns a file or a port. */
     private static final List<String> NOT_INHERITED = List.of(

@@ -8,11 +8,13 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Ports that nobody uses at the moment. They are below those that systems give to sockets that ask for any port, and each
  * process begins to look elsewhere, so that hardly anybody takes one before it is used.
  */
+@NullMarked
 public final class FreePorts {
     private static final int FIRST = 10_000;
     private static final int END = 32_000;
