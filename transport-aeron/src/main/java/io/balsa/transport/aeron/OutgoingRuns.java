@@ -5,7 +5,6 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.TermScanner;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
-import java.lang.invoke.VarHandle;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -27,10 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingRuns {
     /** The caller sends the datagram alone. */
     static final int NOT_SENT = -1;
-
-    private static final VarHandle POSITION = DriverInternals.field(NetworkPublication.class, "senderPosition");
-    private static final VarHandle LIMIT = DriverInternals.field(NetworkPublication.class, "senderLimit");
-    private static final VarHandle MTU = DriverInternals.field(NetworkPublication.class, "mtuLength");
 
     private final List<Stream> streams = new ArrayList<>(1);
     private final UnsafeBuffer term = new UnsafeBuffer(0, 0);
@@ -152,9 +147,9 @@ final class OutgoingRuns {
 
         private Stream(NetworkPublication publication) {
             this.publication = publication;
-            position = (Position) POSITION.get(publication);
-            limit = (Position) LIMIT.get(publication);
-            mtu = (int) MTU.get(publication);
+            position = DriverInternals.senderPosition(publication);
+            limit = DriverInternals.senderLimit(publication);
+            mtu = DriverInternals.mtu(publication);
         }
 
         /** False for a retransmission. */

@@ -6,7 +6,6 @@ import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import org.agrona.concurrent.status.Position;
 
@@ -15,9 +14,6 @@ import org.agrona.concurrent.status.Position;
  * comes after 100 ms. This is the same frame, so every driver and release answers it with a NAK. Loop thread only.
  */
 final class TailProbe {
-    private static final VarHandle POSITION = DriverInternals.field(NetworkPublication.class, "senderPosition");
-    private static final VarHandle FIRST_TERM = DriverInternals.field(NetworkPublication.class, "initialTermId");
-    private static final VarHandle TERM_SHIFT = DriverInternals.field(NetworkPublication.class, "positionBitsToShift");
 
     /** Whether {@link LossTimers} has it on its list. */
     boolean isListed;
@@ -35,7 +31,7 @@ final class TailProbe {
         this.publication = publication;
         this.socket = socket;
         this.timeout = timeout;
-        position = (Position) POSITION.get(publication);
+        position = DriverInternals.senderPosition(publication);
     }
 
     /** Sets the timer anew if the stream has sent more. */
@@ -72,8 +68,8 @@ final class TailProbe {
         }
         set(nowNs, timeout.onProbe(isFirst));
         isFirst = false;
-        int shift = (int) TERM_SHIFT.get(publication);
-        int firstTermId = (int) FIRST_TERM.get(publication);
+        int shift = DriverInternals.termShift(publication);
+        int firstTermId = DriverInternals.firstTermId(publication);
         heartbeat
                 .sessionId(publication.sessionId())
                 .streamId(publication.streamId())

@@ -7,7 +7,6 @@ import io.aeron.driver.buffer.RawLog;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.StorageSpaceException;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -57,12 +56,10 @@ final class WholeLogs implements LogFactory {
             ErrorLog errors,
             int longestTerm) {
         try {
-            Method setter = MediaDriver.Context.class.getDeclaredMethod("logFactory", LogFactory.class);
-            setter.setAccessible(true);
-            setter.invoke(
+            DriverInternals.setLogFactory(
                     context.termBufferSparseFile(true),
                     new WholeLogs(context, directory, reservations, errors, longestTerm));
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (RuntimeException e) {
             context.termBufferSparseFile(longestTerm == 0);
             errors.caution("room for the buffers of links cannot be reserved (" + e
                     + "), so the JVM may end when memory runs out");
