@@ -1,13 +1,16 @@
 package io.balsa.typed;
 
+import io.balsa.typed.internal.model.KeyComparator;
 import io.balsa.typed.internal.table.TableView;
 import io.balsa.typed.internal.table.Tables;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,41 @@ public final class Table<K, V> extends TableView<K, V> implements NavigableMap<K
     }
 
     /**
+     * As {@link #Table(Map)}, for a sorted map. A {@code TreeMap} would take over its order, and a table has only its own.
+     *
+     * @throws IllegalArgumentException if the map is descending, or its comparator puts its keys in another order than a table does
+     */
+    public Table(SortedMap<? extends K, ? extends V> rows) {
+        if (!isInTableOrder(rows)) {
+            throw new IllegalArgumentException(
+                    "a Table is always in ascending order of its keys, and cannot keep the order of this map. Copy the"
+                            + " rows with putAll, and use descendingMap() for the reverse order, or keep them in a"
+                            + " TreeMap");
+        }
+        putAll(rows);
+    }
+
+    private static boolean isInTableOrder(SortedMap<?, ?> rows) {
+        Comparator<?> order = rows.comparator();
+        if (order == null || isAscending(order)) {
+            return true;
+        }
+        Object previous = null;
+        for (Object key : rows.keySet()) {
+            if (previous != null && KeyComparator.INSTANCE.compare(previous, key) > 0) {
+                return false;
+            }
+            previous = key;
+        }
+        // Refused with one row or none too, so that a small test shows the mistake.
+        return !isAscending(order.reversed());
+    }
+
+    private static boolean isAscending(Comparator<?> order) {
+        return order.equals(KeyComparator.INSTANCE) || order.equals(Comparator.naturalOrder());
+    }
+
+    /**
      * Announces that a command will read, write or remove the row with this key, which need not exist. Call it from
      * {@link TypedStateMachine#prefetch}. The table then finds the rows of many commands together, so that their cache misses overlap. It
      * does nothing anywhere else, for null, and in a table that is small enough for the processor's caches.
@@ -54,7 +92,7 @@ public final class Table<K, V> extends TableView<K, V> implements NavigableMap<K
     /**
      * A view of the rows whose key, a record, starts with these components. With keys {@code record Owned(String owner, long id)},
      * {@code prefixMap("ann")} has the rows of one owner in the order of their ids. Like {@link #subMap}, it reflects later changes, and can
-     * be narrowed and written to.
+     * be narrowed and written to. An {@code int} may stand for a {@code long}, or for a {@code short} if it fits.
      *
      * @param first the key's first component
      * @param more the following ones, in their order

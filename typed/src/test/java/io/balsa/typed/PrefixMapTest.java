@@ -72,6 +72,22 @@ class PrefixMapTest {
     }
 
     @Test
+    void anIntegerIsConvertedAsForAnAssignment() {
+        record Shelf(short aisle, int row, long id) {}
+        for (Table<Shelf, Long> table : List.<Table<Shelf, Long>>of(new Table<>(), Shapes.flatTable())) {
+            table.put(new Shelf((short) 0, 2, 3), 0L);
+            table.put(new Shelf((short) 1, 2, 3), 1L);
+
+            assertThat(table.prefixMap(1).values()).containsExactly(1L);
+            assertThat(table.prefixMap(1, (short) 2, 3).containsKey(table.lastKey()))
+                    .isTrue();
+            assertThat(table.prefixMap((byte) 1, (byte) 2, (byte) 3).values()).containsExactly(1L);
+            assertThatThrownBy(() -> table.prefixMap(65_537)).hasMessageContainingAll("65537", "Shelf.aisle", "short");
+            assertThatThrownBy(() -> table.prefixMap(1L)).hasMessageContainingAll("a Long", "Shelf.aisle");
+        }
+    }
+
+    @Test
     void wrongComponentsAreRefusedByName() {
         Table<Owned, Long> table = new Table<>(Map.of(new Owned("ann", 1, "x"), 1L));
 

@@ -32,23 +32,37 @@ record Prefix(List<@Nullable Object> components, int side) {
     };
 
     private record Component(String name, Class<?> type, Class<?> boxed, MethodHandle getter) {
-        /** Widens an integer as an assignment would. */
+        /** Converts an integer as the assignment of a literal would. Java has no literal for a {@code short}. */
         @Nullable
         Object convert(@Nullable Object value) {
             if (value == null ? !type.isPrimitive() : boxed.isInstance(value)) {
                 return value;
             }
-            if (boxed == Long.class && (value instanceof Integer || value instanceof Short)) {
-                return ((Number) value).longValue();
-            }
-            if (boxed == Integer.class && value instanceof Short number) {
-                return number.intValue();
+            if (value instanceof Integer || value instanceof Short || value instanceof Byte) {
+                int number = ((Number) value).intValue();
+                if (boxed == Long.class) {
+                    return (long) number;
+                }
+                if (boxed == Integer.class) {
+                    return number;
+                }
+                if (boxed == Short.class) {
+                    return narrow(number);
+                }
             }
             throw new IllegalArgumentException("prefixMap got %s for %s, which has the type %s"
                     .formatted(
                             value == null ? "null" : "a " + Forms.classOf(value).getSimpleName(),
                             name,
                             type.getSimpleName()));
+        }
+
+        private short narrow(int number) {
+            if (number != (short) number) {
+                throw new IllegalArgumentException(
+                        "prefixMap got " + number + " for " + name + ", which is outside the range of a short");
+            }
+            return (short) number;
         }
     }
 

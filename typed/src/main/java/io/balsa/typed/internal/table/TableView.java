@@ -564,8 +564,8 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
             throw new UnsupportedOperationException();
         }
 
-        final V change(V value) {
-            return super.setValue(value);
+        final void change(V value) {
+            super.setValue(value);
         }
 
         @Override
@@ -579,16 +579,36 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
         }
     }
 
+    /** Follows its row, as the entry of a {@code TreeMap} does. Once the row is removed, it keeps the last value that it has seen. */
     @SuppressWarnings("serial")
     private final class LiveEntry extends FixedEntry<K, V> {
+        private long version = tree.version();
+
         LiveEntry(K key, @Nullable V value) {
             super(key, value);
         }
 
         @Override
+        @SuppressWarnings("NullAway") // a row's value is null only if V allows that
+        public V getValue() {
+            if (version != tree.version()) {
+                version = tree.version();
+                change((V) tree.get(getKey(), super.getValue()));
+            }
+            return super.getValue();
+        }
+
+        @Override
         public V setValue(V value) {
+            V old = getValue();
             replace(getKey(), value);
-            return change(value);
+            change(value);
+            return old;
+        }
+
+        @Override
+        public String toString() {
+            return getKey() + "=" + getValue();
         }
     }
 }
