@@ -27,6 +27,9 @@ public enum Condition {
         /** Whether the journal of this host has stalled. A group that writes nothing cannot notice that. */
         boolean isDiskStalled();
 
+        /** The syncs of this host's journal. */
+        SyncTime syncs();
+
         /** Whether a member's host syncs much faster than this one. */
         boolean syncsFaster(int member);
 

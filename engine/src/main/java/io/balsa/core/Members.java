@@ -173,6 +173,7 @@ public final class Members implements RaftView.Configuration {
     /** The members run on hosts, which add to their ranks. Before the first turn. */
     public void rankWith(Condition.Hosts hosts) {
         roles.leader.ranks.hosts = hosts;
+        state.syncs.shareDiskWith(hosts.syncs());
     }
 
     /** This node shuts down. It still votes and replicates, but does not campaign, not even when a leader hands over to it. */

@@ -1,6 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.config.RaftConfig;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long the syncs of a journal take, from the durable position that its loop sees in each turn. Members report the result to each other,
@@ -17,6 +18,9 @@ public final class SyncTime {
 
     private final long longestStepNs;
     private final long memoryNs;
+    /** For a replica on a host, the measurement of the journal that it shares. */
+    private @Nullable SyncTime shared;
+
     private long position = -1;
     private long nowNs;
     private long stalledNs;
@@ -35,6 +39,14 @@ public final class SyncTime {
     public static boolean isSlowForLeader(long syncNs, RaftConfig config) {
         long limitNs = config.changes().slowDiskNs();
         return syncNs >= config.electionTimeoutNs() / 2 || (limitNs > 0 && syncNs >= limitNs / 2);
+    }
+
+    /**
+     * A replica on a host stores and acknowledges entries without a turn, and so sees only parts of its syncs. Its host sees them in every
+     * round. The host's peak is left out, because it falls only with each probe, and a stall that is over would count for long.
+     */
+    void shareDiskWith(SyncTime host) {
+        shared = host;
     }
 
     /** Once a turn. The time since the last one counts only if a sync was pending then, because an idle replica of a host has no turns. */
@@ -73,7 +85,8 @@ public final class SyncTime {
 
     /** How long the next sync may be expected to take: as long as the current one so far, or as a recent one. */
     public long expectedNs() {
-        return Math.max(stalledNs, peakNs);
+        long sharedNs = shared == null ? 0 : Math.max(shared.stalledNs, shared.lastNs);
+        return Math.max(Math.max(stalledNs, peakNs), sharedNs);
     }
 
     /** For operators: as {@link #expectedNs}, but an idle journal keeps the time of its last sync. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Command;
 import io.balsa.config.RaftConfig;
+import io.balsa.core.Replication;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
@@ -11,12 +12,15 @@ import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
+import io.balsa.simulator.StepObserver;
 import io.balsa.simulator.check.LeadSettles.Change;
 import io.balsa.simulator.hosts.ConstantConditions.Report;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -79,6 +83,27 @@ class WhoLeadsTest {
             assertThat(conditions.hold(30 * SECOND, (pauseMs + 250) * MS).changes())
                     .isEmpty();
         }
+    }
+
+    /**
+     * A follower on a host stores and acknowledges entries without a turn. If it measured only in its turns, it would report a fraction of a
+     * slow sync, and count as much faster than a leader with an equal disk.
+     */
+    @ParameterizedTest
+    @EnumSource(names = {"THREE_NODES", "THREE_HOSTS"})
+    void aFollowerReportsTheWholeLengthOfItsSyncs(Cluster cluster) {
+        ConstantConditions conditions = start(cluster, 2 * SECOND);
+        conditions.slowDisk(simulation.node(1), 850 * MS);
+        conditions.slowDisk(simulation.node(3), 850 * MS);
+        conditions.hold(3 * SECOND, SECOND);
+        Replication replication =
+                Objects.requireNonNull(simulation.node(1).raft()).members().replication();
+        LongSummaryStatistics reportedNs = new LongSummaryStatistics();
+        simulation.observe((StepObserver) (_, _) -> reportedNs.accept(replication.syncNs(3)));
+
+        assertThat(conditions.hold(15 * SECOND, SECOND).changes()).isEmpty();
+
+        assertThat(reportedNs.getMin()).isGreaterThan(750 * MS);
     }
 
     /** A host keeps its leaderships up to the stall limit. */

@@ -1,11 +1,12 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.core.Condition;
+import io.balsa.core.SyncTime;
 import io.balsa.internal.host.catalogue.Catalogue;
 import org.agrona.collections.Hashing;
 
 /** What this host knows about the hosts of one group's members. The catalogue's own group ignores drains and preferences. */
-record HostConditions(int groupId, Catalogue catalogue, HostLinks hosts) implements Condition.Hosts {
+record HostConditions(int groupId, Catalogue catalogue, HostLinks hosts, SyncTime syncs) implements Condition.Hosts {
     @Override
     public Condition of(int member) {
         if (member == hosts.self() ? !hosts.isOpen() : !hosts.isFit(member)) {

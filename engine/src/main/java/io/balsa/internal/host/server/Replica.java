@@ -270,7 +270,7 @@ public final class Replica extends RunQueue.Item {
         }
         long nowNs = shard.nowNs();
         sleep = new GroupSleep(loop, shard.hosts, shard.groupConfig, shard.hostConfig.sleepAfterNs(), nowNs);
-        loop.raft().members().rankWith(new HostConditions(spec.id(), shard.catalogue, shard.hosts));
+        loop.raft().members().rankWith(new HostConditions(spec.id(), shard.catalogue, shard.hosts, shard.disk.syncs));
         connect(sleep.hosted);
         sleep.hosted.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         placeAtNs = nowNs;
