@@ -42,6 +42,7 @@ final class ObservedStateMachine implements StateMachine {
 
     @Override
     public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
+        simulation.observers().onQuery(node);
         machine.query(query, offset, length, result);
     }
 

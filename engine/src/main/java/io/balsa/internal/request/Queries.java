@@ -16,6 +16,7 @@ import io.balsa.node.Counter;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Plausible;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -51,6 +52,9 @@ public final class Queries implements LoopPart {
     private final ReadQuestions questions;
     private final TimeBudget share;
     private final TimeBudget shareAtOnce;
+    /** Asked for each answer, because a snapshot can replace the state between two calls of {@link #serve}. */
+    private final LongSupplier appliedIndex;
+
     private int waiting;
     private long askedUpTo;
     private long lastQuestion;
@@ -61,13 +65,19 @@ public final class Queries implements LoopPart {
     /** In which reads were answered at once. */
     private long turnNs = NEVER;
 
-    private long appliedIndex;
+    private long publishedIndex;
     private boolean isBehindFullDisk;
     /** Whatever was acknowledged before is in the state; {@link #NEVER} while that is not known. */
     private long freshAtNs = NEVER;
 
     public Queries(
-            LoopContext context, GuardedStateMachine machine, ResultBuffer result, Answers answers, LoadLimit load) {
+            LoopContext context,
+            GuardedStateMachine machine,
+            ResultBuffer result,
+            Answers answers,
+            LoadLimit load,
+            LongSupplier appliedIndex) {
+        this.appliedIndex = appliedIndex;
         this.load = load;
         this.context = context;
         this.machine = machine;
@@ -143,11 +153,11 @@ public final class Queries implements LoopPart {
             return false;
         }
         if (ageNs == 0) {
-            return index > 0 && appliedIndex >= index;
+            return index > 0 && appliedIndex.getAsLong() >= index;
         }
         // Not the time of the turn: the process may have been paused since, and the query be younger than that.
         long nowNs = context.clock().nowNs() + context.clock().elapsedNs();
-        return appliedIndex >= index && freshAtNs != NEVER && nowNs - freshAtNs <= ageNs;
+        return appliedIndex.getAsLong() >= index && freshAtNs != NEVER && nowNs - freshAtNs <= ageNs;
     }
 
     /** Whether this turn may answer another read that needs no leader: it has the time, and the state is that of a whole entry. */
@@ -258,10 +268,11 @@ public final class Queries implements LoopPart {
     }
 
     /** Answers what may be answered now, as far as the turn has time for it. @return how many */
-    public int serve(long reflected) {
-        if (reflected != appliedIndex) {
-            appliedIndex = reflected;
-            context.counters().set(Counter.APPLIED_INDEX, reflected);
+    public int serve() {
+        long applied = appliedIndex.getAsLong();
+        if (applied != publishedIndex) {
+            publishedIndex = applied;
+            context.counters().set(Counter.APPLIED_INDEX, applied);
         }
         if (questions.isEmpty()) {
             load.readCost.onIdle();
@@ -275,26 +286,25 @@ public final class Queries implements LoopPart {
             return 0;
         }
         long confirmed = context.isLeader() ? context.raft().confirmedRound() : Long.MAX_VALUE;
-        if (!questions.isAnswered(confirmed, appliedIndex)) {
+        if (!questions.isAnswered(confirmed, applied)) {
             load.readCost.onIdle();
             return 0;
         }
-        long roundNs =
-                questions.takeRoundNs(confirmed, appliedIndex, context.clock().nowNs());
+        long roundNs = questions.takeRoundNs(confirmed, applied, context.clock().nowNs());
         if (roundNs >= 0) {
             load.readRounds.add(roundNs);
         }
         share.begin(waiting, load.beginSlice(load.readCost));
-        int served = serveConfirmed(confirmed);
-        warnIfSlow(load.readCost.end(served, questions.isAnswered(confirmed, appliedIndex)));
+        int served = serveConfirmed(confirmed, applied);
+        warnIfSlow(load.readCost.end(served, questions.isAnswered(confirmed, applied)));
         context.counters().add(Counter.QUERIES, served);
         return served;
     }
 
-    private int serveConfirmed(long confirmed) {
+    private int serveConfirmed(long confirmed, long applied) {
         int most = context.limits().appliesPerTurn();
         int served = 0;
-        while (questions.isAnswered(confirmed, appliedIndex)) {
+        while (questions.isAnswered(confirmed, applied)) {
             freshAtNs = questions.oldestAskedAtNs();
             long end = questions.oldestEnd();
             while (reads.head() < end) {
@@ -410,7 +420,7 @@ public final class Queries implements LoopPart {
         boolean isTooLate = from.kind != Requester.LOCAL && isOver(position);
         if (isTooLate) {
             answers.notAppended(from, Reason.DEADLINE);
-        } else if (reads.buffer().getLong(reads.offset(position) + LEAST_INDEX_OFFSET) > appliedIndex) {
+        } else if (reads.buffer().getLong(reads.offset(position) + LEAST_INDEX_OFFSET) > appliedIndex.getAsLong()) {
             // The state is the newest, so this cluster has not committed that index.
             answers.notAppended(from, Reason.FAILED);
         } else if (!answers.hasRoomFor(from)) {
@@ -431,7 +441,7 @@ public final class Queries implements LoopPart {
     private void answer(Requester from, DirectBuffer query, int offset, int length) {
         Reason failure = machine.query(context.authorizer().callerOf(from), query, offset, length, result.reset());
         if (failure == null) {
-            answers.applied(from, appliedIndex, context.raft().term(), result);
+            answers.applied(from, appliedIndex.getAsLong(), context.raft().term(), result);
         } else {
             answers.notAppended(from, failure);
         }

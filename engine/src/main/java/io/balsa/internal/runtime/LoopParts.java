@@ -112,7 +112,8 @@ final class LoopParts {
         int maxResult = setup.limits.maxResultLength();
         var machine = new GuardedStateMachine(service, maxResult, counters, pendingCalls.interrupts(), setup.pool);
         load = add(new LoadLimit(context, setup.admission, setup.host, this::appliedIndex));
-        queries = add(new Queries(context, machine, new ResultBuffer(maxResult, setup.pool), answers, load));
+        var result = new ResultBuffer(maxResult, setup.pool);
+        queries = add(new Queries(context, machine, result, answers, load, this::appliedIndex));
         grants = add(new ReadGrants(context));
         probes = new ProbeAnswers(context, queries, answers);
         proposals = add(new Proposals(context, service, pending, answers, queries, cluster, probes, version, stages));

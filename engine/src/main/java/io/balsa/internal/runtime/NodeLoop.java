@@ -179,7 +179,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     private void applyStored() {
         hasStored = false;
         work += parts.applier.apply();
-        work += parts.queries.serve(parts.applier.appliedIndex());
+        work += parts.queries.serve();
     }
 
     /** Takes the calls of this process, and appends or forwards them. */
@@ -233,7 +233,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         long applied = parts.applier.appliedIndex();
         parts.stages.afterApplying(applied);
         raft.onApplied(parts.applier.reportedIndex());
-        work += parts.queries.serve(applied);
+        work += parts.queries.serve();
         parts.load.poll();
         work += parts.grants.grant();
         parts.cluster.poll();

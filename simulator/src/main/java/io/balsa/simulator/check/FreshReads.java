@@ -2,11 +2,15 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Freshness;
 import io.balsa.simulator.Operation;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.collections.Long2LongHashMap;
 
-/** 21: a linearizable read reflects every answer given before it began, and a stale read stays within its bounds. */
+/**
+ * 21: a linearizable read reflects every answer given before it began, and a stale read stays within its bounds. The index of a read is that of a
+ * state which was queried while the read was open.
+ */
 final class FreshReads extends HistoryChecker {
     FreshReads(ClusterView cluster, HistoryRecord history) {
         super(cluster, history);
@@ -18,11 +22,38 @@ final class FreshReads extends HistoryChecker {
     /** By time: the highest index that was known from then on. */
     private final TreeMap<Long, Long> answeredAt = new TreeMap<>();
 
+    /** The indexes that reached a state machine. The last of them names a state. */
+    private final BitSet commands = new BitSet();
+
+    /** By state: when it has last answered a query. */
+    private final Long2LongHashMap queriedAtNs = new Long2LongHashMap(-1);
+
+    @Override
+    void onCommand(NodeView node, AppliedCommand command) {
+        commands.set(Math.toIntExact(command.index()));
+    }
+
+    @Override
+    void onQuery(NodeView node, long nowNs) {
+        queriedAtNs.put(stateAt(node.appliedByMachine()), nowNs);
+    }
+
+    private long stateAt(long index) {
+        return Math.max(0, commands.previousSetBit(Math.toIntExact(index)));
+    }
+
     @Override
     void onInvoked(Operation operation) {
         if (operation.kind() == Operation.Kind.QUERY) {
             floors.put(operation.id(), floorOf(operation));
         }
+    }
+
+    /** A read from before a recovery was judged in the history that answered it. */
+    private boolean isWatchedRead(Operation operation) {
+        return operation.kind() == Operation.Kind.QUERY
+                && history.equals(cluster.followed())
+                && (!history.isRecovered() || operation.endedNs() > history.id.beganNs);
     }
 
     private long floorOf(Operation read) {
@@ -39,6 +70,9 @@ final class FreshReads extends HistoryChecker {
         long floor = floors.remove(operation.id());
         if (operation.isApplied()) {
             long index = HistoryRecord.indexOf(operation);
+            if (isWatchedRead(operation) && queriedAtNs.get(stateAt(index)) < operation.invokedNs()) {
+                throw cluster.violation(name(), operation + " has index " + index + ", but another state answered it");
+            }
             if (floor > 0) {
                 count.judge();
             }

@@ -27,6 +27,9 @@ abstract class HistoryChecker extends Checker {
 
     void onCommand(NodeView node, AppliedCommand command) {}
 
+    /** The state machine of a node answers a query. Only in the followed history. */
+    void onQuery(NodeView node, long nowNs) {}
+
     /** A node writes an entry that opens or renews a session. It may never be committed. */
     void onRenewal(long index, SessionRenewal renewal) {}
 

@@ -99,6 +99,13 @@ final class HistoryCheckers implements NodeObserver {
     }
 
     @Override
+    public void onQuery(Node node) {
+        if (!node.isApart()) {
+            ofFollowed().forEach(checker -> checker.onQuery(cluster.viewOf(node), node.virtualTimeNs()));
+        }
+    }
+
+    @Override
     public void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {
         HistoryRecord history = recordOf(node);
         (end == null ? history.opened : history.ended).putIfAbsent(session, index);

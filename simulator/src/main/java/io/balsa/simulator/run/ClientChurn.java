@@ -3,6 +3,8 @@ package io.balsa.simulator.run;
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.internal.wire.Features;
+import io.balsa.simulator.Node;
+import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
@@ -52,7 +54,21 @@ final class ClientChurn {
             boolean mayJumpAhead = !areClocksRight && version != 0 && version < Features.LEADER_EXPIRY;
             simulation.restarts.begin(SESSION_TIMEOUTS * electionMs, lasts && !mayJumpAhead);
             stepLater();
+            simulation.observe(new NodeObserver() {
+                @Override
+                public void onRestore(Node node, long index) {
+                    readAfterInstall(node);
+                }
+            });
         }
+    }
+
+    /** A drawn time would rarely hit the turn after an install. */
+    private void readAfterInstall(Node node) {
+        clients.stream()
+                .filter(client -> isOn && node.isUp() && !client.isRemote() && client.nodeId() == node.id())
+                .findFirst()
+                .ifPresent(client -> client.query(Registers.read(1), Freshness.since(1)));
     }
 
     private void stepLater() {
