@@ -44,11 +44,18 @@ final class AddressOption {
             throw new UserError("give --config FILE or --address HOST:PORT");
         }
         if (files.isEmpty()) {
-            return List.of(BalsaConfig.parse("balsa.cluster.name = unknown\n" + overrides(), "--address"));
+            return List.of(
+                    withAddresses(BalsaConfig.parse("balsa.cluster.name = unknown\n" + overrides(), "--address")));
         }
         return files.stream()
-                .map(config -> isGiven() ? config.with(overrides()) : config)
+                .map(config -> isGiven() ? withAddresses(config) : config)
                 .toList();
+    }
+
+    /** Resolves first, because the file may derive its certificate and its directory from the id that is replaced. */
+    private BalsaConfig withAddresses(BalsaConfig config) {
+        boolean hasRedis = config.reader("balsa.server").isPresent();
+        return config.resolved().with(overrides() + (hasRedis ? "balsa.server.port = 0" : ""));
     }
 
     /** The ids are made up: a client learns the real ones from the nodes. */
@@ -59,7 +66,7 @@ final class AddressOption {
                 addresses.stream().map(AddressOption::checked).distinct().toList()) {
             members.add("{ id = " + id++ + ", address = " + ConfigUtil.quoteString(address) + " }");
         }
-        return members + "balsa.node { id = 1, address = \"\" }\nbalsa.server.port = 0";
+        return members + "balsa.node { id = 1, address = \"\" }\n";
     }
 
     private static String checked(String address) {

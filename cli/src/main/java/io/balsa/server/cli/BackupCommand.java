@@ -112,6 +112,13 @@ final class BackupCommand implements Callable<Integer> {
         if (maxAge != null && !verifies) {
             throw new UserError(MAX_AGE + " needs " + VERIFY);
         }
+        if (!follows && !verifies && connection.file() instanceof Path file) {
+            String paths =
+                    target == null ? StoppedNode.of(file).directory() + " " + directory : directory + " " + target;
+            throw new UserError("a copy of the newest snapshot takes the data directory instead of --config: balsa"
+                    + " backup " + paths + "\nFor a continuous backup of the cluster, run: balsa backup --follow DIR"
+                    + " --config " + file);
+        }
         for (OptionSpec given : spec.commandLine().getParseResult().matchedOptions()) {
             if (!follows && !List.of(VERIFY, MAX_AGE).contains(given.longestName())) {
                 throw new UserError(given.longestName() + " needs --follow");

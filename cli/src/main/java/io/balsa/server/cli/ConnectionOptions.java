@@ -46,6 +46,11 @@ final class ConnectionOptions {
         return file != null;
     }
 
+    @Nullable
+    Path file() {
+        return file;
+    }
+
     boolean hasAddress() {
         return address.isGiven();
     }
@@ -97,7 +102,7 @@ final class ConnectionOptions {
         if (callable == null) {
             List<String> all = AddressOption.addressesOf(List.of(config()));
             try {
-                // --address replaces the node's id, from which the file may derive its directory.
+                // --address replaces the file's own member.
                 callable = file == null
                         ? all
                         : new DrillFile(address.isGiven() ? NodeFile.load(file) : config(), tls).confine(all);

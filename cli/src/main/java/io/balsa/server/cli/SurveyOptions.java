@@ -94,7 +94,7 @@ final class SurveyOptions implements AutoCloseable {
     private void requireNoOriginal(List<BalsaConfig> loaded) throws ClusterConnection.Failure {
         try {
             for (int i = 0; i < loaded.size(); i++) {
-                // --address replaces the node's id, from which the file may derive its directory.
+                // --address replaces the file's own member.
                 new DrillFile(loaded.get(i), tls).requireNoOriginal(AddressOption.addressesOf(List.of(nodes.get(i))));
             }
         } catch (DrillFile.Failure e) {

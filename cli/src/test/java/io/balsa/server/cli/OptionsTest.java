@@ -1,0 +1,73 @@
+package io.balsa.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.config.BalsaConfig;
+import io.balsa.config.SecurityConfig;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** What options do to a node's file, and what is said of those that cannot be used. No command here reaches a cluster. */
+class OptionsTest {
+    @TempDir
+    private Path folder;
+
+    private Path file = Path.of("");
+
+    @BeforeEach
+    void writeFile() throws IOException {
+        file = Files.writeString(folder.resolve("node.conf"), """
+            balsa.cluster { name = test, members = [{ id = 3, address = "127.0.0.1:1" }] }
+            balsa.node.id = 3
+            balsa.security.certificate = "member-"${balsa.node.id}".pem"
+            """);
+    }
+
+    @Test
+    void anAddressLeavesTheFileItsOwnCertificate() {
+        List<BalsaConfig> configs = address("127.0.0.1:2").load(List.of(file));
+
+        assertThat(configs.getFirst().section(SecurityConfig.class).certificate())
+                .isEqualTo(folder.resolve("member-3.pem"));
+        assertThat(AddressOption.addressesOf(configs)).containsExactly("127.0.0.1:2");
+    }
+
+    @Test
+    void anAddressNeedsNeitherAFileNorTheRedisModule() {
+        assertThat(AddressOption.addressesOf(address("127.0.0.1:2").load(List.of())))
+                .containsExactly("127.0.0.1:2");
+    }
+
+    @Test
+    void aBackupWithAConfigurationNamesTheCommandThatWasMeant() {
+        String meant = "balsa backup " + folder.resolve("data/node-3") + " out.backup";
+
+        assertThat(run(2, "backup --config FILE out.backup")).contains(meant, "--follow");
+        assertThat(run(2, "backup --config FILE data out.backup")).contains("balsa backup data out.backup");
+    }
+
+    private static AddressOption address(String address) {
+        return CommandLine.populateCommand(new AddressOption(), "--address", address);
+    }
+
+    private String run(int exitCode, String line) {
+        StringWriter out = new StringWriter();
+        PrintWriter writer = new PrintWriter(out, true);
+        String[] words = line.split(" ", -1);
+        for (int i = 0; i < words.length; i++) {
+            words[i] = words[i].replace("FILE", file.toString()).replace("DIR", folder.toString());
+        }
+        assertThat(BalsaCommand.commandLine().setOut(writer).setErr(writer).execute(words))
+                .as("%s", out)
+                .isEqualTo(exitCode);
+        return out.toString();
+    }
+}
