@@ -26,6 +26,7 @@ public final class BalsaConfig {
     private final boolean skipsForeign;
     private final Config values;
     private final Map<Class<?>, Record> sections;
+    private final List<String> warnings;
 
     /** @param skipped null when a section that is not on the class path is an error */
     BalsaConfig(ConfigFile input, Schema schema, @Nullable Consumer<String> skipped) {
@@ -33,7 +34,9 @@ public final class BalsaConfig {
         this.schema = schema;
         this.skipsForeign = skipped != null;
         this.values = skipped == null ? input.over(schema.unresolved()) : input.withoutForeign(schema, skipped);
-        this.sections = new Reading(input, schema, values).sections();
+        Reading reading = new Reading(input, schema, values);
+        this.sections = reading.sections();
+        this.warnings = reading.warnings();
     }
 
     private BalsaConfig(BalsaConfig base, Record section) {
@@ -41,6 +44,7 @@ public final class BalsaConfig {
         this.schema = base.schema;
         this.skipsForeign = base.skipsForeign;
         this.values = base.values;
+        this.warnings = base.warnings;
         this.sections = new HashMap<>(base.sections);
         sections.put(section.getClass(), section);
     }
@@ -60,7 +64,8 @@ public final class BalsaConfig {
      * @throws ConfigException with every error of the file and of the system properties
      */
     public static BalsaConfig load(Path file) {
-        return new BalsaConfig(ConfigFile.file(file).withSystemProperties(Schema.CLASS_PATH), Schema.CLASS_PATH, null);
+        return new BalsaConfig(ConfigFile.file(file).withSystemProperties(Schema.CLASS_PATH), Schema.CLASS_PATH, null)
+                .logWarnings(List.of());
     }
 
     /**
@@ -82,7 +87,7 @@ public final class BalsaConfig {
      * @throws ConfigException with every error of the text
      */
     public static BalsaConfig parse(String hocon, String originName) {
-        return new BalsaConfig(ConfigFile.text(hocon, originName), Schema.CLASS_PATH, null);
+        return new BalsaConfig(ConfigFile.text(hocon, originName), Schema.CLASS_PATH, null).logWarnings(List.of());
     }
 
     /**
@@ -91,7 +96,8 @@ public final class BalsaConfig {
      * @hidden Internal, not part of the API.
      */
     public static BalsaConfig parseSections(String hocon, String originName, List<String> sectionPaths) {
-        return new BalsaConfig(ConfigFile.text(hocon, originName), Schema.CLASS_PATH.readingOnly(sectionPaths), null);
+        return new BalsaConfig(ConfigFile.text(hocon, originName), Schema.CLASS_PATH.readingOnly(sectionPaths), null)
+                .logWarnings(List.of());
     }
 
     /**
@@ -100,7 +106,21 @@ public final class BalsaConfig {
      * @throws ConfigException with every error; the location of an error in the new values is {@code override}
      */
     public BalsaConfig with(String hocon) {
-        return new BalsaConfig(input.with(hocon), schema, skipsForeign ? path -> {} : null);
+        return new BalsaConfig(input.with(hocon), schema, skipsForeign ? path -> {} : null).logWarnings(warnings);
+    }
+
+    private BalsaConfig logWarnings(List<String> known) {
+        warnings.stream().filter(warning -> !known.contains(warning)).forEach(ConfigFile::warn);
+        return this;
+    }
+
+    /**
+     * A line for each value that probably has no effect. {@link #loadSkippingUnknownSections} does not log them.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public List<String> warnings() {
+        return warnings;
     }
 
     /**
@@ -109,8 +129,7 @@ public final class BalsaConfig {
      * @hidden Internal, not part of the API.
      */
     public BalsaConfig resolved() {
-        return new BalsaConfig(
-                new ConfigFile(values, input.origin(), input.directory(), input.overrides(), List.of()), schema, null);
+        return new BalsaConfig(input.detached(values), schema, skipsForeign ? path -> {} : null);
     }
 
     /**

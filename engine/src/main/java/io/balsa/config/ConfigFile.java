@@ -20,10 +20,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -37,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * @param origin    name of the file
  * @param directory the base of relative paths
  * @param overrides the values that do not come from the file
- * @param files     the file, and then those that its includes looked for; empty for a text
+ * @param texts     what the values were parsed from
  */
-record ConfigFile(Config values, String origin, Path directory, Config overrides, List<Path> files) {
+record ConfigFile(Config values, String origin, Path directory, Config overrides, Texts texts) {
     /** Logging configurations know it by this name. */
     private static final System.Logger LOG = System.getLogger("io.balsa.config.Written");
     /** Every key lies in a section; a name of two parts such as {@code balsa.root} is free for launchers. */
@@ -51,7 +54,34 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
     private static final ConfigParseOptions OPTIONS =
             ConfigParseOptions.defaults().setAllowMissing(false);
 
+    /**
+     * What the parsed values do not show of their texts. Changes only during parsing.
+     *
+     * @param files         the file, and then those that its includes looked for; empty for a text
+     * @param substitutions the paths that the texts refer to, also where a later value overrides that
+     * @param cuts          by file and line
+     * @param isReread      whether a running process has read the file again
+     */
+    record Texts(List<Path> files, Set<String> substitutions, Map<String, Syntax.Cut> cuts, boolean isReread) {
+        Texts(List<Path> files, boolean isReread) {
+            this(new ArrayList<>(files), new HashSet<>(), new HashMap<>(), isReread);
+        }
+
+        private Texts copyWith(List<Path> others) {
+            return new Texts(others, new HashSet<>(substitutions), new HashMap<>(cuts), isReread);
+        }
+
+        private void add(String origin, Syntax.Findings findings) {
+            substitutions.addAll(findings.substitutions());
+            findings.cuts().forEach(cut -> cuts.put(origin + ":" + cut.line(), cut));
+        }
+    }
+
     static ConfigFile file(Path file) {
+        return file(file, new Texts(List.of(file), false));
+    }
+
+    private static ConfigFile file(Path file, Texts texts) {
         String name = file.toString();
         if (!Files.exists(file)) {
             throw failure(name, "no such file; name the configuration file of this node");
@@ -63,39 +93,60 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
             throw failure(name, "cannot be read; give this user permission to read it");
         }
         Path parent = file.toAbsolutePath().normalize().getParent();
-        List<Path> files = new ArrayList<>(List.of(file));
-        Config values = parse(file, OPTIONS, files);
-        return new ConfigFile(
-                values, name, parent == null ? Path.of("") : parent, ConfigFactory.empty(), List.copyOf(files));
+        Config values = parse(file, OPTIONS, texts);
+        return new ConfigFile(values, name, parent == null ? Path.of("") : parent, ConfigFactory.empty(), texts);
+    }
+
+    List<Path> files() {
+        return List.copyOf(texts.files());
+    }
+
+    /** With values in place of this file's, and no file to read again. */
+    ConfigFile detached(Config resolved) {
+        return new ConfigFile(resolved, origin, directory, overrides, texts.copyWith(List.of()));
     }
 
     /** The file as it is now, under the same overrides. */
     ConfigFile reread() {
-        return file(files.getFirst()).with(overrides);
+        Path file = files().getFirst();
+        Texts now = new Texts(List.of(file), true);
+        KnownKeys.leaves(overrides.root(), "")
+                .values()
+                .forEach(value -> now.substitutions().addAll(Defaults.substitutionsIn(value)));
+        return file(file, now).with(overrides, now);
     }
 
     /** Parses the main file or an included one. */
-    private static Config parse(Path file, ConfigParseOptions options, List<Path> files) {
-        ConfigParseOptions own = options.setIncluder(new Includes(file, null, files));
+    private static Config parse(Path file, ConfigParseOptions options, Texts texts) {
+        ConfigParseOptions own = options.setIncluder(new Includes(file, null, texts));
         try {
             return parse(
-                    SavedText.read(file), file.toString(), own.getSyntax() == null ? own.setSyntax(syntax(file)) : own);
+                    SavedText.read(file),
+                    file.toString(),
+                    own.getSyntax() == null ? own.setSyntax(syntax(file)) : own,
+                    texts);
         } catch (IOException e) {
             throw failure(file.toString(), "cannot be read; give this user permission to read it (" + e + ")");
         }
     }
 
     static ConfigFile text(String hocon, String origin) {
+        Texts texts = new Texts(List.of(), false);
         return new ConfigFile(
-                parse(hocon, origin, OPTIONS), origin, Path.of("").toAbsolutePath(), ConfigFactory.empty(), List.of());
+                parse(hocon, origin, OPTIONS, texts),
+                origin,
+                Path.of("").toAbsolutePath(),
+                ConfigFactory.empty(),
+                texts);
     }
 
     ConfigFile with(String hocon) {
-        return with(parse(hocon, "override", OPTIONS));
+        Texts all = texts.copyWith(files());
+        return with(parse(hocon, "override", OPTIONS, all), all);
     }
 
-    private ConfigFile with(Config more) {
-        return new ConfigFile(more.withFallback(values), origin, directory, more.withFallback(overrides), files);
+    private ConfigFile with(Config more, Texts all) {
+        return new ConfigFile(more.withFallback(values), origin, directory, more.withFallback(overrides), all);
     }
 
     /** Applies system properties as overrides, and logs each one. */
@@ -108,7 +159,13 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
                 LOG.log(INFO, "{0} = {1} by system property, over {2}", name, shown, origin);
             }
         }
-        return with(ConfigFactory.parseProperties(properties, OPTIONS.setOriginDescription(Origins.SYSTEM_PROPERTY)));
+        return with(
+                ConfigFactory.parseProperties(properties, OPTIONS.setOriginDescription(Origins.SYSTEM_PROPERTY)),
+                texts);
+    }
+
+    static void warn(String warning) {
+        LOG.log(System.Logger.Level.WARNING, warning);
     }
 
     /** The effective values: this file over the defaults, with all substitutions resolved. */
@@ -162,10 +219,14 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
         return kept;
     }
 
-    private static Config parse(String hocon, String origin, ConfigParseOptions options) {
+    private static Config parse(String hocon, String origin, ConfigParseOptions options, Texts texts) {
         String text = SavedText.withLineFeeds(hocon);
         try {
-            return ConfigFactory.parseString(text, options.setOriginDescription(origin));
+            Config values = ConfigFactory.parseString(text, options.setOriginDescription(origin));
+            if (options.getSyntax() != ConfigSyntax.PROPERTIES) {
+                texts.add(origin, new Syntax(text).scan());
+            }
+            return values;
         } catch (com.typesafe.config.ConfigException.Parse e) {
             int line = e.origin() == null ? 0 : e.origin().lineNumber();
             int secret = Secrets.lineQuotedBy(text, line, String.valueOf(e.getMessage()));
@@ -235,24 +296,24 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
      *
      * @param file    the including file
      * @param library the library's default includer, which it sets before it parses
-     * @param files   receives each file that is looked for
+     * @param texts   receives each file that is looked for
      */
-    private record Includes(Path file, @Nullable ConfigIncluder library, List<Path> files)
+    private record Includes(Path file, @Nullable ConfigIncluder library, Texts texts)
             implements ConfigIncluder, ConfigIncluderFile {
         @Override
         public ConfigIncluder withFallback(ConfigIncluder fallback) {
-            return new Includes(file, fallback, files);
+            return new Includes(file, fallback, texts);
         }
 
         @Override
         public ConfigObject include(ConfigIncludeContext context, String what) {
-            return theirs().include(new Beside(file, context, files), what);
+            return theirs().include(new Beside(file, context, texts), what);
         }
 
         @Override
         public ConfigObject includeFile(ConfigIncludeContext context, File what) {
             // As the library does it: from the working directory, with any extension if it has none.
-            return theirs().include(new Beside(Path.of(""), context, files), what.getPath());
+            return theirs().include(new Beside(Path.of(""), context, texts), what.getPath());
         }
 
         private ConfigIncluder theirs() {
@@ -260,18 +321,17 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
         }
 
         /** Resolves names relative to the including file. */
-        private record Beside(Path file, ConfigIncludeContext context, List<Path> files)
-                implements ConfigIncludeContext {
+        private record Beside(Path file, ConfigIncludeContext context, Texts texts) implements ConfigIncludeContext {
             @Override
             public @Nullable ConfigParseable relativeTo(String name) {
                 Path sibling =
                         file.resolveSibling(HomePaths.isUnderHome(name) ? HomePaths.expand(name) : Path.of(name));
-                files.add(sibling);
+                texts.files().add(sibling);
                 if (Files.exists(sibling)) {
-                    return new Included(sibling, parseOptions(), files);
+                    return new Included(sibling, parseOptions(), texts);
                 }
                 ConfigParseable resource = context.relativeTo(name);
-                return resource == null ? null : new Resource(resource);
+                return resource == null ? null : new Resource(resource, texts);
             }
 
             /** Without this includer: includes of a resource or URL are relative to that. */
@@ -282,14 +342,14 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
 
             @Override
             public ConfigIncludeContext setParseOptions(ConfigParseOptions options) {
-                return new Beside(file, context.setParseOptions(options), files);
+                return new Beside(file, context.setParseOptions(options), texts);
             }
         }
 
-        private record Included(Path file, ConfigParseOptions options, List<Path> files) implements ConfigParseable {
+        private record Included(Path file, ConfigParseOptions options, Texts texts) implements ConfigParseable {
             @Override
             public ConfigObject parse(ConfigParseOptions with) {
-                return ConfigFile.parse(file, with, files).root();
+                return ConfigFile.parse(file, with, texts).root();
             }
 
             @Override
@@ -298,10 +358,12 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
             }
         }
 
-        private record Resource(ConfigParseable resource) implements ConfigParseable {
+        private record Resource(ConfigParseable resource, Texts texts) implements ConfigParseable {
             @Override
             public ConfigObject parse(ConfigParseOptions with) {
-                return resource.parse(with);
+                ConfigObject values = resource.parse(with);
+                texts.substitutions().addAll(Defaults.substitutionsIn(values));
+                return values;
             }
 
             @Override

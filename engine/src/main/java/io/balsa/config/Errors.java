@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Errors {
     private final String file;
     private final List<Located> errors = new ArrayList<>();
+    private final List<Located> warnings = new ArrayList<>();
     private final Set<String> rejected = new HashSet<>();
 
     /** @param file where an error is said to be when nothing better is known */
@@ -28,6 +29,15 @@ final class Errors {
         errors.add(new Located(place(origin), line(origin), Typing.visible(key) + ": " + message));
     }
 
+    /** For a value that probably has no effect, in a file that may be right. */
+    void warn(ConfigOrigin origin, String key, String message) {
+        warnings.add(new Located(place(origin), line(origin), Typing.visible(key) + ": " + message));
+    }
+
+    List<String> warnings() {
+        return inOrder(warnings);
+    }
+
     /** Whether the value of this key, or of something in it, was rejected, so that no rule can be checked with it. */
     boolean isRejected(String key) {
         return rejected.contains(key);
@@ -36,12 +46,16 @@ final class Errors {
     /** @throws ConfigException when there was an error */
     void throwIfAny() {
         if (!errors.isEmpty()) {
-            throw new ConfigException(errors.stream()
-                    .sorted(Comparator.comparing(Located::place).thenComparingInt(Located::line))
-                    .map(Located::toString)
-                    .distinct()
-                    .toList());
+            throw new ConfigException(inOrder(errors));
         }
+    }
+
+    private static List<String> inOrder(List<Located> all) {
+        return all.stream()
+                .sorted(Comparator.comparing(Located::place).thenComparingInt(Located::line))
+                .map(Located::toString)
+                .distinct()
+                .toList();
     }
 
     private String place(@Nullable ConfigOrigin origin) {

@@ -24,6 +24,10 @@ final class FileOrigin implements SecurityConfig.Origin {
         return new BalsaConfig(input.reread(), schema, skipped -> {}).section(SecurityConfig.class);
     }
 
+    boolean isReread() {
+        return input.texts().isReread();
+    }
+
     @Override
     public boolean setsMode() {
         return sets("balsa.security.mode");
@@ -32,6 +36,11 @@ final class FileOrigin implements SecurityConfig.Origin {
     @Override
     public boolean setsDenied() {
         return sets("balsa.security.denied");
+    }
+
+    @Override
+    public List<String> warnings() {
+        return new BalsaConfig(input, schema, skipped -> {}).warnings();
     }
 
     private boolean sets(String key) {

@@ -3,6 +3,7 @@ package io.balsa.config;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -31,15 +32,26 @@ final class KnownKeys {
 
     /** Every key that has a value in these defaults, null included. */
     static Set<String> of(ConfigObject defaults, String base) {
-        Set<String> keys = new LinkedHashSet<>();
-        defaults.forEach((name, value) -> {
-            if (value instanceof ConfigObject section) {
-                keys.addAll(of(section, base + name + "."));
+        return leaves(defaults, base).keySet();
+    }
+
+    /** The values by their full paths. They need not be resolved. */
+    static Map<String, ConfigValue> leaves(ConfigObject values, String base) {
+        Map<String, ConfigValue> leaves = new LinkedHashMap<>();
+        values.forEach((name, value) -> {
+            if (value instanceof ConfigObject section && Defaults.hasKeys(section)) {
+                leaves.putAll(leaves(section, base + name + "."));
             } else {
-                keys.add(base + name);
+                leaves.put(base + name, value);
             }
         });
-        return keys;
+        return leaves;
+    }
+
+    /** Whether this is a key, or so near to one that it can only be a misspelling. */
+    boolean isKeyOrSlip(String path) {
+        int slips = leaf(path).length() > 5 ? 2 : 1;
+        return keys.contains(path) || keys.stream().anyMatch(key -> Spelling.distance(path, key) <= slips);
     }
 
     Set<String> keys() {
@@ -105,11 +117,10 @@ final class KnownKeys {
     String nearest(String path) {
         String leaf = leaf(path);
         String nearest = null;
-        int least = 2 + leaf.length() / 5;
+        double least = 2 + Math.floorDiv(leaf.length(), 5);
         for (Set<String> candidates : List.of(keys, sections)) {
             for (String candidate : candidates) {
-                // The right key in the wrong section is as near as a letter that slipped.
-                int distance = leaf(candidate).equals(leaf) ? 1 : Spelling.distance(path, candidate);
+                double distance = distance(path, candidate);
                 if (distance < least || distance == least && (nearest == null || candidate.compareTo(nearest) < 0)) {
                     nearest = candidate;
                     least = distance;
@@ -117,6 +128,20 @@ final class KnownKeys {
             }
         }
         return nearest;
+    }
+
+    /**
+     * The right key in the wrong section is as near as a letter that slipped. Another form of the same word, as {@code deny} of {@code denied},
+     * is nearer than two such letters, which can turn one short word into any other.
+     */
+    private static double distance(String path, String candidate) {
+        String leaf = leaf(path);
+        if (leaf(candidate).equals(leaf)) {
+            return 1;
+        }
+        boolean hasStem = leaf.length() > 3 && candidate.startsWith(path.substring(0, path.length() - 1));
+        int slips = Spelling.distance(path, candidate);
+        return hasStem ? Math.min(slips, 2 - 1.0 / Math.max(1, slips)) : slips;
     }
 
     private static String leaf(String path) {

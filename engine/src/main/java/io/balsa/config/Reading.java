@@ -33,11 +33,20 @@ final class Reading {
         schema.sections().forEach(this::read);
         source.rejectUnknownInMembers();
         checkAcrossSections();
+        new MisplacedKeys(input, schema).report(errors);
+        Map<String, ConfigValue> written = KnownKeys.leaves(input.values().root(), "");
+        source.freeTexts().forEach((key, value) -> rejectIfCut(key, value, written.getOrDefault(key, value), input));
+        written.forEach((key, value) -> warnOfSystemProperties(key, value, values));
         errors.throwIfAny();
     }
 
     Map<Class<?>, Record> sections() {
         return Map.copyOf(sections);
+    }
+
+    /** A line for each value that probably has no effect. */
+    List<String> warnings() {
+        return errors.warnings();
     }
 
     /** Keys that a section asked for. */
@@ -50,10 +59,36 @@ final class Reading {
         values.root().forEach((name, value) -> {
             if (name.startsWith(ROOT + ".")) {
                 errors.add(value.origin(), name, KnownKeys.DOTS_IN_QUOTES);
-            } else if (!schema.hasRoot(name) && known.isMistyped(name, value, ROOT)) {
+            } else if (!schema.unresolved().root().containsKey(name)
+                    && !schema.hasRoot(name)
+                    && known.isMistyped(name, value, ROOT)) {
                 errors.add(value.origin(), name, "is not a known key; did you mean \"" + ROOT + "\"?");
             }
         });
+    }
+
+    /** @param written the value before substitution, which may stand on another line */
+    private void rejectIfCut(String key, ConfigValue value, ConfigValue written, ConfigFile input) {
+        for (ConfigOrigin origin : List.of(written.origin(), value.origin())) {
+            Syntax.Cut cut = input.texts().cuts().get(Origins.describe(origin));
+            if (cut != null && String.valueOf(value.unwrapped()).endsWith(cut.word())) {
+                errors.add(origin, key, cut.message());
+                return;
+            }
+        }
+    }
+
+    /** Typesafe Config would substitute them. To begin with that now would move the data directories of existing files. */
+    private void warnOfSystemProperties(String key, ConfigValue written, Config values) {
+        for (String path : known.keys().contains(key) ? Defaults.substitutionsIn(written) : Set.<String>of()) {
+            if (System.getProperty(path) != null && System.getenv(path) == null && !values.hasPathOrNull(path)) {
+                errors.warn(
+                        written.origin(),
+                        key,
+                        "${?" + path + "} is empty, because a file cannot refer to system properties; use an"
+                                + " environment variable, or set -D" + key);
+            }
+        }
     }
 
     private void read(ConfigSection<?> section) {

@@ -2,25 +2,34 @@ package io.balsa.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigResolveOptions;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * The sections on a class path, with their keys and defaults from every {@code reference.conf} that mentions one of them.
  *
  * @param sections   the engine's, then those of the class path
  * @param paths      the paths that hold all keys: {@code balsa}, and that of each section outside it
- * @param unresolved the defaults before substitution, so that a default can refer to a value that the file sets
+ * @param unresolved the defaults before substitution, so that a default can refer to a value that the file sets; with what they refer to
  * @param resolved   the defaults on their own
  * @param known      the keys that have a default
+ * @param defaults   those of the whole class path
  */
 record Schema(
-        List<ConfigSection<?>> sections, List<String> paths, Config unresolved, Config resolved, KnownKeys known) {
+        List<ConfigSection<?>> sections,
+        List<String> paths,
+        Config unresolved,
+        Config resolved,
+        KnownKeys known,
+        Defaults defaults) {
     static final String ROOT = "balsa";
-
-    private static final ConfigParseOptions OPTIONS =
-            ConfigParseOptions.defaults().setAllowMissing(false).setOriginDescription(Origins.REFERENCE);
 
     static final Schema CLASS_PATH = of(Schema.class.getClassLoader());
 
@@ -32,14 +41,38 @@ record Schema(
                 paths.add(section.path());
             }
         }
-        Config defaults = only(paths, read(loader, paths));
-        Config resolved = defaults.resolve();
+        Defaults defaults = new Defaults(ModuleFiles.references(loader));
+        Config own = ConfigFactory.empty();
+        for (String path : paths) {
+            own = own.withFallback(defaults.at(path));
+        }
+        Config unresolved = defaults.withSubstituted(own, paths);
+        Config resolved = resolve(unresolved, paths);
         return new Schema(
                 List.copyOf(sections),
                 List.copyOf(paths),
-                defaults,
+                unresolved,
                 resolved,
-                new KnownKeys(KnownKeys.of(resolved.root(), "")));
+                new KnownKeys(KnownKeys.of(resolved.root(), "")),
+                defaults);
+    }
+
+    /** A key whose substitution only a file can supply has the default null here, so that it is known. */
+    private static Config resolve(Config unresolved, List<String> paths) {
+        Config all = unresolved.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+        Map<String, ConfigValue> found = KnownKeys.leaves(all.root(), "");
+        Set<String> keys = new HashSet<>(found.keySet());
+        keys.addAll(KnownKeys.of(unresolved.root(), ""));
+        for (String key : keys) {
+            ConfigValue value = found.get(key);
+            boolean isOpen = value == null
+                    ? found.keySet().stream().noneMatch(other -> isWithin(other, key))
+                    : !Defaults.isResolved(value);
+            if (isOpen) {
+                all = all.withValue(ConfigUtil.joinPath(key.split("\\.")), ConfigValueFactory.fromAnyRef(null));
+            }
+        }
+        return only(paths, all);
     }
 
     /** A copy that reads only the engine's sections and those at these paths. All keys stay known. */
@@ -47,7 +80,7 @@ record Schema(
         List<ConfigSection<?>> kept = sections.stream()
                 .filter(section -> EngineSection.ALL.contains(section) || sectionPaths.contains(section.path()))
                 .toList();
-        return new Schema(kept, paths, unresolved, resolved, known);
+        return new Schema(kept, paths, unresolved, resolved, known, defaults);
     }
 
     /** The values that belong to a section. */
@@ -66,7 +99,18 @@ record Schema(
                 && known.keys().contains(key);
     }
 
-    private static String rootOf(String path) {
+    /** Whether any library or application has defaults under this name at the top of a file. */
+    boolean hasDefaultsFor(String name) {
+        return unresolved.root().containsKey(name)
+                || !defaults.at(ConfigUtil.joinPath(name)).root().isEmpty();
+    }
+
+    /** Whether a path is the other one, or lies under it. */
+    static boolean isWithin(String path, String section) {
+        return path.equals(section) || path.startsWith(section + ".");
+    }
+
+    static String rootOf(String path) {
         int dot = path.indexOf('.');
         return dot < 0 ? path : path.substring(0, dot);
     }
@@ -77,16 +121,5 @@ record Schema(
             kept = values.withOnlyPath(path).withFallback(kept);
         }
         return kept;
-    }
-
-    /** The first on the class path wins. */
-    private static Config read(ClassLoader loader, List<String> paths) {
-        Config defaults = ConfigFactory.empty();
-        for (String text : ModuleFiles.references(loader)) {
-            if (paths.stream().anyMatch(path -> text.contains(rootOf(path)))) {
-                defaults = defaults.withFallback(ConfigFactory.parseString(text, OPTIONS));
-            }
-        }
-        return defaults;
     }
 }

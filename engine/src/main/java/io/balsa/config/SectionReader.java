@@ -94,6 +94,7 @@ public final class SectionReader {
 
     /** A string exactly as it is written. No error quotes it. */
     String secret(String key) {
+        source.markAsFreeText(absolute(key));
         ConfigValue value = find(key);
         if (value == null) {
             return "";
@@ -105,11 +106,15 @@ public final class SectionReader {
         return String.valueOf(value.unwrapped());
     }
 
-    /** A list of strings. An error shows the example. */
-    List<String> texts(String key, String example) {
+    /**
+     * A list of strings. An error shows the example.
+     *
+     * @param takesAny whether an element of another type is converted
+     */
+    List<String> texts(String key, String example, boolean takesAny) {
         ConfigValue value = find(key);
         if (value instanceof ConfigList list
-                && list.stream().allMatch(one -> one.valueType() == ConfigValueType.STRING)) {
+                && (takesAny || list.stream().allMatch(one -> one.valueType() == ConfigValueType.STRING))) {
             return list.stream().map(one -> String.valueOf(one.unwrapped())).toList();
         }
         if (value != null) {
@@ -121,6 +126,11 @@ public final class SectionReader {
     /** A reader of another section. */
     SectionReader at(String section) {
         return new SectionReader(source, section);
+    }
+
+    /** Whether a running process has read its file again. */
+    boolean isReread() {
+        return source.file() instanceof FileOrigin file && file.isReread();
     }
 
     SecurityConfig.@Nullable Origin origin() {
@@ -142,6 +152,7 @@ public final class SectionReader {
 
     /** A path. A leading {@code ~} is the home directory, and a relative one is resolved against the directory of the configuration file. */
     public Path path(String key) {
+        source.markAsFreeText(absolute(key));
         String text = text(key);
         if (isRejected(key)) {
             rejectDataUnder(key);

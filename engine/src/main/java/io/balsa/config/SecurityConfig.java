@@ -76,6 +76,9 @@ public record SecurityConfig(
 
         /** As {@link #setsMode}, for the denied names. */
         boolean setsDenied();
+
+        /** As {@link BalsaConfig#warnings}. */
+        List<String> warnings();
     }
 
     /** Reads {@code balsa.security}, whichever section the reader is for. */
@@ -89,7 +92,7 @@ public record SecurityConfig(
                 in.secret("password"),
                 path(in, "password-file"),
                 path(in, "authorities"),
-                in.texts("denied", "[member-3, shop]"),
+                in.texts("denied", "[member-3, shop]", in.isReread()),
                 in.durationNs("reload-every", 10 * MS, DAY),
                 in.origin(),
                 null);
@@ -134,10 +137,20 @@ public record SecurityConfig(
             in.reject("denied", "has no effect without TLS; set mode = require, or remove this key");
         }
         for (String name : denied) {
-            if (name.isEmpty() || name.startsWith("balsa://")) {
-                in.reject("denied", Typing.quoted(name) + " is not a name; write member-ID, or the name of a client");
+            // A running process applies the other names, and warns of this one.
+            if (DeniedNames.isNoName(name) && !in.isReread()) {
+                in.reject("denied", Typing.quoted(name) + " " + DeniedNames.NO_NAME);
             }
         }
+    }
+
+    /** A line for each denied name that is probably not the one meant. */
+    public List<String> warnings() {
+        return denied.stream()
+                .distinct()
+                .flatMap(name -> DeniedNames.doubt(name).stream()
+                        .map(doubt -> PATH + ".denied: " + Typing.quoted(name) + " " + doubt))
+                .toList();
     }
 
     @Override

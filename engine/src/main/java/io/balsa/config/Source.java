@@ -5,8 +5,10 @@ import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,9 @@ final class Source {
     private final Path directory;
     private final SecurityConfig.@Nullable Origin file;
     private final Set<String> asked = new LinkedHashSet<>();
+    /** Paths and passwords, in which // and # can stand. Shared with the members. */
+    private final Map<String, ConfigValue> freeTexts;
+
     private final List<Source> members = new ArrayList<>();
 
     /** @param directory the base of relative paths */
@@ -41,6 +46,7 @@ final class Source {
         this.errors = errors;
         this.directory = directory;
         this.file = file;
+        this.freeTexts = new HashMap<>();
     }
 
     /** @param base path of these values with a final dot, or empty for the root */
@@ -52,6 +58,7 @@ final class Source {
         this.errors = parent.errors;
         this.directory = parent.directory;
         this.file = parent.file;
+        this.freeTexts = parent.freeTexts;
     }
 
     /** Values of a list's member, whose keys are those that its reader asks for. */
@@ -86,6 +93,17 @@ final class Source {
             new KnownKeys(member.asked).reject(member.values, member.base, errors);
             member.rejectUnknownInMembers();
         }
+    }
+
+    /** The value of this key is any text, so a comment that touches it may be meant as a part of it. */
+    void markAsFreeText(String path) {
+        if (find(path) instanceof ConfigValue value) {
+            freeTexts.put(path, value);
+        }
+    }
+
+    Map<String, ConfigValue> freeTexts() {
+        return freeTexts;
     }
 
     ConfigOrigin origin() {

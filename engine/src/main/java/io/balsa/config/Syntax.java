@@ -1,19 +1,30 @@
 package io.balsa.config;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Looks through a text that the library could not parse for what people get wrong: quotes and braces. The library names what it
- * stumbled over, which may be far behind that.
+ * stumbled over, which may be far behind that. In a valid text it finds what the parsed values no longer show.
  */
 final class Syntax {
     private static final String BEFORE_TEXT = "=:,[{(\n";
     private static final String ESCAPES = "\"\\/bfnrtu";
     private static final String LONG_QUOTE = "\"\"\"";
 
+    private static final String BETWEEN_WORDS = "=:,[]{}\"";
+
     private final String text;
+    private final Set<String> substitutions = new HashSet<>();
+    private final List<Cut> cuts = new ArrayList<>();
+    /** The position after the last substitution. */
+    private int substitutionEnd = -1;
+
     private final Deque<Opened> open = new ArrayDeque<>();
     private @Nullable Opened doubtful;
     private int at;
@@ -34,8 +45,31 @@ final class Syntax {
     /** @param indent of the line, in characters */
     private record Opened(char brace, int line, int indent) {}
 
+    /**
+     * A comment that begins in the middle of a value without quotes.
+     *
+     * @param word the end of the value; empty after a substitution
+     */
+    record Cut(int line, String word, String marker) {
+        String message() {
+            return marker + " begins a comment, which cuts off the rest of this value; write the value in double"
+                    + " quotes, or put a space before the comment";
+        }
+    }
+
+    /** @param substitutions the paths that the text refers to */
+    record Findings(Set<String> substitutions, List<Cut> cuts) {}
+
     Syntax(String text) {
         this.text = text;
+    }
+
+    /** For a text that the library has parsed. Call it once. */
+    Findings scan() {
+        for (; at < text.length(); at++) {
+            look(text.charAt(at));
+        }
+        return new Findings(substitutions, cuts);
     }
 
     /** The first mistake, or null when there is none of those that this class knows. Call it once. */
@@ -53,9 +87,12 @@ final class Syntax {
 
     private @Nullable Mistake look(char c) {
         if (c == '#' || text.startsWith("//", at)) {
-            int end = text.indexOf('\n', at);
-            at = (end < 0 ? text.length() : end) - 1;
-            return null;
+            return comment(c == '#' ? "#" : "//");
+        }
+        if (text.startsWith("${", at) && text.indexOf('}', at) > 0) {
+            substitutionEnd = text.indexOf('}', at) + 1;
+            substitutions.add(
+                    text.substring(at + 2, substitutionEnd - 1).replace("?", "").strip());
         }
         Mistake mistake = switch (c) {
             case '"' -> text.startsWith(LONG_QUOTE, at) ? longText() : text();
@@ -75,6 +112,31 @@ final class Syntax {
             before = c;
         }
         return mistake;
+    }
+
+    /** A mistake if the comment has swallowed the whole value, or a closing brace. */
+    private @Nullable Mistake comment(String marker) {
+        int start = at;
+        int end = text.indexOf('\n', at);
+        at = (end < 0 ? text.length() : end) - 1;
+        String rest = text.substring(start + marker.length(), at + 1);
+        if (rest.isEmpty() || Character.isWhitespace(rest.charAt(0))) {
+            return null;
+        }
+        int first = start;
+        while (first > lineStart
+                && !Character.isWhitespace(text.charAt(first - 1))
+                && BETWEEN_WORDS.indexOf(text.charAt(first - 1)) < 0) {
+            first--;
+        }
+        Cut cut = new Cut(line, text.substring(first, start), marker);
+        boolean isInValue = first < start || start == substitutionEnd;
+        if (isInValue) {
+            cuts.add(cut);
+        }
+        return before == '=' || (isInValue && (rest.contains("}") || rest.contains("]")))
+                ? mistake(cut.message())
+                : null;
     }
 
     private Mistake mistake(String message) {

@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An embedder's own keys, read by its program and by a tool that lacks its classes. */
@@ -86,6 +88,53 @@ public class EmbedderSectionsTest {
             assertThatExceptionOfType(ConfigException.class)
                     .isThrownBy(() -> defaults.with(path + ".dept = 7"))
                     .withMessage("override:1: %s.dept: is not a known key; did you mean \"%s.depth\"?", path, path);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ${java.io.tmpdir}"/book"  |                    | TMP/book
+        ${?java.io.tmpdir}"/book" |                    | TMP/book
+        ${app.books}              |                    | /srv/books
+        ${app.books}              | app.base = /mnt    | /mnt/books
+        ${app.scratch}            |                    | TMP/1
+        ${only.in.file}           | only.in.file = x   | x
+        ${?only.in.file}          | book.title = y     | y
+        """)
+    void defaultsResolveAsInTypesafeConfig(String value, @Nullable String line, String expected) throws Exception {
+        List<Setting> settings = withDefaults("book.title = " + value, line == null ? "" : line);
+
+        assertThat(settings)
+                .filteredOn(setting -> setting.key().equals("book.title"))
+                .extracting(Setting::value)
+                .containsExactly('"' + expected.replace("TMP", System.getProperty("java.io.tmpdir")) + '"');
+        assertThat(settings).allMatch(setting -> setting.key().matches("(balsa|book)\\..*"));
+    }
+
+    @Test
+    void aDefaultThatCannotBeResolvedIsAnErrorOfTheConfiguration() {
+        assertThatExceptionOfType(ConfigException.class)
+                .isThrownBy(() -> withDefaults("book.title = ${only.in.file}", ""))
+                .withMessageContainingAll("reference.conf:", "${only.in.file}");
+    }
+
+    @Test
+    void aSectionWithDefaultsIsTheApplicationsAlsoUnderANameOfBalsa() throws Exception {
+        assertThat(withDefaults("limits.max-clients = 1", "limits.max-clients = 5"))
+                .contains(new Setting("balsa.limits.max-clients", "1024", "default", true));
+    }
+
+    private List<Setting> withDefaults(String defaults, String lines) throws IOException {
+        Files.writeString(folder.resolve("reference.conf"), """
+            book.depth = 10
+            app { base = /srv, books = ${app.base}/books, scratch = ${java.io.tmpdir}/${balsa.node.id} }
+            app.unused = ${MISSING}
+            """ + defaults);
+        Path services = Files.createDirectories(folder.resolve("META-INF/services"));
+        Files.writeString(services.resolve(ConfigSection.class.getName()), AtTheTop.class.getName());
+        try (URLClassLoader jar = new URLClassLoader(
+                new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+            return new BalsaConfig(ConfigFile.text(Configs.MINIMAL + lines, "n.conf"), Schema.of(jar), null).settings();
         }
     }
 

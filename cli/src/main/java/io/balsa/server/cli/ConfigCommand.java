@@ -1,6 +1,7 @@
 package io.balsa.server.cli;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.SecurityConfig;
 import io.balsa.config.Setting;
 import io.balsa.server.console.Table;
 import io.balsa.server.doctor.ConfigChecks;
@@ -76,6 +77,8 @@ final class ConfigCommand {
     /** @throws UserError with every error */
     private Verdict right(Path file) {
         BalsaConfig config = load(file);
+        config.warnings().forEach(this::warn);
+        config.section(SecurityConfig.class).warnings().forEach(this::warn);
         try {
             checkForServer(config);
             ConfigChecks.run(config);

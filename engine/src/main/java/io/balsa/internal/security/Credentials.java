@@ -151,11 +151,13 @@ public final class Credentials implements AutoCloseable {
         private final @Nullable KeyMaterial keys;
         private final boolean isMember;
         private final List<String> denied;
+        private final List<String> warnings;
         private final @Nullable Instant expiry;
 
         private View(KeyFiles files, long generation, @Nullable KeyMaterial keys, boolean isMember) {
             this.mode = files.mode();
             this.denied = files.denied();
+            this.warnings = files.warnings();
             this.generation = generation;
             this.keys = keys;
             this.isMember = isMember;
@@ -339,6 +341,7 @@ public final class Credentials implements AutoCloseable {
 
         private void report(System.Logger.Level level) {
             LOG.log(level, view.toString());
+            view.warnings.forEach(warning -> LOG.log(WARNING, warning));
             Failure defect = view.defect();
             if (defect != null) {
                 LOG.log(WARNING, "peers will refuse our certificate: " + defect);
@@ -412,6 +415,10 @@ public final class Credentials implements AutoCloseable {
                                 + " name");
             }
             apply(wanted);
+            if (origin != null && wanted.origin() instanceof SecurityConfig.Origin now && !now.equals(origin)) {
+                List<String> known = origin.warnings();
+                now.warnings().stream().filter(one -> !known.contains(one)).forEach(one -> LOG.log(WARNING, one));
+            }
             config = wanted;
             configFiles = texts;
         }

@@ -68,6 +68,10 @@ final class KeyFiles {
         return config.denied();
     }
 
+    List<String> warnings() {
+        return config.warnings();
+    }
+
     /** @throws IllegalArgumentException with the key, the file, what is wrong and what to do */
     KeyMaterial parse() {
         String password = config.passwordFile() == null

@@ -154,6 +154,65 @@ class CredentialsTest {
         assertThatThrownBy(() -> open("balsa.security.denied = [shop]")).hasMessageContaining("no effect without TLS");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"shop:write\"",
+                "'shop'",
+                "Shop",
+                "shop.pem",
+                "certs/shop",
+                "shop audit",
+                "\"shop,audit\"",
+                "\"CN=shop\"",
+                "\"shop*\"",
+                "member3",
+                "node-3",
+                "member-03",
+                "3",
+                "\"\"",
+                "\"balsa://c/member/3\"",
+                "[shop]"
+            })
+    void aRunningNodeReportsAWrongNameAndDeniesTheOthers(String name) {
+        String settings = own.hocon("require") + BY_HAND;
+        Credentials.View member = Credentials.load(authority.member(2).config("require"));
+        try (Credentials credentials = open(settings);
+                CapturedLog log = new CapturedLog("io.balsa.security")) {
+            write(file, NODE + settings + "balsa.security.denied = [" + name + ", member-2, \"a.b@c-d_1\"]");
+
+            assertThat(Handshakes.between(member, credentials.reload()).atServer())
+                    .startsWith("denied: member 2");
+            assertThat(log.containing("balsa.security.denied: "))
+                    .isNotEmpty()
+                    .noneMatch(line -> line.contains("member-2") || line.contains("a.b@c"));
+        }
+    }
+
+    @Test
+    void aRunningNodeReportsADenialOutsideBalsa() {
+        String settings = own.hocon("require") + BY_HAND;
+        try (Credentials credentials = open(settings);
+                CapturedLog log = new CapturedLog("io.balsa.security")) {
+            for (String key : new String[] {"security.denied", "denied"}) {
+                write(file, NODE + settings + key + " += shop");
+                credentials.reload();
+                assertThat(log.containing(": " + key + ": is outside the section balsa"))
+                        .hasSize(1);
+            }
+        }
+    }
+
+    @Test
+    void anUnusualNameStillDeniesTheClientThatHasIt() {
+        Credentials.View client =
+                Credentials.load(authority.client("Shop 1", WRITE).config("require"));
+        try (Credentials credentials = open(own.hocon("require") + "balsa.security.denied = [Shop 1]")) {
+            assertThat(Handshakes.between(client, credentials.current()).atServer())
+                    .startsWith("denied: client Shop 1");
+        }
+    }
+
     @Test
     void anOverrideOutlastsAReload() {
         write(file, NODE + own.hocon("prefer") + BY_HAND);

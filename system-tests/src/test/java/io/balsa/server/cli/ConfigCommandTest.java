@@ -2,6 +2,7 @@ package io.balsa.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.internal.security.TestCertificates;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -9,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -48,6 +51,24 @@ class ConfigCommandTest {
         assertThat(run(RIGHT + "balsa.server.prot = 1\nbalsa.raft.election-timeout = 5\n", "check"))
                 .isEqualTo(2);
         assertThat(out.toString()).contains("node.conf:3", "balsa.server.port", "node.conf:4");
+    }
+
+    @Test
+    void aKeyOutsideBalsaIsWrongUnlessItMayBeTheApplications() throws IOException {
+        assertThat(run(RIGHT + "security { mode = require }", "check")).isEqualTo(2);
+        assertThat(run(RIGHT + "server.port = 8080", "check")).isZero();
+        assertThat(out.toString()).contains("write balsa.security.mode", "write balsa.server.port");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"shop:write\"", "'shop'", "Shop", "shop.pem", "shop audit"})
+    void aDeniedNameThatIsProbablyWrongIsReported(String name) throws IOException {
+        String secure = RIGHT + new TestCertificates(folder, "test").member(1).hocon("require");
+
+        assertThat(run(secure + "balsa.security.denied = [" + name + "]", "check"))
+                .isZero();
+
+        assertThat(out.toString()).contains("balsa.security.denied: ", "\"shop\"");
     }
 
     @Test
