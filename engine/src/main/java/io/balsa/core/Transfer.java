@@ -118,11 +118,17 @@ final class Transfer {
         if (!isUnderWay()) {
             return;
         }
-        if (state.nowNs() - sinceNs > state.config.electionTimeoutNs() || isSuccessorUnfit()) {
+        if (isOverdue() || isSuccessorUnfit()) {
             end();
         } else if (hasDeclined() || !ranks.isPresent(progress.find(successor))) {
             chooseAnother();
         }
+    }
+
+    /** A successor that was told at the last moment gets time to campaign. It would lose to the commands taken meanwhile, and still end this term. */
+    private boolean isOverdue() {
+        return state.nowNs() - sinceNs > state.config.electionTimeoutNs()
+                && (!isAsked || state.nowNs() - firstAskedAtNs > state.config.heartbeatIntervalNs());
     }
 
     /** A member that was asked for by name gets a moment, because its last report may be out of date. */

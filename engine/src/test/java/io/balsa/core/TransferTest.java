@@ -48,6 +48,21 @@ class TransferTest {
     }
 
     @Test
+    void aSuccessorThatIsToldAtTheLastMomentGetsTimeToCampaign() {
+        leader.append("a");
+        leader.raft.members().transfer(3);
+        for (int i = 0; i < Scripted.TIMEOUT_MS / Scripted.HEARTBEAT_MS; i++) {
+            leader.pass(Scripted.HEARTBEAT_MS).acknowledge(2);
+        }
+        leader.acknowledge(3).turn();
+        assertThat(leader.sentTo(3, Message.CampaignNow.class)).isNotEmpty();
+        leader.pass(Scripted.HEARTBEAT_MS / 2).turn();
+        assertThat(leader.raft.takesCommands()).isFalse();
+        leader.pass(Scripted.HEARTBEAT_MS).turn();
+        assertThat(leader.raft.takesCommands()).isTrue();
+    }
+
+    @Test
     void theBestIsWhoeverHasTheHighestPriorityAndTheLongestLog() {
         leader.append("a");
         leader.turn().acknowledge(3).turn();
