@@ -137,6 +137,11 @@ final class Backlog {
         return exists ? Math.min(missedNs, 2 * waitNs(openCalls)) : 0;
     }
 
+    /** How many results arrive in that time; 0 while their rate is not known. */
+    long callsIn(long ns) {
+        return rateNs == 0 ? 0 : (long) (ns * rateCalls / rateNs);
+    }
+
     /** How long so many calls take at the rate of results; 0 while that is not known. */
     long waitNs(long calls) {
         return rateCalls == 0 ? 0 : (long) (calls * rateNs / rateCalls);

@@ -272,7 +272,9 @@ final class Throttle {
     void onBusy(Request refused, long admitted) {
         long tookNs = Math.max(0, nowNs - refused.sentAtNs);
         refusalNs = refusalNs < 0 ? tookNs : Math.min(refusalNs, tookNs);
-        cutWindow(admitted);
+        // Results overtake the queue if that stands at the followers. The calls on their way to a distant node need
+        // room anyway.
+        cutWindow(Math.max(admitted, backlog.callsIn(refusalNs())));
         if (!isPaused) {
             pause(2 * pauseNs);
         }
@@ -327,9 +329,9 @@ final class Throttle {
 
     /** So many calls of a request have their results, which makes room at the node. */
     void onResults(Request request, int calls) {
-        // A window that is not used would grow into a flood.
-        window = Math.max(
-                window, Math.min(window + growth * calls, (1 + growth) * Math.max(mostInFlight, lastMostInFlight)));
+        // A small window grows by at least one call in a round trip. One that is not used would grow into a flood.
+        double grown = window + calls * Math.max(growth, 1 / (window + 1));
+        window = Math.max(window, Math.min(grown, (1 + growth) * Math.max(mostInFlight, lastMostInFlight)));
         if (window >= growsFasterAt) {
             growth = Math.min(MAX_GROWTH, 2 * growth);
             growsFasterAt = (1 + growth) * window;
@@ -338,6 +340,7 @@ final class Throttle {
         pauseNs = 0;
         path.onProgress(nowNs);
         if (request == timed && path.isTiming() && calls == request.unanswered()) {
+            path.countFollowing(bytesOf(mostInFlight), nowNs);
             path.end(nowNs);
             timed = null;
             backlog.onRound();

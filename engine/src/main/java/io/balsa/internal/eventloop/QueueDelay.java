@@ -84,6 +84,19 @@ public final class QueueDelay {
         timedUnits = 0;
     }
 
+    /**
+     * Before {@link #end}. A round can also wait for what followed it, as when a follower's acknowledgement queues behind the commands that it
+     * forwards. Such a round must not raise the base.
+     *
+     * @param mostUnits that were in flight during the round
+     */
+    public void countFollowing(long mostUnits, long nowNs) {
+        if (isTimedSmall && hasBase && isLong(nowNs - timedAtNs) && mostUnits > HOPED_FACTOR * timedUnits) {
+            isTimedSmall = false;
+            timedUnits = mostUnits;
+        }
+    }
+
     /** What is timed has left the queue. */
     public void end(long nowNs) {
         long tookNs = Math.max(0, nowNs - timedAtNs);

@@ -10,10 +10,13 @@ import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
+import io.balsa.simulator.SimClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Under a lasting overload the cluster serves at its capacity, refuses the rest with certainty, serves a bystander, keeps its leader, and recovers when the
@@ -127,16 +130,24 @@ public final class ServesAtCapacity {
         Map<String, Long> others = LoadRecord.outcomesOf(record.failures()
                 .filter(call -> !call.isUnknown() && !BUSY.equals(call.outcome()) && !isInOutage(call)));
         require(others.isEmpty(), "calls were refused for other reasons than BUSY: " + others);
-        long unknown = record.failures().filter(Operation::isUnknown).count();
-        long atKills = record.failures()
-                .filter(call -> call.isUnknown() && isInOutage(call))
-                .count();
+        // The callers that replace those of a killed leader have no sign of overload, and send all that they are given.
+        Set<SimClient> replaced =
+                record.calls().filter(Operation::isLost).map(Operation::client).collect(Collectors.toSet());
+        List<Operation> judged = record.failures()
+                .filter(call -> call.isUnknown() && !(replaced.contains(call.client()) && beginsInOutage(call)))
+                .toList();
+        long unknown = judged.size();
+        long atKills = judged.stream().filter(this::isInOutage).count();
         // No more can be in flight to a leader than it could answer in the time that a failover may add.
         long inFlight = record.outages.size() * perSecond * (FAILOVER_NS + roundNs) / SECOND;
         long calls = record.calls().count();
         require(
                 (unknown - Math.min(atKills, inFlight)) * CALLS_PER_UNKNOWN <= calls,
                 unknown + " of " + calls + " calls are Unknown");
+    }
+
+    private boolean beginsInOutage(Operation call) {
+        return record.outages.stream().anyMatch(outage -> outage.overlaps(call.invokedNs(), call.invokedNs()));
     }
 
     private boolean isInOutage(Operation call) {

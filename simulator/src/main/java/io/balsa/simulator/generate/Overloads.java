@@ -145,12 +145,18 @@ final class Overloads {
         at(0, new LoadAction.OfferLoad(place, callers, calls, bytes, times * capacity, overloadMs));
         at(overloadMs, new LoadAction.OfferLoad(place, callers, calls, bytes, capacity / 2, afterMs));
         if (kills) {
-            long awayMs = chance.between(1_500, 2_500);
-            at(
-                    chance.between(500, overloadMs - 5_000),
-                    chance.happens(0.6) ? new LifeAction.CrashLeader(awayMs) : new LifeAction.CrashFollower(awayMs));
+            addKill(limit, overloadMs);
         }
         return overloadMs + afterMs;
+    }
+
+    private void addKill(Limit limit, long overloadMs) {
+        long awayMs = chance.between(1_500, 2_500);
+        long atMs = chance.between(500, overloadMs - 5_000);
+        // Long rounds can hide what a byte costs, and the restarted member then gains only after the overload.
+        at(
+                limit == Limit.LINKS && roundMs > 0 ? Math.max(atMs, overloadMs - 8_000) : atMs,
+                chance.happens(0.6) ? new LifeAction.CrashLeader(awayMs) : new LifeAction.CrashFollower(awayMs));
     }
 
     private void addLongRounds(Limit limit) {

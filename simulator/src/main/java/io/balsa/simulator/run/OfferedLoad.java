@@ -20,9 +20,11 @@ import io.balsa.simulator.plan.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,7 @@ final class OfferedLoad {
     private final boolean isLoaded;
 
     private final Map<Place, List<SimClient>> callers = new EnumMap<>(Place.class);
+    private final Set<Place> placed = EnumSet.noneOf(Place.class);
     private @Nullable SimClient bystander;
     /** Of the demand whose calls are being made. */
     private @Nullable LoadRecord record;
@@ -127,7 +130,7 @@ final class OfferedLoad {
         return Objects.requireNonNull(callers.get(place));
     }
 
-    /** Moves the callers into the nodes that have that role now, or else into any that run. */
+    /** Moves the callers into the nodes that have that role now, or else into any that run. Later offers leave them in such a node. */
     private void place(Place place) {
         List<Node> up = simulation.nodes().stream().filter(Node::isUp).toList();
         List<Node> fit = up.stream()
@@ -135,8 +138,11 @@ final class OfferedLoad {
                 .toList();
         List<Node> nodes = fit.isEmpty() ? up : fit;
         List<SimClient> clients = callersAt(place);
+        boolean isFirst = placed.add(place);
         for (int i = 0; place != Place.REMOTE && !nodes.isEmpty() && i < clients.size(); i++) {
-            clients.get(i).moveTo(nodes.get(i % nodes.size()));
+            if (isFirst || !nodes.contains(simulation.node(clients.get(i).nodeId()))) {
+                clients.get(i).moveTo(nodes.get(i % nodes.size()));
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import io.balsa.simulator.run.Run;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -109,6 +110,13 @@ class OverloadTest {
                 .extracting(Result.Failure::text)
                 .asString()
                 .containsPattern("only \\d+ % of the capacity");
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest(name = "{index}")
+    @CsvFileSource(resources = "/overloads.txt", delimiter = '|')
+    void recordedPlansPass(String plan) {
+        assertPasses(ServesAtCapacity.NAME, Run.of(Plan.parse(plan)));
     }
 
     @Tag("thorough")
