@@ -26,7 +26,7 @@ public final class Completions {
         /** A turn has resolved calls. */
         default void onReady() {}
 
-        /** Calls wait and nobody has taken one for so long: whoever drains is held up by what was chained to a future. */
+        /** No waiting call has been taken for so long: a stage that was chained to a future blocks the draining thread. */
         default void onStuck(long stuckNs) {}
 
         /** The loop has turned for the last time. */
