@@ -37,6 +37,7 @@ public final class JournalDump {
     private final Appendable out;
     private final @Nullable Path directory;
     private final @Nullable GroupLogs groupLogs;
+    private final Detail detail;
     private Map<Integer, SnapshotHead> groupSnapshots = Map.of();
 
     /**
@@ -53,8 +54,21 @@ public final class JournalDump {
         Map<Integer, Long> firstIndexes();
     }
 
+    private enum Detail {
+        /** Whose journal it is, how far it reaches, and any damage. */
+        SUMMARY,
+        FILES,
+        RECORDS;
+
+        static Detail of(boolean withRecords) {
+            return withRecords ? RECORDS : FILES;
+        }
+    }
+
     /** @param directory with the snapshots and notes that are to be checked too; null for the log alone */
-    private JournalDump(RecordStore store, Appendable out, @Nullable Path directory, @Nullable GroupLogs groupLogs) {
+    private JournalDump(
+            RecordStore store, Detail detail, Appendable out, @Nullable Path directory, @Nullable GroupLogs groupLogs) {
+        this.detail = detail;
         this.groupLogs = groupLogs;
         this.store = store;
         this.out = out;
@@ -76,9 +90,18 @@ public final class JournalDump {
 
     /** As {@link #print(Path, boolean, Appendable)}. For a host, the result also says whether every replica could start. */
     public static boolean print(Path directory, boolean withRecords, Appendable out, @Nullable GroupLogs groupLogs) {
+        return print(directory, Detail.of(withRecords), out, groupLogs);
+    }
+
+    /** Checks as much as {@link #print(Path, boolean, Appendable, GroupLogs)}, but prints only the result. */
+    public static boolean summarize(Path directory, Appendable out, @Nullable GroupLogs groupLogs) {
+        return print(directory, Detail.SUMMARY, out, groupLogs);
+    }
+
+    private static boolean print(Path directory, Detail detail, Appendable out, @Nullable GroupLogs groupLogs) {
         requireJournal(directory);
         try (ChronicleRecordStore store = ChronicleRecordStore.open(JournalConfig.of(directory))) {
-            return new JournalDump(store, out, directory, groupLogs).print(withRecords);
+            return new JournalDump(store, detail, out, directory, groupLogs).print();
         } catch (IOException failure) {
             throw new UncheckedIOException(directory + " cannot be checked: " + FileErrors.describe(failure), failure);
         }
@@ -171,24 +194,28 @@ public final class JournalDump {
     /** As {@link #print(Path, boolean, Appendable)}, for a store that is open. */
     static boolean print(RecordStore store, boolean withRecords, Appendable out) {
         try {
-            return new JournalDump(store, out, null, null).print(withRecords);
+            return new JournalDump(store, Detail.of(withRecords), out, null, null).print();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
     }
 
-    private boolean print(boolean withRecords) throws IOException {
+    private boolean print() throws IOException {
         IdentityNote note = IdentityNote.load(store);
         if (note == null) {
             line("no identity");
             return false;
+        }
+        if (detail == Detail.SUMMARY) {
+            line(IdentityNote.describe(note.identity()));
+            return printVerdict(note);
         }
         line(IdentityNote.describe(note.identity()) + ", incarnation " + note.incarnation()
                 + ", known to be durable up to " + store.mark());
         for (long segment : store.segments()) {
             line(store.nameOf(segment));
             try {
-                printSegment(segment, withRecords);
+                printSegment(segment);
             } catch (JournalException | FileSystemException unreadable) {
                 line("  " + FileErrors.describe(unreadable));
             }
@@ -196,7 +223,7 @@ public final class JournalDump {
         return printVerdict(note);
     }
 
-    private void printSegment(long segment, boolean withRecords) throws IOException {
+    private void printSegment(long segment) throws IOException {
         RecordView record = new RecordView();
         int records = 0;
         int end = 0;
@@ -211,7 +238,7 @@ public final class JournalDump {
                             ? record.type() != RecordType.SEGMENT
                                     || SegmentStart.read(record).segment() == segment
                             : record.position() == position && record.previous() == chain)) {
-                if (withRecords || records == 0) {
+                if (detail == Detail.RECORDS || records == 0) {
                     line("  " + describe(record));
                 }
                 records++;
@@ -283,7 +310,9 @@ public final class JournalDump {
             throw new JournalException(FileErrors.describe(unreadable), unreadable);
         } finally {
             for (String line : lines) {
-                line(line);
+                if (detail != Detail.SUMMARY || line.startsWith(SnapshotFiles.DAMAGED)) {
+                    line(line);
+                }
             }
         }
     }
@@ -377,8 +406,8 @@ public final class JournalDump {
     }
 
     private void printSound(Recovered held, @Nullable SnapshotHead newest) throws IOException {
-        line("sound: " + entries(held) + ", term " + held.term() + ", vote " + held.votedFor() + ", position "
-                + held.position());
+        line("sound: " + entries(held) + ", term " + held.term()
+                + (detail == Detail.SUMMARY ? "" : ", vote " + held.votedFor() + ", position " + held.position()));
         if (held.floor() != null) {
             line("INCOMPLETE: a repair is in progress. The log had reached " + held.floor()
                     + ", and the node fetches the rest from other members; balsa recover would give up those entries");

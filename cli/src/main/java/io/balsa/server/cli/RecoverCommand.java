@@ -227,7 +227,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     private boolean isWhole(StoppedNode node, PrintWriter out) {
         try (StillBusy busy = busy("reading the journal")) {
-            return JournalDump.print(node.directory(), false, out);
+            return JournalDump.summarize(node.directory(), out, null);
         }
     }
 

@@ -58,7 +58,7 @@ final class SurvivingHost {
             throws IOException {
         Path directory = files.directory();
         try (StillBusy busy = new StillBusy(command.getErr(), "reading the journal")) {
-            if (!JournalDump.print(directory, false, command.getOut(), new JournalCommand.Groups())) {
+            if (!JournalDump.summarize(directory, command.getOut(), new JournalCommand.Groups())) {
                 return null;
             }
             Map<Integer, SnapshotHead> heads = SnapshotFiles.checkGroups(directory, line -> {});
@@ -93,7 +93,7 @@ final class SurvivingHost {
         Path directory = files.directory();
         RecoveryCopy copy = new RecoveryCopy(directory, copyTo, "-damaged");
         try (StillBusy busy = new StillBusy(command.getErr(), "copying and salvaging " + directory)) {
-            if (JournalDump.print(directory, false, command.getOut())) {
+            if (JournalDump.summarize(directory, command.getOut(), null)) {
                 throw new UserError("the journal in " + directory + " is not damaged; leave out --salvage");
             }
             copy.make();

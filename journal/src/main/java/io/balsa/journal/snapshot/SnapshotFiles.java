@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The snapshots of a node, in the folder {@code snapshots} of its data directory. {@link SnapshotFormat} describes the files. */
 public final class SnapshotFiles implements SnapshotStore {
+    /** Begins the line with which a check reports a damaged snapshot. */
+    public static final String DAMAGED = "WARNING: ";
+
     private static final System.Logger LOG = new CarrierSafeLogger(SnapshotFiles.class.getName());
     static final String FOLDER = "snapshots";
 
@@ -144,7 +147,7 @@ public final class SnapshotFiles implements SnapshotStore {
                 report.accept(file + ": intact, up to index " + head.index() + " of term " + head.term());
                 newest = newest == null ? head : newest;
             } catch (DamagedSnapshot damage) {
-                report.accept("WARNING: " + damage.getMessage());
+                report.accept(DAMAGED + damage.getMessage());
             }
         }
         return newest;

@@ -89,6 +89,13 @@ class RecoverCommandTest {
     }
 
     @Test
+    void aDryRunShowsHowFarTheLogReachesAndNoInternalsOfTheJournal() {
+        assertThat(run("recover", "--config", file().toString()))
+                .contains("node 1 of group 0 of cluster test", "up to index 10 of term 3", "nothing was changed")
+                .doesNotContain("offset", "position", "incarnation", "segment", ".cq4", "intact");
+    }
+
+    @Test
     void aVoterIsNoStandby() {
         assertThat(run("recover", "--config", file().toString(), "--standby", "--force", "--yes"))
                 .contains("node 1 is a voter");
@@ -106,7 +113,7 @@ class RecoverCommandTest {
             Files.write(snapshot, bytes);
         }
         assertThat(run("recover", "--config", file().toString(), "--force", "--yes"))
-                .contains("a cluster of its own from index 1");
+                .contains("WARNING: ", "a cluster of its own from index 1");
         try (Journal journal = node.open()) {
             assertThat(journal.recovered().lastIndex()).isOne();
         }
