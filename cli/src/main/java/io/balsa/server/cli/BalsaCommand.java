@@ -14,9 +14,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** The command that all others are under. */
 @Command(
@@ -65,7 +67,10 @@ import picocli.CommandLine.IVersionProvider;
         })
 public final class BalsaCommand {
     private static final String CONFIG = "--config";
-    static final List<String> OF_THE_LAUNCHER = List.of("visualize", "simulate", "mutants", "bench", "format");
+    private static final List<String> OF_THE_LAUNCHER = List.of("visualize", "simulate", "mutants", "bench", "format");
+
+    /** The system property in which a launcher lists the commands that it lacks, separated by commas. */
+    private static final String LACKING = "BALSA_LAUNCHER_LACKS";
 
     /** The entry point of {@code balsa-cli} on its own. */
     public static void main(String[] arguments) {
@@ -81,6 +86,10 @@ public final class BalsaCommand {
     public static CommandLine commandLine() {
         CommandLine line = new CommandLine(new BalsaCommand());
         BundledServer.find().ifPresent(server -> addFirst(line, server.commands()));
+        UsageMessageSpec help = line.getCommandSpec().usageMessage();
+        help.footer(Stream.of(help.footer())
+                .filter(text -> !isLacking(text.strip()))
+                .toArray(String[]::new));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.registerConverter(Path.class, BalsaCommand::path);
         line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command.getErr()));
@@ -92,6 +101,17 @@ public final class BalsaCommand {
                     : report(wrong.getCommandLine(), unknown.getFirst().split("=", 2)[0]);
         });
         return line;
+    }
+
+    /** The commands that the launcher of this process has. */
+    static List<String> ofTheLauncher() {
+        return OF_THE_LAUNCHER.stream().filter(name -> !isLacking(name)).toList();
+    }
+
+    /** Whether a line begins with a command that the launcher of this process lacks. */
+    static boolean isLacking(String line) {
+        return !line.isEmpty()
+                && List.of(System.getProperty(LACKING, "").split(",")).contains(line.split(" ", 2)[0]);
     }
 
     /** The help lists commands in the order in which they were added. */
@@ -129,7 +149,7 @@ public final class BalsaCommand {
         }
         List<String> known = new ArrayList<>(command.getSubcommands().keySet());
         if (command.getParent() == null) {
-            known.addAll(OF_THE_LAUNCHER);
+            known.addAll(ofTheLauncher());
         }
         command.getCommandSpec().options().forEach(option -> known.add(option.longestName()));
         known.remove("train");

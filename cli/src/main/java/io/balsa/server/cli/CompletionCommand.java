@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,9 +35,11 @@ final class CompletionCommand implements Runnable {
     @Override
     public void run() {
         CommandLine all = BalsaCommand.commandLine();
-        BalsaCommand.OF_THE_LAUNCHER.forEach(name -> commandOf(all, name));
-        ofTheLauncher().forEach(line -> add(all, line));
-        add(all, "bench jmh"); // its options are those of JMH
+        BalsaCommand.ofTheLauncher().forEach(name -> commandOf(all, name));
+        // The options of bench jmh are those of JMH.
+        Stream.concat(ofTheLauncher().stream(), Stream.of("bench jmh"))
+                .filter(line -> !BalsaCommand.isLacking(line))
+                .forEach(line -> add(all, line));
         spec.commandLine().getOut().print(AutoComplete.bash(all.getCommandName(), all) + "\n");
         spec.commandLine().getOut().flush();
     }
