@@ -1,6 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.api.RaftListener;
+import io.balsa.api.RemovedException;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.eventloop.LoopRunner;
@@ -141,7 +142,9 @@ public final class ShardThreads {
             if (failure == null) {
                 ShutdownLog.write(() -> log.log(Level.INFO, "{0} is closed", name));
             } else {
-                ShutdownLog.write(() -> log.log(Level.ERROR, name + " has stopped: " + failure.getMessage(), failure));
+                // A removal is no bug, and its stack trace would only repeat the message.
+                Throwable trace = failure instanceof RemovedException ? null : failure;
+                ShutdownLog.write(() -> log.log(Level.ERROR, name + " has stopped: " + failure.getMessage(), trace));
             }
         } finally {
             try {
