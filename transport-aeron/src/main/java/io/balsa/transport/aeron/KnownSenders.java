@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteOrder;
+import org.agrona.collections.Hashing;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +22,13 @@ final class KnownSenders {
     /** Of {@code sockaddr_in6}, the longer of the two kinds. */
     static final int ADDRESS_BYTES = 28;
 
-    /** A power of two. More senders at a time share slots, and cost what the JDK's own receive costs. */
-    private static final int SLOTS = 256;
+    /** A power of two. */
+    private static final int BUCKETS = 32;
+
+    /** So many senders are kept whatever their addresses are. More in one bucket displace each other, and cost what the JDK's own receive costs. */
+    private static final int BUCKET_SLOTS = 8;
+
+    private static final int SLOTS = BUCKETS * BUCKET_SLOTS;
 
     private static final int PORT_AT = 2;
     private static final int V4_AT = 4;
@@ -41,6 +47,8 @@ final class KnownSenders {
     private final long[] low = new long[SLOTS];
     private final int[] ports = new int[SLOTS];
     private final @Nullable InetSocketAddress[] known = new InetSocketAddress[SLOTS];
+    /** For each bucket, the position of its oldest sender. */
+    private final int[] oldest = new int[BUCKETS];
 
     /** Where the operating system writes the address of the present sender. */
     MemorySegment address() {
@@ -53,16 +61,21 @@ final class KnownSenders {
         int port = Short.toUnsignedInt(address.get(NETWORK_SHORT, PORT_AT));
         long first = v4 ? address.get(JAVA_INT_UNALIGNED, V4_AT) : address.get(JAVA_LONG_UNALIGNED, V6_AT);
         long second = v4 ? 0 : address.get(JAVA_LONG_UNALIGNED, V6_AT + Long.BYTES);
-        int slot = (Long.hashCode(first * 31 + second) + port) & (SLOTS - 1);
-        InetSocketAddress found = known[slot];
-        if (found == null || high[slot] != first || low[slot] != second || ports[slot] != port) {
-            found = new InetSocketAddress(hostOf(address), port);
-            known[slot] = found;
-            high[slot] = first;
-            low[slot] = second;
-            ports[slot] = port;
+        int bucket = Hashing.hash((first * 31 + second) * 31 + port, BUCKETS - 1);
+        for (int slot = bucket * BUCKET_SLOTS; slot < (bucket + 1) * BUCKET_SLOTS; slot++) {
+            InetSocketAddress found = known[slot];
+            if (found != null && ports[slot] == port && high[slot] == first && low[slot] == second) {
+                return found;
+            }
         }
-        return found;
+        int slot = bucket * BUCKET_SLOTS + oldest[bucket];
+        oldest[bucket] = (oldest[bucket] + 1) % BUCKET_SLOTS;
+        InetSocketAddress added = new InetSocketAddress(hostOf(address), port);
+        known[slot] = added;
+        high[slot] = first;
+        low[slot] = second;
+        ports[slot] = port;
+        return added;
     }
 
     private static boolean isV4(MemorySegment address) {
