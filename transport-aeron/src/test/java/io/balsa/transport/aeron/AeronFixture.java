@@ -6,17 +6,22 @@ import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportFixture;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Three members at free ports of the loopback interface. */
 final class AeronFixture implements TransportFixture {
     static final int MAX_CLIENTS = 8;
+
+    private static final int FIRST_PORT = 10_000;
+    private static final int PORTS = 22_000;
+
+    /** Processes with neighbouring ids begin far apart. */
+    private static int nextPort = (int) (ProcessHandle.current().pid() * 1_009 % PORTS);
 
     private final AeronConfig config;
     private final Membership membership;
@@ -37,19 +42,24 @@ final class AeronFixture implements TransportFixture {
         membership = Membership.of(members);
     }
 
-    /** All bound at once, so that they differ. */
-    static int[] freePorts(int count) {
-        List<DatagramSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+    /**
+     * Ports below those that the system gives to sockets that ask for any. Every transport opens such sockets, and one of them could otherwise
+     * take the port of a member that has not started yet, or that restarts.
+     */
+    static synchronized int[] freePorts(int count) {
+        int[] ports = new int[count];
+        for (int found = 0, tries = PORTS; found < count; tries--) {
+            int port = FIRST_PORT + nextPort;
+            nextPort = (nextPort + 1) % PORTS;
+            try (DatagramSocket _ = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
+                ports[found++] = port;
+            } catch (SocketException e) {
+                if (tries == 0) {
+                    throw new UncheckedIOException(e);
+                }
             }
-            return sockets.stream().mapToInt(DatagramSocket::getLocalPort).toArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            sockets.forEach(DatagramSocket::close);
         }
+        return ports;
     }
 
     @Override

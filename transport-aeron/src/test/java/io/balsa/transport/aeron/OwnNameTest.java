@@ -10,8 +10,6 @@ import io.balsa.api.Membership;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.TransportException;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -32,13 +30,10 @@ class OwnNameTest {
     @TempDir
     private Path directory;
 
-    private int port;
+    private final int port = AeronFixture.freePorts(1)[0];
 
     @BeforeEach
-    void useHostsFile() throws IOException {
-        try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+    void useHostsFile() {
         System.setProperty(HOSTS_FILE, directory.resolve("hosts").toString());
     }
 
