@@ -21,6 +21,13 @@ final class DrillOptions {
     @Option(names = "--force", description = "With --drill: allows addresses that the original has.")
     private boolean isForced;
 
+    private List<Member> original = List.of();
+
+    /** After {@link #check}: the members at whose addresses the drill must not run. */
+    List<Member> original() {
+        return original;
+    }
+
     boolean isDrill() {
         return isDrill;
     }
@@ -31,17 +38,18 @@ final class DrillOptions {
             throw new UserError("--force needs --drill");
         }
         if (isDrill && !isForced && backup.configuration().length > 0) {
-            Membership original = MembershipCodec.decode(new UnsafeBuffer(backup.configuration()), 0);
+            Membership logged = MembershipCodec.decode(new UnsafeBuffer(backup.configuration()), 0);
+            original = logged.all();
             List<Member> members = node.config().cluster().initialMembers().all();
             FormerCluster.requireOtherAddresses(
-                    members.stream().map(Member::address).toList(), original);
+                    members.stream().map(Member::address).toList(), logged);
         }
     }
 
     /** After a node's journal has been restored. */
     void applyTo(Journal journal) {
         if (isDrill) {
-            History.markAsDrill(journal);
+            History.markAsDrill(journal, original);
         }
     }
 }

@@ -40,7 +40,7 @@ record FormerCluster(BalsaConfig config, SurvivingLog log, Survivors survivors, 
                     + ". A client that takes its addresses from this file can change the original. List only the"
                     + " drill's members in balsa.cluster.members; " + DRILLS);
         }
-        return Intent.DRILL;
+        return isForced ? Intent.FORCED_DRILL : Intent.DRILL;
     }
 
     /** @throws UserError if the original has one of these addresses */

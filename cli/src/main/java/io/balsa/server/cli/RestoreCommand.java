@@ -176,7 +176,7 @@ final class RestoreCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         drill.check(host, restore.catalogueHead());
         if (drill.isDrill()) {
-            restore.markAsDrill();
+            restore.markAsDrill(drill.original());
         }
         List<BackupFile> opened = new ArrayList<>();
         try {

@@ -101,6 +101,21 @@ public record Ancestry(List<Fork> forks, List<Member> lost, long timeMs) {
                 nowMs);
     }
 
+    /** Without the former addresses of that member. */
+    Ancestry without(int id) {
+        return new Ancestry(forks, lost.stream().filter(one -> one.id() != id).toList(), timeMs);
+    }
+
+    /** Of a restore that becomes a drill: it replaces nothing, and keeps away from these members. */
+    Ancestry avoiding(List<Member> original) {
+        return new Ancestry(
+                forks.stream()
+                        .map(one -> new Fork(one.name(), one.lastIndex(), one.lastTerm(), one.firstTerm(), false))
+                        .toList(),
+                original,
+                timeMs);
+    }
+
     /** Of the last recovery; 0 for none. */
     public long name() {
         return forks.isEmpty() ? 0 : forks.getLast().name();

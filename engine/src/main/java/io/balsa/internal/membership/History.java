@@ -1,8 +1,10 @@
 package io.balsa.internal.membership;
 
+import io.balsa.api.Member;
 import io.balsa.spi.Journal;
 import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -102,9 +104,34 @@ public final class History {
         }
     }
 
-    /** Turns a restore that has just been written into a drill. */
-    public static void markAsDrill(Journal journal) {
+    /**
+     * Turns a restore that has just been written into a drill.
+     *
+     * @param original the members at whose addresses it must not run; none if it was forced
+     */
+    public static void markAsDrill(Journal journal, List<Member> original) {
+        Ancestry restored = Ancestry.of(journal.note(Ancestry.NOTE));
+        if (!restored.forks().isEmpty()) {
+            journal.keepNote(Ancestry.NOTE, restored.avoiding(original).note());
+        }
         assign(journal, HistoryId.ofDrill(idIn(journal.note(NOTE))));
+    }
+
+    /**
+     * Keeps a drill from starting with the file of the member that it was made from (Rule 85). A client that has just started would accept it.
+     *
+     * @param self as its file names it
+     * @throws IllegalArgumentException if the journal is a drill's, and the original has that member
+     */
+    public static void requireNoDrillInPlaceOf(Member self, Journal journal) {
+        if (HistoryId.isDrill(idIn(journal.note(NOTE)))
+                && Ancestry.of(journal.note(Ancestry.NOTE)).hasLost(self)) {
+            throw new IllegalArgumentException("the data directory holds a drill, but " + self.address()
+                    + " is the address of member " + self.id() + " of the original cluster. To run the drill, start it"
+                    + " with the drill's file, or make it with --force if it has a separate network. To run the"
+                    + " original member, put its previous data back, such as the before-recovery copy; see"
+                    + " docs/drills.md");
+        }
     }
 
     private byte[] note() {

@@ -102,7 +102,7 @@ public final class OfflineLog {
 
     /** Comes before the entry, so that the node never starts recovered without knowing whom it must not contact. */
     private void fork(Survivors survivors, SurvivingLog log, long name, long firstTerm) {
-        if (intent == Intent.DRILL) {
+        if (intent.isDrill()) {
             History.assign(journal, survivors.drillId());
         }
         if (!recordsForks()) {
@@ -114,8 +114,10 @@ public final class OfflineLog {
         // Not the same recovery, if this call repeats it.
         Ancestry before = Ancestry.of(journal.note(Ancestry.NOTE))
                 .upTo(Math.min(log.survivor().term(), firstTerm - 1));
+        Ancestry after = before.with(fork, survivors, log, wall.time());
         journal.keepNote(
-                Ancestry.NOTE, before.with(fork, survivors, log, wall.time()).note());
+                Ancestry.NOTE,
+                (intent == Intent.FORCED_DRILL ? after.without(log.survivor().id()) : after).note());
         journal.awaitNotes();
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.config.AdmissionConfig;
@@ -9,6 +10,7 @@ import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.membership.History;
 import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
@@ -76,6 +78,9 @@ public final class ReplicaAssembly {
         this.transport = transport;
         this.service = service;
         this.clocks = clocks;
+        if (initialMembers.find(identity.nodeId()) instanceof Member self) {
+            History.requireNoDrillInPlaceOf(self, journal);
+        }
     }
 
     /** It is called on the loop's thread, and must not block. */

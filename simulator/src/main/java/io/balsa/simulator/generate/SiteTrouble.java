@@ -368,7 +368,9 @@ final class SiteTrouble {
             added.at(lossMs, new LinkAction.Isolate(node));
             added.at(lossMs + added.timeouts(2, 12), new LinkAction.Reconnect());
         }
-        Intent intent = Intent.values()[chance.below(Intent.values().length)];
+        // A simulated node keeps its address, so forcing a drill would change nothing.
+        List<Intent> intents = List.of(Intent.REPLACE, Intent.UNCONFIRMED, Intent.DRILL);
+        Intent intent = intents.get(chance.below(intents.size()));
         added.at(lossMs, new SiteAction.RecoverByMistake(node, intent, chance.below(2)), new LifeAction.Start(node));
         return added.addTo(plan);
     }

@@ -73,7 +73,7 @@ public final class MistakenRecovery {
     private void recover(Node node, Intent intent, boolean isPromotion) {
         node.storage().heal();
         Recovery.switchOff(node, PageCache.KEPT);
-        record.onRival(node, intent == Intent.DRILL);
+        record.onRival(node, intent.isDrill());
         try {
             Membership file = Membership.of(List.of(SimulationOptions.member(node.id())));
             Provisioning.recoveryOf(node).recoverAlone(file, intent, isPromotion);

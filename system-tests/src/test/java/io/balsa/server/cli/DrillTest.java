@@ -1,6 +1,7 @@
 package io.balsa.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
@@ -82,6 +83,43 @@ class DrillTest {
 
         assertThat(awaitStatus(0, COPY)).contains("(a drill, recovered after index");
         assertThat(awaitStatus(0, VOTER)).contains("\nhistory ").doesNotContain("drill");
+    }
+
+    @Test
+    void aDrillInPlaceDoesNotStartWithTheOriginalsFile() throws IOException {
+        writeInPlace(LEARNER);
+        run(0, COPY, "recover", "--drill", "--yes");
+
+        assertThatThrownBy(() -> start(LEARNER))
+                .hasMessageContainingAll("holds a drill", "127.0.0.1:" + ports.get(1), "--force");
+
+        start(COPY);
+        assertThat(awaitStatus(0, COPY)).contains("a drill");
+    }
+
+    @Test
+    void aForcedDrillInPlaceStartsWithTheOriginalsFile() throws IOException {
+        writeInPlace(LEARNER);
+        run(0, COPY, "recover", "--drill", "--force", "--yes");
+
+        start(LEARNER);
+
+        assertThat(awaitStatus(0, LEARNER)).contains("a drill");
+    }
+
+    @Test
+    void aDrillInPlaceOfAHostDoesNotStartWithTheOriginalsFile() throws IOException {
+        copyAHost();
+        run(0, HOST_COPY, "recover", "--drill", "--yes");
+        writeFile(HOST_COPY, 2, ports.get(1), 1, ports.get(0));
+
+        assertThatThrownBy(() -> startHost(HOST_COPY).close()).hasMessageContaining("holds a drill");
+    }
+
+    /** The copy's file gets the directory of that member. */
+    private void writeInPlace(String name) throws IOException {
+        Files.writeString(
+                file(COPY), "balsa.journal.directory = \"" + folder.resolve(name) + "\"", StandardOpenOption.APPEND);
     }
 
     @Test
@@ -348,6 +386,10 @@ class DrillTest {
 
         assertThat(run(2, "twin", "restore", backup, "--drill")).contains("is the address of node 1");
         run(0, "restored", "restore", backup, "--drill");
+        stopAll();
+        writeFile("restored", 1, ports.get(0), 1, ports.get(0));
+        assertThatThrownBy(() -> start("restored")).hasMessageContaining("holds a drill");
+        writeFile("restored", 1, ports.get(2), 1, ports.get(2));
         start("restored");
 
         assertThat(awaitStatus(0, "restored")).contains("history d111000", "(a drill, restored from a backup;");

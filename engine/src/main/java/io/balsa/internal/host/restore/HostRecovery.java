@@ -307,7 +307,7 @@ public final class HostRecovery {
     private static void leave(SharedJournal journal, Plan plan, int host, Intent intent) {
         int groupId = plan.spec().id();
         Journal view = open(journal, groupId);
-        if (intent == Intent.DRILL) {
+        if (intent.isDrill()) {
             History.assign(view, plan.survivors().drillId());
         }
         plan.spec().keepIn(view);

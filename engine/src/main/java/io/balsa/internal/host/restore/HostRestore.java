@@ -30,6 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the journal of a host of a new cluster from the backups of one or more old hosts. The newest catalogue among them says which groups
@@ -50,7 +51,8 @@ public final class HostRestore {
     private final SnapshotHead catalogueHead;
     private final Iterable<Catalogue.Entry> oldGroups;
     private boolean mayHaveTimers;
-    private boolean isDrill;
+    /** Null unless the new cluster is a drill. */
+    private @Nullable List<Member> avoidedByDrill;
 
     /** What a group begins with. */
     private sealed interface Beginning {
@@ -130,9 +132,9 @@ public final class HostRestore {
         beginnings.put(HostPoints.idOf(oldGroups, group), new FromSnapshot(head, snapshot));
     }
 
-    /** The new cluster is a drill. */
-    public void markAsDrill() {
-        isDrill = true;
+    /** The new cluster is a drill, which must not run in place of these hosts. */
+    public void markAsDrill(List<Member> original) {
+        avoidedByDrill = List.copyOf(original);
     }
 
     /** Of the backup's catalogue, whose members are the hosts. */
@@ -259,8 +261,8 @@ public final class HostRestore {
     }
 
     private void markIfDrill(Journal view) {
-        if (isDrill) {
-            History.markAsDrill(view);
+        if (avoidedByDrill != null) {
+            History.markAsDrill(view, avoidedByDrill);
         }
     }
 
