@@ -48,4 +48,16 @@ public interface Command {
 
     /** Length of the payload in bytes. */
     int length();
+
+    /**
+     * Declares the reply to a typed command or query, as in {@code record Acquire(String name) implements Request, Returns<Granted>}. The
+     * methods {@code execute} and {@code ask} of a typed client and of the test driver then return that type. The declaration is neither
+     * sent nor stored.
+     *
+     * <p>A state machine that gives another reply fails in the test driver and in the simulator. On a node the command is applied, and
+     * only its call fails.
+     *
+     * @param <T> the protocol's type of replies, or a subtype of it. It must not be left to a type variable of the command
+     */
+    interface Returns<T> {}
 }

@@ -91,6 +91,46 @@ public enum Reason {
     }
 
     /**
+     * Whether the same command or query can succeed later, through the same node or client, although no operator or program changes
+     * anything. Only the outcome says whether it is safe to send it again.
+     *
+     * <p>It is false for {@link #NODES_STALLED}, because a repeated query may stall further nodes. It is true for {@link #FORGOTTEN},
+     * because the next command opens a session; asking {@code whatBecameOf} again does not help.
+     */
+    public boolean isTransient() {
+        return switch (this) {
+            case BUSY,
+                    NO_LEADER,
+                    NOT_LEADER,
+                    DEADLINE,
+                    SUPERSEDED,
+                    LEADER_LOST,
+                    FORGOTTEN,
+                    DIVERGED,
+                    OUT_OF_ORDER,
+                    TOO_MANY_CLIENTS,
+                    NO_FREE_SESSION -> true;
+            case TOO_LARGE,
+                    CLOSED,
+                    FAILED,
+                    OTHER_CLUSTER,
+                    WRITE_ROLE_NEEDED,
+                    OPERATE_ROLE_NEEDED,
+                    REMOVED_MEMBER,
+                    CERTIFICATE_EXPIRED,
+                    UNKNOWN_AUTHORITY,
+                    WRONG_ID,
+                    PLAIN_TEXT_REFUSED,
+                    FENCED,
+                    DISK_FULL,
+                    STREAM_BROKEN,
+                    GROUP_STOPPED,
+                    GROUP_DELETED,
+                    NODES_STALLED -> false;
+        };
+    }
+
+    /**
      * The reason with this wire code.
      *
      * @throws IllegalArgumentException if the code is unknown

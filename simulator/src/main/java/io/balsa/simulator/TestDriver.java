@@ -1,16 +1,19 @@
 package io.balsa.simulator;
 
+import io.balsa.api.Command.Returns;
 import io.balsa.api.Identity;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine.Encoding;
 import io.balsa.api.StateMachine;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.SessionConfig;
+import io.balsa.internal.client.DeclaredReplies;
 import io.balsa.internal.statemachine.DrivenReplica;
 import io.balsa.node.StateMachineException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -74,6 +77,24 @@ public final class TestDriver<C, Q, R> {
      */
     public R query(Q query) {
         return protocol.resultOf(replica.query(null, protocol.encodeQuery(query)));
+    }
+
+    /** As {@link Session#execute}, in the driver's own {@link #session}. */
+    public <T extends R> T execute(Returns<T> command) {
+        return session().execute(command);
+    }
+
+    /** As {@link #query}, for a query that declares its reply. */
+    public <T extends R> T ask(Returns<T> query) {
+        return declared(query, this::query);
+    }
+
+    @SuppressWarnings("unchecked")
+    private <X, T extends R> T declared(Returns<T> call, Function<X, R> send) {
+        var _ = DeclaredReplies.of(call); // refuses what a client refuses
+        R reply = send.apply((X) call);
+        DeclaredReplies.check(call, reply); // only a typed state machine checks this itself
+        return (T) reply;
     }
 
     /** As {@link Session#messages}, of the driver's own {@link #session}. */
@@ -176,6 +197,16 @@ public final class TestDriver<C, Q, R> {
         /** As {@link TestDriver#query}, with this session's caller. */
         public R query(Q query) {
             return protocol.resultOf(replica.query(client.caller, protocol.encodeQuery(query)));
+        }
+
+        /** As {@link #submit}, for a command that declares its reply. Another reply fails the test. */
+        public <T extends R> T execute(Returns<T> command) {
+            return declared(command, this::submit);
+        }
+
+        /** As {@link #query}, for a query that declares its reply. */
+        public <T extends R> T ask(Returns<T> query) {
+            return declared(query, this::query);
         }
 
         /** All messages that this session has received, in order. */

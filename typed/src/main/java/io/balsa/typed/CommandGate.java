@@ -13,6 +13,7 @@ import io.balsa.typed.internal.schema.Limits;
 import io.balsa.typed.internal.schema.OwnSchema;
 import io.balsa.typed.internal.schema.Schema;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ final class CommandGate<C> {
     private OwnSchema.@Nullable Stored inForce;
     private boolean hasWarned;
     private String rejection = "";
+    private boolean isRejectedBySchema;
 
     CommandGate(DualCodec<C> codec, @Nullable OwnSchema own) {
         this.codec = codec;
@@ -87,19 +89,49 @@ final class CommandGate<C> {
                 }
                 warnOfRejection(entry.index(), malformed);
             }
-            rejection = "it is not a valid " + codec.type.getSimpleName() + ": " + DualCodec.describe(malformed);
+            rejection = RejectionText.INVALID + codec.type.getSimpleName() + ": " + DualCodec.describe(malformed);
+            isRejectedBySchema = false;
             return null;
         }
     }
 
-    /** Why {@link #decode} last returned null. The text may differ between replicas. */
-    String rejection() {
-        String obstacle = engine == null ? "" : engine.upgradeObstacle();
-        return obstacle.isEmpty() ? rejection : obstacle + ", and " + rejection;
+    /**
+     * Why {@link #decode} has just returned null for that entry. The text may differ between replicas. During a release, a command that
+     * does not fit this node's types is too early as well, because the node may have the earlier release.
+     */
+    String rejection(Command entry) {
+        String obstacle = obstacle();
+        BooleanSupplier isKnown =
+                () -> fitsOwnTypes(codec, Schema.Root.COMMANDS, entry.buffer(), entry.offset(), entry.length());
+        boolean isEarly = isRejectedBySchema
+                ? !obstacle.isEmpty() || isKnown.getAsBoolean()
+                : !obstacle.isEmpty() && !isKnown.getAsBoolean();
+        return isEarly ? RejectionText.tooEarly(obstacle, rejection) : rejection;
+    }
+
+    /** As {@link #rejection}, for a query that cannot be decoded. Queries go by this node's own types. */
+    String queryRejection(DualCodec<?> queries, RuntimeException failure, DirectBuffer bytes, int offset, int length) {
+        String obstacle = obstacle();
+        String cause = RejectionText.QUERY + failure.getMessage();
+        return obstacle.isEmpty() || fitsOwnTypes(queries, Schema.Root.QUERIES, bytes, offset, length)
+                ? cause
+                : RejectionText.tooEarly(obstacle, cause);
+    }
+
+    private String obstacle() {
+        return engine == null ? "" : engine.upgradeObstacle();
+    }
+
+    private boolean fitsOwnTypes(DualCodec<?> requests, Schema.Root root, DirectBuffer bytes, int offset, int length) {
+        return own != null
+                && (!BinaryCodec.isBinary(bytes, offset, length)
+                        || own.schema().formats().contains(Schema.BINARY))
+                && requests.mismatch(own.schema(), root, bytes, offset, length) == null;
     }
 
     private boolean reject(String cause) {
         rejection = cause;
+        isRejectedBySchema = true;
         return false;
     }
 
@@ -153,20 +185,19 @@ final class CommandGate<C> {
         if (stored == null) {
             // Release 0.2.0 wrote this part of the log, or still runs on a member. It rejects binary commands.
             requireReadable(isBinary || codec.otherFormat() != null, Schema.JSON);
-            return !isBinary || reject("binary commands need a schema in force, and the cluster has none yet");
+            return !isBinary || reject(RejectionText.NO_SCHEMA);
         }
         if (!acceptsFormat(stored, isBinary)) {
-            return reject("the schema in force has only the formats "
-                    + stored.schema().formats());
+            return reject(RejectionText.OTHER_FORMAT + stored.schema().formats());
         }
         if (stored.schema().limits().maxDepth() == Limits.NO_COMMANDS) {
-            return reject("the old and the new release have no command in common");
+            return reject(RejectionText.NO_COMMANDS);
         }
         if (stored.isSame()) {
             return true;
         }
-        if (codec.mismatch(stored.schema(), bytes, offset, length) instanceof String mismatch) {
-            return reject("it does not fit the schema in force: " + mismatch);
+        if (codec.mismatch(stored.schema(), Schema.Root.COMMANDS, bytes, offset, length) instanceof String mismatch) {
+            return reject(RejectionText.MISMATCH + mismatch);
         }
         if (!stored.isRelated() || !codec.fits(types.withLimits(stored.schema().limits()), bytes, offset, length)) {
             throw unknownCommand(stored.schema(), types);

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import io.balsa.api.Command.Returns;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.binary.BinaryPartReader;
 import io.balsa.typed.internal.binary.BinaryValidator;
@@ -199,21 +200,29 @@ final class DualCodec<T> implements Codec<T> {
 
     /** Whether a command fits a schema, which need not be that of this type. */
     boolean fits(Schema schema, DirectBuffer bytes, int offset, int length) {
-        return mismatch(schema, bytes, offset, length) == null;
+        return mismatch(schema, Schema.Root.COMMANDS, bytes, offset, length) == null;
     }
 
-    /** Why a command does not fit a schema; null if it does. */
+    /** Why a command or query does not fit a schema; null if it does. */
     @Nullable
-    String mismatch(Schema schema, DirectBuffer bytes, int offset, int length) {
+    String mismatch(Schema schema, Schema.Root root, DirectBuffer bytes, int offset, int length) {
         try {
             if (isBinary(bytes, offset, length)) {
-                BinaryValidator.validate(schema, bytes, offset, length);
+                BinaryValidator.validate(schema, root, bytes, offset, length);
             } else {
-                ((ValidatingCodec<T>) other()).validate(schema, Schema.Root.COMMANDS, copy(bytes, offset, length));
+                ((ValidatingCodec<T>) other()).validate(schema, root, copy(bytes, offset, length));
             }
             return null;
         } catch (RuntimeException mismatch) {
             return describe(mismatch);
+        }
+    }
+
+    /** The compiler cannot check that a call which declares its reply belongs to this protocol. */
+    void requireType(@Nullable Object call) {
+        if (!type.isInstance(call) && call instanceof Returns<?>) {
+            throw new IllegalArgumentException(call.getClass().getName() + " is not a " + type.getName()
+                    + ": pass a command of this protocol to execute, and a query to ask");
         }
     }
 

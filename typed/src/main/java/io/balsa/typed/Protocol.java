@@ -58,7 +58,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     private final Codec.@Nullable Factory codecs;
 
     final DualCodec<C> commands;
-    private final DualCodec<Q> queries;
+    final DualCodec<Q> queries;
     private final DualCodec<R> replies;
     /** For schemas without {@link Schema#keepsReplyOrder}; null if that makes no difference. */
     private final @Nullable BinaryCodec<R> resortedReplies;
@@ -276,12 +276,14 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     /** The bytes of a command, for the byte API or the simulator. */
     @Override
     public byte[] encodeCommand(C command) {
+        commands.requireType(command);
         return commands.encode(command);
     }
 
     /** The bytes of a query, for the byte API or the simulator. */
     @Override
     public byte[] encodeQuery(Q query) {
+        queries.requireType(query);
         return queries.encode(query);
     }
 
@@ -294,7 +296,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     /**
      * Decodes the result of an outcome.
      *
-     * @throws IllegalArgumentException if the call was applied, but its result is not a reply of this protocol
+     * @throws UndecodableReplyException if the call was applied, but its result is not a reply of this protocol
      */
     public TypedOutcome<R> decode(Outcome outcome) {
         return switch (outcome) {
@@ -331,7 +333,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
                             ? replies.binary().decode(result, offset + 1, length - 1, Limits.STORED)
                             : replies.binary().decode(result, offset + 1, length - 1, Limits.STORED, reused));
         } catch (RuntimeException e) {
-            throw undecodable(index, e.getMessage(), e);
+            throw new UndecodableReplyException(index, e.getMessage(), e);
         }
     }
 
@@ -339,7 +341,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         if (result.length > 0 && result[0] == REJECTED) {
             String message = result.length > 1
                     ? new String(result, 1, result.length - 1, StandardCharsets.UTF_8)
-                    : "the cluster rejected the command: it is not a valid " + commands.type.getSimpleName()
+                    : RejectionText.COMMAND + RejectionText.INVALID + commands.type.getSimpleName()
                             + " (is a component null?), it exceeds the limits on nesting or numbers,"
                             + " or it is too new for the nodes' release";
             return new TypedOutcome.Rejected<>(index, message);
@@ -347,22 +349,16 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
 
         if (result.length > 0 && result[0] == UNENCODABLE) {
             String cause = new String(result, 1, result.length - 1, StandardCharsets.UTF_8);
-            throw undecodable(index, "the cluster could not encode it: " + cause, null);
+            throw new UndecodableReplyException(index, "the cluster could not encode it: " + cause, null);
         }
         if (result.length == 0 || result[0] != ACCEPTED) {
-            throw undecodable(index, "the cluster does not run a TypedStateMachine", null);
+            throw new UndecodableReplyException(index, "the cluster does not run a TypedStateMachine", null);
         }
         try {
             return TypedOutcome.Applied.of(index, term, replies.decode(result, 1, result.length - 1));
         } catch (RuntimeException e) {
-            throw undecodable(index, e.getMessage(), e);
+            throw new UndecodableReplyException(index, e.getMessage(), e);
         }
-    }
-
-    private static IllegalArgumentException undecodable(
-            long index, @Nullable String reason, @Nullable Throwable cause) {
-        return new IllegalArgumentException(
-                "the call was applied at index " + index + ", but its result cannot be decoded: " + reason, cause);
     }
 
     /** By this protocol's own types. A logged command goes through a {@link CommandGate} instead. */

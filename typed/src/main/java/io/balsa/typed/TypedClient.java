@@ -1,18 +1,22 @@
 package io.balsa.typed;
 
+import io.balsa.api.Command.Returns;
 import io.balsa.api.CommandId;
 import io.balsa.api.CommandStream;
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.internal.client.DeclaredReplies;
 import io.balsa.internal.client.EncodedCalls;
 import io.balsa.internal.client.TermHandler;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.binary.Flyweights;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
@@ -23,8 +27,11 @@ import org.jspecify.annotations.Nullable;
  * The calls of a {@link ReplicatedStateMachine} with the types of a {@link Protocol}; see there for their guarantees. Thread safe. It owns
  * nothing: close the node or client that it calls.
  *
+ * <p>{@code execute} and {@code ask} are {@code submit} and {@code query} for calls that {@linkplain Returns declare their reply}, and
+ * return that type. They throw {@link IllegalArgumentException} for an argument that is not a command, or not a query, of the protocol.
+ *
  * <p>A result that cannot be decoded, such as a type that only a later release knows, fails the call or its future with
- * {@link IllegalArgumentException}. The command was applied in that case.
+ * {@link UndecodableReplyException}. So does one that is not of the declared type. The command was applied in both cases.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -50,12 +57,19 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     /** For the results of handlers. Null like {@link #inPlace}, because only Balsa's own classes are known to call them on one thread. */
     private final @Nullable Flyweights onLoop;
 
+    /** Null except in the clients of {@link #byCall}, which fail a reply of any other class. */
+    private final @Nullable Class<?> declaredReply;
+
+    /** By the class of a command or query that declares its reply. */
+    private final Map<Class<?>, TypedClient<C, Q, R>> byCall = new ConcurrentHashMap<>();
+
     /** Most callers pass the same handler with every command. Immutable, so a race only costs another one. */
     private @Nullable Decoding lastDecoding;
 
     TypedClient(Protocol<C, Q, R> protocol, ReplicatedStateMachine cluster) {
         this.protocol = protocol;
         this.cluster = cluster;
+        this.declaredReply = null;
         this.decode = protocol::decode;
         this.reportsRejections = cluster instanceof CommandStream stream && !stream.breakOnRejection();
         this.inPlace = protocol.commands.writesBinary ? EncodedCalls.of(cluster, new CommandEncoder()) : null;
@@ -63,6 +77,16 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         if (inPlace != null) {
             var _ = protocol.commands.binary().plainTypes(); // reads class files, which a call on the loop must not
         }
+    }
+
+    private TypedClient(TypedClient<C, Q, R> base, Class<?> declaredReply) {
+        this.protocol = base.protocol;
+        this.cluster = base.cluster;
+        this.declaredReply = declaredReply;
+        this.decode = outcome -> checked(base.protocol.decode(outcome));
+        this.reportsRejections = base.reportsRejections;
+        this.inPlace = base.inPlace;
+        this.onLoop = base.onLoop;
     }
 
     /** Opens a stream on the same node or client; see {@link ReplicatedStateMachine#newStream}. */
@@ -167,12 +191,146 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
 
     /** As {@link #query(Object)}, but blocks until the answer arrives. */
     public TypedOutcome<R> queryAndWait(Q query, Duration timeout) {
-        return protocol.decode(cluster.queryAndWait(protocol.encodeQuery(query), timeout));
+        return decode.apply(cluster.queryAndWait(protocol.encodeQuery(query), timeout));
     }
 
     /** As {@link #query(Object, Freshness, Duration)}, but blocks until the answer arrives. */
     public TypedOutcome<R> queryAndWait(Q query, Freshness freshness, Duration timeout) {
-        return protocol.decode(cluster.queryAndWait(protocol.encodeQuery(query), freshness, timeout));
+        return decode.apply(cluster.queryAndWait(protocol.encodeQuery(query), freshness, timeout));
+    }
+
+    /** As {@link #submit(Object)}, with the declared reply. */
+    public <T extends R> CompletableFuture<TypedOutcome<T>> execute(Returns<T> command) {
+        return retyped(clientToExecute(command).submit(retyped(command)));
+    }
+
+    /** As {@link #submit(Object, Duration)}, with the declared reply. */
+    public <T extends R> CompletableFuture<TypedOutcome<T>> execute(Returns<T> command, Duration timeout) {
+        return retyped(clientToExecute(command).submit(retyped(command), timeout));
+    }
+
+    /** As {@link #submitAndWait(Object, Duration)}, with the declared reply. */
+    public <T extends R> TypedOutcome<T> executeAndWait(Returns<T> command, Duration timeout) {
+        return retyped(clientToExecute(command).submitAndWait(retyped(command), timeout));
+    }
+
+    /** As {@link #submit(CommandId, Object, Duration)}, with the declared reply. */
+    public <T extends R> CompletableFuture<TypedOutcome<T>> execute(
+            CommandId id, Returns<T> command, Duration timeout) {
+        return retyped(clientToExecute(command).submit(id, retyped(command), timeout));
+    }
+
+    /** As {@link #submit(Object, long, TypedHandler)}, with the declared reply. */
+    public <T extends R> boolean execute(Returns<T> command, long correlationId, TypedHandler<? super T> handler) {
+        return clientToExecute(command).submit(retyped(command), correlationId, retyped(handler));
+    }
+
+    /** As {@link #submit(Object, Duration, long, TypedHandler)}, with the declared reply. */
+    public <T extends R> boolean execute(
+            Returns<T> command, Duration timeout, long correlationId, TypedHandler<? super T> handler) {
+        return clientToExecute(command).submit(retyped(command), timeout, correlationId, retyped(handler));
+    }
+
+    /** As {@link #submit(CommandId, Object, Duration, long, TypedHandler)}, with the declared reply. */
+    public <T extends R> boolean execute(
+            CommandId id, Returns<T> command, Duration timeout, long correlationId, TypedHandler<? super T> handler) {
+        return clientToExecute(command).submit(id, retyped(command), timeout, correlationId, retyped(handler));
+    }
+
+    /** As {@link #query(Object)}, with the declared reply. */
+    public <T extends R> CompletableFuture<TypedOutcome<T>> ask(Returns<T> query) {
+        return retyped(clientFor(query).query(retyped(query)));
+    }
+
+    /** As {@link #query(Object, Duration)}, with the declared reply. */
+    public <T extends R> CompletableFuture<TypedOutcome<T>> ask(Returns<T> query, Duration timeout) {
+        return retyped(clientFor(query).query(retyped(query), timeout));
+    }
+
+    /** As {@link #query(Object, Freshness, Duration)}, with the declared reply. */
+    public <T extends R> CompletableFuture<TypedOutcome<T>> ask(
+            Returns<T> query, Freshness freshness, Duration timeout) {
+        return retyped(clientFor(query).query(retyped(query), freshness, timeout));
+    }
+
+    /** As {@link #query(Object, long, TypedHandler)}, with the declared reply. */
+    public <T extends R> boolean ask(Returns<T> query, long correlationId, TypedHandler<? super T> handler) {
+        return clientFor(query).query(retyped(query), correlationId, retyped(handler));
+    }
+
+    /** As {@link #query(Object, Duration, long, TypedHandler)}, with the declared reply. */
+    public <T extends R> boolean ask(
+            Returns<T> query, Duration timeout, long correlationId, TypedHandler<? super T> handler) {
+        return clientFor(query).query(retyped(query), timeout, correlationId, retyped(handler));
+    }
+
+    /** As {@link #query(Object, Freshness, Duration, long, TypedHandler)}, with the declared reply. */
+    public <T extends R> boolean ask(
+            Returns<T> query,
+            Freshness freshness,
+            Duration timeout,
+            long correlationId,
+            TypedHandler<? super T> handler) {
+        return clientFor(query).query(retyped(query), freshness, timeout, correlationId, retyped(handler));
+    }
+
+    /** As {@link #queryAndWait(Object, Duration)}, with the declared reply. */
+    public <T extends R> TypedOutcome<T> askAndWait(Returns<T> query, Duration timeout) {
+        return retyped(clientFor(query).queryAndWait(retyped(query), timeout));
+    }
+
+    /** As {@link #queryAndWait(Object, Freshness, Duration)}, with the declared reply. */
+    public <T extends R> TypedOutcome<T> askAndWait(Returns<T> query, Freshness freshness, Duration timeout) {
+        return retyped(clientFor(query).queryAndWait(retyped(query), freshness, timeout));
+    }
+
+    /** As {@link #whatBecameOf(CommandId, Duration)}, with the reply that the command declares. The command is not sent. */
+    public <T extends R> CompletableFuture<TypedOutcome<T>> whatBecameOf(
+            Returns<T> command, CommandId id, Duration timeout) {
+        return retyped(clientFor(command).whatBecameOf(id, timeout));
+    }
+
+    /** Resolves an unknown outcome of {@code execute}. The command is not sent. */
+    public <T extends R> CompletableFuture<TypedOutcome<T>> whatBecameOf(
+            Returns<T> command, TypedOutcome.Unknown<T> unknown, Duration timeout) {
+        return retyped(clientFor(command).whatBecameOf(new TypedOutcome.Unknown<>(unknown.outcome()), timeout));
+    }
+
+    private TypedClient<C, Q, R> clientFor(Returns<?> call) {
+        TypedClient<C, Q, R> client = byCall.get(call.getClass());
+        if (client == null) {
+            client = new TypedClient<>(this, DeclaredReplies.of(call));
+            byCall.put(call.getClass(), client);
+        }
+        return client;
+    }
+
+    /** An unfit argument breaks a stream, like a command that cannot be encoded. */
+    private TypedClient<C, Q, R> clientToExecute(Returns<?> command) {
+        try {
+            protocol.commands.requireType(command);
+            return clientFor(command);
+        } catch (RuntimeException e) {
+            breakStream();
+            throw e;
+        }
+    }
+
+    /** Safe for a call, whose codec checks its class, and for outcomes and their handlers, because {@link #checked} sees each reply. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+    private static <X> X retyped(Object value) {
+        return (X) value;
+    }
+
+    private TypedOutcome<R> checked(TypedOutcome<R> outcome) {
+        if (declaredReply != null
+                && outcome instanceof TypedOutcome.Applied<R> applied
+                && !applied.isResultTooLong()
+                && applied.result() instanceof Object reply
+                && !declaredReply.isInstance(reply)) {
+            throw new UndecodableReplyException(applied.index(), DeclaredReplies.mismatch(declaredReply, reply), null);
+        }
+        return outcome;
     }
 
     private CompletableFuture<TypedOutcome<R>> typedOutcome(CompletableFuture<Outcome> outcome) {
@@ -182,7 +340,7 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     }
 
     private TypedOutcome<R> decodeCommandOutcome(Outcome outcome) {
-        TypedOutcome<R> decoded = protocol.decode(outcome);
+        TypedOutcome<R> decoded = decode.apply(outcome);
         if (reportsRejections && decoded instanceof TypedOutcome.Rejected) {
             breakStream();
         }
@@ -301,7 +459,7 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         public void onApplied(long correlationId, long index, long term, DirectBuffer result, int offset, int length) {
             TypedOutcome<R> outcome;
             try {
-                outcome = protocol.decodeResult(index, term, result, offset, length, onLoop);
+                outcome = checked(protocol.decodeResult(index, term, result, offset, length, onLoop));
             } catch (IllegalArgumentException e) {
                 handler.onUndecodable(correlationId, index, e);
                 return;

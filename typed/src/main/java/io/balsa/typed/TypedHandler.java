@@ -17,6 +17,8 @@ public interface TypedHandler<R> {
     /**
      * The call was applied at that index, but its result cannot be decoded, for example because only a later release knows its type. By
      * default the call ends as {@code Unknown(FAILED)}, which is not safe to retry, and the cause is logged.
+     *
+     * @param cause an {@link UndecodableReplyException}
      */
     default void onUndecodable(long correlationId, long index, IllegalArgumentException cause) {
         onOutcome(correlationId, new TypedOutcome.Unknown<>(new Outcome.Unknown(Reason.FAILED)));

@@ -101,6 +101,21 @@ public sealed interface TypedOutcome<R> {
      * @param message names the component or check that refused it, or ends with the state machine's reason; for people, not for parsing
      */
     record Rejected<R>(long index, String message) implements TypedOutcome<R> {
+        /** Why a call was rejected. */
+        public enum Kind {
+            /** The cluster cannot decode it: a type or component is unknown, or a null, a limit or a constructor refuses a value. */
+            MALFORMED,
+            /** The state machine's {@code reasonToReject} or {@code accepts} refused it. */
+            REFUSED,
+            /** A release is under way, and the types in force do not have the call. Send it again when the release is complete. */
+            TOO_EARLY
+        }
+
+        /** Why it was rejected. A rejection that is longer than {@code balsa.limits.max-result-length} loses its cause, and counts as malformed. */
+        public Kind kind() {
+            return RejectionText.kindOf(message);
+        }
+
         @Override
         public R result() {
             throw new IllegalArgumentException(message);

@@ -8,6 +8,7 @@ import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TypeInspector;
+import io.balsa.internal.client.DeclaredReplies;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -241,9 +242,9 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     public final void apply(Command entry, ResultWriter result) {
         C command = previewed == null ? commandGate.decode(entry) : previewed.decode(entry);
         if (command == null) {
-            Protocol.writeCommandRejection(commandGate.rejection(), result);
+            Protocol.writeCommandRejection(commandGate.rejection(entry), result);
         } else if (checkedReasonToReject(command, entry) instanceof String reason) {
-            Protocol.writeCommandRejection(reason, result);
+            Protocol.writeCommandRejection(RejectionText.refused(reason), result);
         } else if (!checkedAccepts(command)) {
             Protocol.writeCommandRejection(
                     "the state machine's accepts() returned false for this "
@@ -251,7 +252,11 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
                     result);
         } else {
             keeper.checkCommand(protocol.commands, command);
-            protocol.writeCommandResult(apply(command, entry), commandGate, entry, result);
+            R reply = apply(command, entry);
+            if (effects instanceof ReadOnlyCheck) {
+                DeclaredReplies.check(command, reply);
+            }
+            protocol.writeCommandResult(reply, commandGate, entry, result);
             keeper.onStateChanged();
         }
         if (previewed != null) {
@@ -300,12 +305,16 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         try {
             query = protocol.decodeQuery(bytes, offset, length);
         } catch (RuntimeException e) {
-            Protocol.writeRejection("the cluster cannot decode the query: " + e.getMessage(), result);
+            Protocol.writeRejection(commandGate.queryRejection(protocol.queries, e, bytes, offset, length), result);
             return;
         }
-        R answer = effects instanceof ReadOnlyCheck check
-                ? check.call("query", () -> query(query, caller))
-                : query(query, caller);
+        R answer;
+        if (effects instanceof ReadOnlyCheck check) {
+            answer = check.call("query", () -> query(query, caller));
+            DeclaredReplies.check(query, answer);
+        } else {
+            answer = query(query, caller);
+        }
         protocol.writeResult(answer, null, bytes, offset, length, result);
     }
 

@@ -25,7 +25,7 @@ class AllocationTest {
     private static final int COMMANDS = 500;
     private static final int ROUNDS = 5;
 
-    record Order(long id, String symbol, long price, int quantity) {}
+    record Order(long id, String symbol, long price, int quantity) implements Command.Returns<Boolean> {}
 
     record Basket(List<Order> orders) {}
 
@@ -57,6 +57,15 @@ class AllocationTest {
         TypedHandler<Boolean> handler = (_, outcome) -> kept = outcome;
         assertThat(bytesPer(() -> client.submit(ORDER, 1, handler))).isLessThanOrEqualTo(40);
         assertThat(kept).isEqualTo(new TypedOutcome.NotAppended<>(Reason.NO_LEADER));
+    }
+
+    @Test
+    void aDeclaredReplyCostsNothing() {
+        TypedHandler<Boolean> handler = (_, outcome) -> kept = outcome;
+        assertThat(bytesPer(() -> client.execute(ORDER, 1, handler)))
+                .isLessThanOrEqualTo(bytesPer(() -> client.submit(ORDER, 1, handler)));
+        assertThat(bytesPer(() -> kept = client.execute(ORDER)))
+                .isLessThanOrEqualTo(bytesPer(() -> kept = client.submit(ORDER)));
     }
 
     @Test

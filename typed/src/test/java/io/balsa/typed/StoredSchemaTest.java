@@ -17,6 +17,7 @@ import io.balsa.typed.Bank.First;
 import io.balsa.typed.Bank.Noted;
 import io.balsa.typed.Bank.Plain;
 import io.balsa.typed.Bank.Second;
+import io.balsa.typed.TypedOutcome.Rejected.Kind;
 import io.balsa.typed.annotation.Alias;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -179,6 +180,7 @@ class StoredSchemaTest {
         for (int leader : List.of(1, 2)) {
             lead(leader);
             assertThatThrownBy(submit(second, large)::result).hasMessageContaining("members 2, 3 are not upgraded");
+            assertThat(kindOf(submit(second, large))).isEqualTo(Kind.TOO_EARLY);
         }
         upgrade(2);
         assertThatThrownBy(submit(second, large)::result).hasMessageContaining("member 3 is not upgraded");
@@ -187,6 +189,11 @@ class StoredSchemaTest {
         upgrade(3);
 
         assertThat(submit(second, large).result()).isEqualTo(5 + (1L << 40));
+        assertThat(kindOf(submit(first, new First.Pay(BigDecimal.TEN)))).isEqualTo(Kind.MALFORMED);
+    }
+
+    private static Kind kindOf(TypedOutcome<Long> outcome) {
+        return ((TypedOutcome.Rejected<Long>) outcome).kind();
     }
 
     @Test

@@ -22,9 +22,9 @@ public final class BinaryValidator {
         this.in = in;
     }
 
-    /** @throws IllegalArgumentException if the command does not fit the schema */
-    public static void validate(Schema schema, DirectBuffer command, int offset, int length) {
-        validate(schema, Schema.Root.COMMANDS, new Input(command, offset, length, Purpose.REQUEST, Input.UNTYPED));
+    /** @throws IllegalArgumentException if the command or query does not fit the schema */
+    public static void validate(Schema schema, Schema.Root root, DirectBuffer request, int offset, int length) {
+        validate(schema, root, new Input(request, offset, length, Purpose.REQUEST, Input.UNTYPED));
     }
 
     static void validate(Schema schema, Schema.Root root, Input in) {
