@@ -1,6 +1,7 @@
 package io.balsa.core;
 
 import io.balsa.config.RaftConfig;
+import io.balsa.spi.Backoff;
 
 /** A time for which a member ranks lower. It doubles with each repetition, so that the lead cannot go round in circles (Rule 75). */
 final class Penalty {
@@ -13,19 +14,19 @@ final class Penalty {
     private static final int LEAST_TIMEOUTS = 4;
     private static final int MOST_DOUBLINGS = 8;
 
-    private final long firstNs;
-    private long lengthNs;
-    private long endNs;
+    private final Backoff backoff;
 
     /** @param delays the first length, in priority delays */
     Penalty(RaftConfig config, int delays) {
-        firstNs = Math.max(delays * config.changes().priorityDelayNs(), LEAST_TIMEOUTS * config.electionTimeoutNs());
+        long firstNs =
+                Math.max(delays * config.changes().priorityDelayNs(), LEAST_TIMEOUTS * config.electionTimeoutNs());
+        backoff = new Backoff(firstNs, firstNs << MOST_DOUBLINGS);
     }
 
     /** One that is still running only starts again. */
     void impose(long nowNs) {
         if (leftNs(nowNs) > 0) {
-            endNs = nowNs + lengthNs;
+            backoff.rest(nowNs, lengthNs());
         } else {
             escalate(nowNs);
         }
@@ -33,27 +34,26 @@ final class Penalty {
 
     /** Also doubles one that is still running. */
     void escalate(long nowNs) {
-        lengthNs = Math.clamp(2 * lengthNs, firstNs, firstNs << MOST_DOUBLINGS);
-        endNs = nowNs + lengthNs;
+        backoff.failed(nowNs);
     }
 
     /** The member has led without a fault for so long, which may start the count anew. */
     void onLedFor(long ns) {
-        if (ns > PROBATION_PENALTIES * lengthNs) {
+        if (ns > PROBATION_PENALTIES * lengthNs()) {
             clear();
         }
     }
 
     void clear() {
-        lengthNs = 0;
+        backoff.reset();
     }
 
     /** Of the last one, also when it has run out; 0 once it is cleared. */
     long lengthNs() {
-        return lengthNs;
+        return backoff.pauseNs();
     }
 
     long leftNs(long nowNs) {
-        return lengthNs == 0 ? 0 : Math.max(0, endNs - nowNs);
+        return backoff.leftNs(nowNs);
     }
 }

@@ -26,7 +26,7 @@ public final class HelperThreads {
         UninterruptibleThread.allowingInterrupts(pool::shutdown);
     }
 
-    /** Repeats the body until it returns, with a log line and a growing pause after each failure. */
+    /** Repeats the body until it returns, with a log line and a growing pause after each failure. A full heap could not load {@link Backoff}. */
     public static Runnable restarting(Runnable body) {
         return () -> {
             for (long pauseNs = FIRST_PAUSE_NS; ; pauseNs = Math.min(2 * pauseNs, MAX_PAUSE_NS)) {

@@ -7,6 +7,7 @@ import io.balsa.redis.store.Decimal;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.RequestEncoder;
 import io.balsa.redis.store.Users;
+import io.balsa.spi.Backoff;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -317,10 +318,9 @@ final class Call {
             return;
         }
         long deadlineNs = System.nanoTime() + node.config().busyTimeoutNs();
-        long waitNs = SHORTEST_WAIT_NS;
+        Backoff backoff = new Backoff(SHORTEST_WAIT_NS, LONGEST_WAIT_NS);
         do {
-            LockSupport.parkNanos(waitNs);
-            waitNs = Math.min(2 * waitNs, LONGEST_WAIT_NS);
+            LockSupport.parkNanos(backoff.nextNs());
             if (offer(pending)) {
                 return;
             }

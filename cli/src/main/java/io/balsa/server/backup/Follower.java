@@ -9,6 +9,7 @@ import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.journal.backup.BackupWriter;
 import io.balsa.journal.backup.GroupWriter;
 import io.balsa.journal.errors.FileErrors;
+import io.balsa.spi.Backoff;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -165,7 +166,7 @@ public final class Follower {
         copies.add(first);
         findActive();
         long syncAtNs = System.nanoTime() + settings.syncInterval().toNanos();
-        long parkNs = 0;
+        Backoff idle = new Backoff(SHORTEST_PARK_NS, LONGEST_PARK_NS);
         while (!isStopped) {
             boolean hasWorked = poll(first, groups);
             if (System.nanoTime() - syncAtNs >= 0 || unsyncedBytes >= settings.bytesPerSync()) {
@@ -177,8 +178,11 @@ public final class Follower {
                 }
                 findActive();
             }
-            parkNs = hasWorked ? 0 : Math.clamp(2 * parkNs, SHORTEST_PARK_NS, LONGEST_PARK_NS);
-            LockSupport.parkNanos(parkNs);
+            if (hasWorked) {
+                idle.reset();
+            } else {
+                LockSupport.parkNanos(idle.nextNs());
+            }
         }
         writer.sync();
         report();

@@ -8,6 +8,7 @@ import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.eventloop.Wakeup;
+import io.balsa.spi.Backoff;
 import io.balsa.spi.CommandBatch;
 import java.nio.ByteOrder;
 import java.util.Objects;
@@ -396,12 +397,12 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
             return queue.isClosed() ? Reason.CLOSED : Reason.BUSY;
         }
         try {
-            for (long pauseNs = FIRST_PAUSE_NS; ; pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS)) {
+            for (int pauses = 0; ; pauses++) {
                 Reason refusal = add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
                 if (refusal != Reason.BUSY || isOver(deadlineNs) || wouldBeLate(kind, deadlineNs)) {
                     return refusal;
                 }
-                LockSupport.parkNanos(this, pauseNs);
+                LockSupport.parkNanos(this, Backoff.doubled(FIRST_PAUSE_NS, pauses, LONGEST_PAUSE_NS));
             }
         } finally {
             retryLock.unlock();

@@ -12,6 +12,7 @@ import io.balsa.codec.SessionReplyDecoder;
 import io.balsa.internal.client.UnknownOutcomes.Doubt;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.SettledCommand;
+import io.balsa.spi.Backoff;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.CommandNumber;
 import java.util.concurrent.TimeUnit;
@@ -332,7 +333,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         boolean wasShort = nowNs - openAtNs < LONG_PAUSE_NS;
         shortSessions = (byte) (wasShort ? Math.min(shortSessions + 1, MOST_SHORT_SESSIONS) : 0);
         if (shortSessions > 1) {
-            openAtNs = nowNs + Math.min(PAUSE_NS << (shortSessions - 2), LONG_PAUSE_NS);
+            openAtNs = nowNs + Backoff.doubled(PAUSE_NS, shortSessions - 2, LONG_PAUSE_NS);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.internal.divergence;
 
 import io.balsa.internal.membership.Notes;
+import io.balsa.spi.Backoff;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
@@ -86,11 +87,12 @@ final class Fence {
 
     /** Each repair costs the leader a snapshot, and lets wrong answers out until the next check. So they get rarer while they do not last. */
     void close(Range range, long nowNs) {
-        if (nowNs - openedAtNs > backoffNs << MAX_DOUBLINGS) {
+        long maxNs = backoffNs << MAX_DOUBLINGS;
+        if (nowNs - openedAtNs > maxNs) {
             repairs = 0;
         }
         closedAtNs = nowNs;
-        waitNs = repairs == 0 ? 0 : backoffNs << Math.min(repairs - 1, MAX_DOUBLINGS);
+        waitNs = repairs == 0 ? 0 : Backoff.doubled(backoffNs, repairs - 1, maxNs);
         step = Step.STOPPING;
         Map<String, String> lines = new LinkedHashMap<>();
         lines.put(FROM, Long.toString(range.from));

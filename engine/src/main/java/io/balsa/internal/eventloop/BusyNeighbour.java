@@ -1,5 +1,7 @@
 package io.balsa.internal.eventloop;
 
+import io.balsa.spi.Backoff;
+
 /**
  * Whether a loop shares its processor with a thread that does not give it back: a compiler, or another program. A yield to such a thread
  * costs its whole slice, some 3 ms, whereas the kernel runs a sleeper as soon as a datagram wakes it. So a loop that loses one slice after
@@ -16,8 +18,7 @@ final class BusyNeighbour {
     static final long LONGEST_NS = 1_000_000_000;
 
     private int yieldsSinceLoss = YIELDS_APART;
-    private long avoidedNs;
-    private long avoidedFromNs;
+    private final Backoff avoided = new Backoff(SHORTEST_NS, LONGEST_NS);
 
     /** The loop yielded, and was away between these two times. */
     void onYield(long fromNs, long toNs) {
@@ -25,13 +26,16 @@ final class BusyNeighbour {
             yieldsSinceLoss = Math.min(yieldsSinceLoss + 1, YIELDS_APART);
             return;
         }
-        avoidedNs = yieldsSinceLoss < YIELDS_APART ? Math.clamp(2 * avoidedNs, SHORTEST_NS, LONGEST_NS) : 0;
-        avoidedFromNs = toNs;
+        if (yieldsSinceLoss < YIELDS_APART) {
+            avoided.failed(toNs);
+        } else {
+            avoided.reset();
+        }
         yieldsSinceLoss = 0;
     }
 
     /** Whether the loop is to sleep instead of yielding. */
     boolean isNear(long nowNs) {
-        return avoidedNs > 0 && nowNs - avoidedFromNs < avoidedNs;
+        return !avoided.isDue(nowNs);
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.internal.eventloop;
 
 import io.balsa.config.LoopConfig;
+import io.balsa.spi.Backoff;
 
 /**
  * How long a loop sleeps between turns without work: not at all for some turns, which a balanced loop spares itself where nobody
@@ -17,13 +18,14 @@ final class IdleSleep {
     private final int turnsAwake;
     private final boolean staysAwakeAlways;
     private final BusyNeighbour neighbour = new BusyNeighbour();
+    private final Backoff park;
     private int idleTurns;
-    private long parkNs;
     private boolean isQuiet;
     private long quietSinceNs;
 
     IdleSleep(LoopConfig config) {
         this.config = config;
+        this.park = new Backoff(config.parkMinNs(), config.parkMaxNs());
         this.staysAwakeAlways = config.profile() == LoopConfig.Profile.LOW_LATENCY;
         this.turnsAwake = staysAwakeAlways ? config.idleYields() : config.idleSpins();
     }
@@ -31,7 +33,7 @@ final class IdleSleep {
     /** A turn did something. */
     void end() {
         idleTurns = 0;
-        parkNs = 0;
+        park.reset();
     }
 
     /** Whether a yield may let another loop run. It does not on a processor of the loop's own, and beside a busy thread it costs a slice. */
@@ -60,8 +62,7 @@ final class IdleSleep {
         if (!isLively) {
             return quiet(nowNs);
         }
-        parkNs = Math.clamp(2 * parkNs, config.parkMinNs(), config.parkMaxNs());
-        return parkNs;
+        return park.nextNs();
     }
 
     private long quiet(long nowNs) {

@@ -1,5 +1,6 @@
 package io.balsa.internal.peer;
 
+import io.balsa.spi.Backoff;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Transport;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +23,6 @@ public final class PortWatch {
 
     private final Transport transport;
     private final long heartbeatIntervalNs;
-    private final long electionTimeoutNs;
     private int member;
     /** Of the watched member; 0 while it is unknown. */
     private long process;
@@ -41,13 +41,13 @@ public final class PortWatch {
     /** The member about which a hint has proved false in this turn; else 0. */
     private int misjudged;
 
-    private int falseHints;
-    private long ignoredUntilNs;
+    private final Backoff ignored;
 
     public PortWatch(Transport transport, long heartbeatIntervalNs, long electionTimeoutNs) {
         this.transport = transport;
         this.heartbeatIntervalNs = heartbeatIntervalNs;
-        this.electionTimeoutNs = electionTimeoutNs;
+        long firstNs = IGNORED_TIMEOUTS * electionTimeoutNs;
+        this.ignored = new Backoff(firstNs, firstNs << MAX_DOUBLINGS);
     }
 
     /**
@@ -91,8 +91,7 @@ public final class PortWatch {
             usualGapNs = Math.clamp(silentNs, usualGapNs - usualGapNs / DECAY_DIVISOR, heartbeatIntervalNs);
             return false;
         }
-        boolean isIgnoring = falseHints > 0 && nowNs - ignoredUntilNs < 0;
-        boolean asks = member != 0 && member != suspect && !isIgnoring && isOverdue(silentNs);
+        boolean asks = member != 0 && member != suspect && ignored.isDue(nowNs) && isOverdue(silentNs);
         if (!asks || !transport.isPortClosed(member, silentNs)) {
             return false;
         }
@@ -112,15 +111,12 @@ public final class PortWatch {
     }
 
     private void ignoreHints(long nowNs) {
-        if (nowNs - ignoredUntilNs > (IGNORED_TIMEOUTS * electionTimeoutNs) << MAX_DOUBLINGS) {
-            falseHints = 0;
-        }
-        long ignoredNs = (IGNORED_TIMEOUTS * electionTimeoutNs) << Math.min(falseHints++, MAX_DOUBLINGS);
-        ignoredUntilNs = nowNs + ignoredNs;
+        ignored.resetIfQuiet(nowNs);
+        ignored.failed(nowNs);
         LOG.log(
                 System.Logger.Level.INFO,
                 "the port of member " + misjudged + " was reported closed although it runs, perhaps by a firewall;"
-                        + " such reports are ignored for " + TimeUnit.NANOSECONDS.toMillis(ignoredNs) + " ms");
+                        + " such reports are ignored for " + TimeUnit.NANOSECONDS.toMillis(ignored.pauseNs()) + " ms");
         misjudged = 0;
     }
 }

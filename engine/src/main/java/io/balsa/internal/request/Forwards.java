@@ -7,6 +7,7 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.node.Counter;
+import io.balsa.spi.Backoff;
 
 /**
  * Connects the {@link Sender} of a node to the leader that the node knows, which may be the node itself. It counts the epochs of that
@@ -36,7 +37,7 @@ public final class Forwards implements Sender.Listener, LoopPart {
     private long foundIn;
 
     private long repeatDueNs;
-    private int repeatPause = 1;
+    private int repeats;
     private boolean wasAnyRepeated;
 
     private int answering;
@@ -129,7 +130,7 @@ public final class Forwards implements Sender.Listener, LoopPart {
             epoch++;
             foundIn = epoch;
             pausedUntilNs = nowNs;
-            repeatPause = 1;
+            repeats = 0;
             repeatLater(nowNs);
             changedIn = isOther ? epoch : changedIn;
             if (!isLossDue) {
@@ -171,18 +172,18 @@ public final class Forwards implements Sender.Listener, LoopPart {
         boolean isAnyRepeated = sender.retransmitSentBefore(epoch);
         epoch++;
         if (isAnyRepeated) {
-            repeatPause = Math.min(2 * repeatPause, LONGEST_REPEAT_PAUSE);
+            repeats++;
         } else if (!wasAnyRepeated) {
             // What was repeated at the last look is too new for this one.
-            repeatPause = 1;
+            repeats = 0;
         }
         wasAnyRepeated = isAnyRepeated;
         repeatLater(nowNs);
     }
 
     private void repeatLater(long nowNs) {
-        repeatDueNs = nowNs
-                + repeatPause * REPEAT_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
+        long firstNs = REPEAT_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
+        repeatDueNs = nowNs + Backoff.doubled(firstNs, repeats, LONGEST_REPEAT_PAUSE * firstNs);
     }
 
     @Override

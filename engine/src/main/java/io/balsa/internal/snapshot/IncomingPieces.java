@@ -2,6 +2,7 @@ package io.balsa.internal.snapshot;
 
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.internal.peer.TransferWindows.Window;
+import io.balsa.spi.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,7 +170,7 @@ final class IncomingPieces {
                 limit = pieceEnd();
                 reserveUpTo(limit);
             }
-            waitNs = Math.min(2 * waitNs, MAX_WAIT_FACTOR * retryNs);
+            waitNs = Backoff.doubled(waitNs, 1, MAX_WAIT_FACTOR * retryNs);
             hasAskedAgain = true;
         }
     }

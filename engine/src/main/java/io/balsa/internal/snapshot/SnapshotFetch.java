@@ -13,6 +13,7 @@ import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.StoredSchemas.IncompatibleException;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.Backoff;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
@@ -79,9 +80,8 @@ public final class SnapshotFetch {
     private long awaitsDiskSinceNs;
     private long heardAtNs;
     private long turnedAtNs;
-    private long failedAtNs;
-    /** After a failure no offer counts for so long; 0 while all is well. */
-    private long pauseNs;
+    /** After a failure no offer counts for a while. */
+    private final Backoff backoff;
 
     /** In the store, although the state machine could not restore it; null for none. */
     private @Nullable SnapshotHead unrestored;
@@ -157,6 +157,7 @@ public final class SnapshotFetch {
         this.windows = windows;
         this.retryNs = config.heartbeatIntervalNs();
         this.patienceNs = PATIENCE * config.electionTimeoutNs();
+        this.backoff = new Backoff(retryNs, patienceNs);
     }
 
     /** A member, usually the leader, has a snapshot, and this node needs one. Returns whether the offer is taken. */
@@ -165,8 +166,7 @@ public final class SnapshotFetch {
         Fetched present = fetched;
         boolean isUseful = index > target.appliedIndex();
         boolean isFree = state == State.IDLE || awaitsChunks() && nowNs - heardAtNs >= patienceNs;
-        boolean isPaused = pauseNs > 0 && nowNs - failedAtNs < pauseNs;
-        if (!isUseful || !isFree || isPaused) {
+        if (!isUseful || !isFree || !backoff.isDue(nowNs)) {
             return false;
         }
         if (present != null && present.head().id() == offer.snapshotId()) {
@@ -385,7 +385,7 @@ public final class SnapshotFetch {
 
     private void skipTo(SnapshotHead head) {
         unrestored = null;
-        pauseNs = 0;
+        backoff.reset();
         giveUp();
         if (head.index() > target.appliedIndex()) {
             target.skipTo(head);
@@ -432,7 +432,7 @@ public final class SnapshotFetch {
             return;
         }
         unrestored = null;
-        pauseNs = 0;
+        backoff.reset();
         if (present.head().index() > target.appliedIndex()) {
             giveUp();
             installedIndex = present.head().index();
@@ -548,8 +548,7 @@ public final class SnapshotFetch {
 
     /** A disk or a state machine that refuses once may do so for long, and each try costs the member that sends. */
     private void failed(Throwable cause) {
-        failedAtNs = turnedAtNs;
-        pauseNs = Math.clamp(2 * pauseNs, retryNs, patienceNs);
+        backoff.failed(turnedAtNs);
         String advice = cause instanceof OutOfMemoryError
                 ? ". If the heap cannot hold the old state and the new one, override StateMachine.canRestoreBeside"
                 : "";

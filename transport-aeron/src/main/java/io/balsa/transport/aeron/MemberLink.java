@@ -1,5 +1,6 @@
 package io.balsa.transport.aeron;
 
+import io.balsa.spi.Backoff;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,7 @@ final class MemberLink {
     private final SourceAddresses sources;
     private @Nullable InetSocketAddress target;
     private long reportedAtNs;
-    private long disconnectedSinceNs;
-    private long renewIntervalNs;
+    private final Backoff renewal;
     private boolean wasRenewed;
 
     /** @throws io.balsa.spi.TransportException when the member's address is not {@code host:port} */
@@ -38,6 +38,7 @@ final class MemberLink {
         rejections = security.media.rejections;
         sources = security.channels.sources;
         probe = new PortProbe(security.config, sources);
+        renewal = new Backoff(2 * config.livenessNs(), MAX_RENEW_INTERVAL_NS);
         resetRenewal(security.media.nowNs());
     }
 
@@ -60,7 +61,7 @@ final class MemberLink {
         boolean hasMoved = (present == null || !(connected && address.means(present))) && retarget(nowNs);
         if (connected) {
             resetRenewal(nowNs);
-        } else if (nowNs - disconnectedSinceNs > renewIntervalNs && !uplink.isConnecting(nowNs)) {
+        } else if (renewal.isDue(nowNs) && !uplink.isConnecting(nowNs)) {
             renew(nowNs);
         }
         if (!uplink.maintain(nowNs)) {
@@ -113,8 +114,8 @@ final class MemberLink {
     }
 
     private void resetRenewal(long nowNs) {
-        disconnectedSinceNs = nowNs;
-        renewIntervalNs = 2 * config.livenessNs();
+        renewal.reset();
+        renewal.failed(nowNs);
         wasRenewed = false;
     }
 
@@ -123,8 +124,7 @@ final class MemberLink {
      * kernel chose also does not follow a change of the routes.
      */
     private void renew(long nowNs) {
-        disconnectedSinceNs = nowNs;
-        renewIntervalNs = Math.max(renewIntervalNs, Math.min(2 * renewIntervalNs, MAX_RENEW_INTERVAL_NS));
+        renewal.failed(nowNs);
         // The first renewal also drops the frames that were never sent.
         if (target != null && !(wasRenewed && isDown(target))) {
             wasRenewed = true;
