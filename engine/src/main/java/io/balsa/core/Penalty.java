@@ -14,19 +14,19 @@ final class Penalty {
     private static final int LEAST_TIMEOUTS = 4;
     private static final int MOST_DOUBLINGS = 8;
 
-    private final Backoff backoff;
+    private final long firstNs;
+    private long lengthNs;
+    private long endNs;
 
     /** @param delays the first length, in priority delays */
     Penalty(RaftConfig config, int delays) {
-        long firstNs =
-                Math.max(delays * config.changes().priorityDelayNs(), LEAST_TIMEOUTS * config.electionTimeoutNs());
-        backoff = new Backoff(firstNs, firstNs << MOST_DOUBLINGS);
+        firstNs = Math.max(delays * config.changes().priorityDelayNs(), LEAST_TIMEOUTS * config.electionTimeoutNs());
     }
 
     /** One that is still running only starts again. */
     void impose(long nowNs) {
         if (leftNs(nowNs) > 0) {
-            backoff.rest(nowNs, lengthNs());
+            endNs = nowNs + lengthNs;
         } else {
             escalate(nowNs);
         }
@@ -34,26 +34,27 @@ final class Penalty {
 
     /** Also doubles one that is still running. */
     void escalate(long nowNs) {
-        backoff.failed(nowNs);
+        lengthNs = Backoff.after(lengthNs, firstNs, firstNs << MOST_DOUBLINGS);
+        endNs = nowNs + lengthNs;
     }
 
     /** The member has led without a fault for so long, which may start the count anew. */
     void onLedFor(long ns) {
-        if (ns > PROBATION_PENALTIES * lengthNs()) {
+        if (ns > PROBATION_PENALTIES * lengthNs) {
             clear();
         }
     }
 
     void clear() {
-        backoff.reset();
+        lengthNs = 0;
     }
 
     /** Of the last one, also when it has run out; 0 once it is cleared. */
     long lengthNs() {
-        return backoff.pauseNs();
+        return lengthNs;
     }
 
     long leftNs(long nowNs) {
-        return backoff.leftNs(nowNs);
+        return lengthNs == 0 ? 0 : Math.max(0, endNs - nowNs);
     }
 }

@@ -23,9 +23,14 @@ public final class Backoff {
         return firstNs > maxNs >> shift ? maxNs : firstNs << shift;
     }
 
+    /** For the parts of a replica, which keep no object for this because a host has thousands: the pause after one of that length, or after none (0). */
+    public static long after(long pauseNs, long firstNs, long maxNs) {
+        return pauseNs == 0 ? firstNs : doubled(pauseNs, 1, maxNs);
+    }
+
     /** For an owner that waits by itself: returns the first pause, and then twice the previous one. */
     public long nextNs() {
-        pauseNs = pauseNs == 0 ? firstNs : doubled(pauseNs, 1, maxNs);
+        pauseNs = after(pauseNs, firstNs, maxNs);
         return pauseNs;
     }
 

@@ -170,7 +170,7 @@ final class IncomingPieces {
                 limit = pieceEnd();
                 reserveUpTo(limit);
             }
-            waitNs = Backoff.doubled(waitNs, 1, MAX_WAIT_FACTOR * retryNs);
+            waitNs = Backoff.after(waitNs, retryNs, MAX_WAIT_FACTOR * retryNs);
             hasAskedAgain = true;
         }
     }

@@ -80,8 +80,9 @@ public final class SnapshotFetch {
     private long awaitsDiskSinceNs;
     private long heardAtNs;
     private long turnedAtNs;
-    /** After a failure no offer counts for a while. */
-    private final Backoff backoff;
+    private long failedAtNs;
+    /** After a failure no offer counts for so long; 0 while all is well. */
+    private long pauseNs;
 
     /** In the store, although the state machine could not restore it; null for none. */
     private @Nullable SnapshotHead unrestored;
@@ -157,7 +158,6 @@ public final class SnapshotFetch {
         this.windows = windows;
         this.retryNs = config.heartbeatIntervalNs();
         this.patienceNs = PATIENCE * config.electionTimeoutNs();
-        this.backoff = new Backoff(retryNs, patienceNs);
     }
 
     /** A member, usually the leader, has a snapshot, and this node needs one. Returns whether the offer is taken. */
@@ -166,7 +166,8 @@ public final class SnapshotFetch {
         Fetched present = fetched;
         boolean isUseful = index > target.appliedIndex();
         boolean isFree = state == State.IDLE || awaitsChunks() && nowNs - heardAtNs >= patienceNs;
-        if (!isUseful || !isFree || !backoff.isDue(nowNs)) {
+        boolean isPaused = pauseNs > 0 && nowNs - failedAtNs < pauseNs;
+        if (!isUseful || !isFree || isPaused) {
             return false;
         }
         if (present != null && present.head().id() == offer.snapshotId()) {
@@ -385,7 +386,7 @@ public final class SnapshotFetch {
 
     private void skipTo(SnapshotHead head) {
         unrestored = null;
-        backoff.reset();
+        pauseNs = 0;
         giveUp();
         if (head.index() > target.appliedIndex()) {
             target.skipTo(head);
@@ -432,7 +433,7 @@ public final class SnapshotFetch {
             return;
         }
         unrestored = null;
-        backoff.reset();
+        pauseNs = 0;
         if (present.head().index() > target.appliedIndex()) {
             giveUp();
             installedIndex = present.head().index();
@@ -548,7 +549,8 @@ public final class SnapshotFetch {
 
     /** A disk or a state machine that refuses once may do so for long, and each try costs the member that sends. */
     private void failed(Throwable cause) {
-        backoff.failed(turnedAtNs);
+        failedAtNs = turnedAtNs;
+        pauseNs = Backoff.after(pauseNs, retryNs, patienceNs);
         String advice = cause instanceof OutOfMemoryError
                 ? ". If the heap cannot hold the old state and the new one, override StateMachine.canRestoreBeside"
                 : "";
