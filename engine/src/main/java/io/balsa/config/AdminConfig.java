@@ -27,6 +27,9 @@ public record AdminConfig(
     }
 
     static AdminConfig read(SectionReader in) {
+        if (in.text("names").matches(".*[:/*].*")) {
+            in.warnOfNoEffect("for a name with a scheme, a port or a wildcard; write the host name alone", "names");
+        }
         return new AdminConfig(
                 in.flag("enabled"),
                 in.host("address"),

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +28,16 @@ public final class BalsaConfig {
     private final Config values;
     private final Map<Class<?>, Record> sections;
     private final List<String> warnings;
+    /** Of a copy that Balsa changes for its own use, such as a warm-up. Its warnings are not about the user's file. */
+    private final boolean isQuiet;
 
     /** @param skipped null when a section that is not on the class path is an error */
     BalsaConfig(ConfigFile input, Schema schema, @Nullable Consumer<String> skipped) {
+        this(input, schema, skipped, false);
+    }
+
+    private BalsaConfig(ConfigFile input, Schema schema, @Nullable Consumer<String> skipped, boolean isQuiet) {
+        this.isQuiet = isQuiet;
         this.input = input;
         this.schema = schema;
         this.skipsForeign = skipped != null;
@@ -45,6 +53,7 @@ public final class BalsaConfig {
         this.skipsForeign = base.skipsForeign;
         this.values = base.values;
         this.warnings = base.warnings;
+        this.isQuiet = base.isQuiet;
         this.sections = new HashMap<>(base.sections);
         sections.put(section.getClass(), section);
     }
@@ -106,12 +115,36 @@ public final class BalsaConfig {
      * @throws ConfigException with every error; the location of an error in the new values is {@code override}
      */
     public BalsaConfig with(String hocon) {
-        return new BalsaConfig(input.with(hocon), schema, skipsForeign ? path -> {} : null).logWarnings(warnings);
+        return new BalsaConfig(input.with(hocon), schema, skipsForeign ? path -> {} : null, isQuiet)
+                .logWarnings(warnings);
     }
 
     private BalsaConfig logWarnings(List<String> known) {
-        warnings.stream().filter(warning -> !known.contains(warning)).forEach(ConfigFile::warn);
+        warnings.stream()
+                .filter(warning -> !isQuiet && !known.contains(warning))
+                .forEach(ConfigFile::warn);
         return this;
+    }
+
+    /**
+     * Logs a warning for each of these keys that differs from its default. For what only the process knows, such as whether it is a host.
+     *
+     * @param when completes "has no effect", and says what to do
+     * @hidden Internal, not part of the API.
+     */
+    public void warnOfNoEffect(String when, Predicate<String> keys) {
+        if (isQuiet) {
+            return;
+        }
+        Errors found = new Errors(input.origin());
+        SectionReader in = new SectionReader(
+                new Source(values.root(), schema.resolved().root(), found, input.directory()), Schema.ROOT);
+        for (String key : KnownKeys.of(input.values().root().withOnlyKey(Schema.ROOT), "")) {
+            if (schema.known().keys().contains(key) && keys.test(key)) {
+                in.warnOfNoEffect(when, key.substring(Schema.ROOT.length() + 1));
+            }
+        }
+        found.warnings().forEach(ConfigFile::warn);
     }
 
     /**
@@ -129,7 +162,7 @@ public final class BalsaConfig {
      * @hidden Internal, not part of the API.
      */
     public BalsaConfig resolved() {
-        return new BalsaConfig(input.detached(values), schema, skipsForeign ? path -> {} : null);
+        return new BalsaConfig(input.detached(values), schema, skipsForeign ? path -> {} : null, true);
     }
 
     /**

@@ -168,8 +168,14 @@ record EngineSection<T extends Record>(String path, Class<T> type, Function<Sect
     }
 
     private static LoopConfig loop(SectionReader in) {
+        LoopConfig.Profile profile = in.choice("profile", LoopConfig.Profile.class);
+        if (profile == LoopConfig.Profile.LOW_LATENCY) {
+            in.warnOfNoEffect("with profile = low-latency; set idle-yields instead", "idle-spins");
+        } else {
+            in.warnOfNoEffect("without profile = low-latency; set idle-spins instead", "idle-yields");
+        }
         return new LoopConfig(
-                in.choice("profile", LoopConfig.Profile.class),
+                profile,
                 in.integer("idle-spins", 0, MAX_TURNS),
                 in.integer("idle-yields", 0, MAX_TURNS),
                 in.durationNs("park-min", US, 100 * MS),

@@ -92,6 +92,16 @@ public final class SectionReader {
         }
     }
 
+    /**
+     * As {@link #text}, for a value in which {@code //} and {@code #} can stand. A comment that cuts it off is an error.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public String freeText(String key) {
+        source.markAsFreeText(absolute(key));
+        return text(key);
+    }
+
     /** A string exactly as it is written. No error quotes it. */
     String secret(String key) {
         source.markAsFreeText(absolute(key));
@@ -152,8 +162,7 @@ public final class SectionReader {
 
     /** A path. A leading {@code ~} is the home directory, and a relative one is resolved against the directory of the configuration file. */
     public Path path(String key) {
-        source.markAsFreeText(absolute(key));
-        String text = text(key);
+        String text = freeText(key);
         if (isRejected(key)) {
             rejectDataUnder(key);
         } else if (text.isEmpty()) {
@@ -247,6 +256,25 @@ public final class SectionReader {
     public void reject(String key, String message) {
         ConfigValue value = source.find(absolute(key));
         source.errors().add(value == null ? source.origin() : value.origin(), absolute(key), message);
+    }
+
+    /**
+     * Records a warning for each of these keys that differs from its default. That is no error, because a shared file may serve several setups.
+     *
+     * @param when completes "has no effect", and says what to do
+     * @hidden Internal, not part of the API.
+     */
+    public void warnOfNoEffect(String when, String... keys) {
+        for (String key : keys) {
+            if (source.isChanged(absolute(key)) && source.find(absolute(key)) instanceof ConfigValue value) {
+                source.errors().warn(value.origin(), absolute(key), "has no effect " + when);
+            }
+        }
+    }
+
+    /** Whether the key has its default because it is not written anywhere. */
+    boolean isUnwritten(String key) {
+        return source.find(absolute(key)) instanceof ConfigValue value && Origins.isReference(value.origin());
     }
 
     /** Whether an error was recorded for this key; if so, the value returned for it was a placeholder. */

@@ -136,6 +136,13 @@ public record SecurityConfig(
         if (mode == Mode.OFF && !denied.isEmpty() && !in.isRejected("mode")) {
             in.reject("denied", "has no effect without TLS; set mode = require, or remove this key");
         }
+        if (in.isUnwritten("mode")) {
+            in.warnOfNoEffect(
+                    "without balsa.security.mode, so all ports use plain text; set that to require, or to off",
+                    "certificate",
+                    "key-store",
+                    "authorities");
+        }
         for (String name : denied) {
             // A running process applies the other names, and warns of this one.
             if (DeniedNames.isNoName(name) && !in.isReread()) {

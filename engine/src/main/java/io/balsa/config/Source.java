@@ -102,6 +102,14 @@ final class Source {
         }
     }
 
+    /** Whether a key has another value than its default. */
+    boolean isChanged(String path) {
+        return find(path) instanceof ConfigValue value
+                && !Origins.isReference(value.origin())
+                && !(new Source(defaults, "", this).find(path) instanceof ConfigValue usual
+                        && String.valueOf(usual.unwrapped()).equals(String.valueOf(value.unwrapped())));
+    }
+
     Map<String, ConfigValue> freeTexts() {
         return freeTexts;
     }

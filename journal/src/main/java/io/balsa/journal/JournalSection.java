@@ -26,10 +26,17 @@ public final class JournalSection implements ConfigSection<JournalConfig> {
     @Override
     public JournalConfig read(SectionReader in) {
         int largest = JournalConfig.MAX_SEGMENT_SIZE;
+        Durability durability = in.choice("durability", Durability.class);
+        WriteMode writeMode = in.choice("write-mode", WriteMode.class);
+        if (durability != Durability.FSYNC) {
+            in.warnOfNoEffect("without durability = fsync; remove it", "max-sync-delay", "cache-size");
+        } else if (writeMode != WriteMode.MAPPED) {
+            in.warnOfNoEffect("without write-mode = mapped; remove it", "cache-size");
+        }
         return new JournalConfig(
                 in.path("directory"),
-                in.choice("durability", Durability.class),
-                in.choice("write-mode", WriteMode.class),
+                durability,
+                writeMode,
                 (int) in.bytes("segment-size", JournalConfig.MIN_SEGMENT_SIZE, largest),
                 (int) in.bytes("max-record-length", JournalConfig.MIN_RECORD_LENGTH, largest),
                 (int) in.bytes("prepare-ahead", 64 * KIB, largest),

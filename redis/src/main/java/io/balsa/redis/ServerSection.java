@@ -2,6 +2,7 @@ package io.balsa.redis;
 
 import io.balsa.config.ConfigSection;
 import io.balsa.config.SectionReader;
+import io.balsa.config.SecurityConfig;
 
 /** Reads {@link ServerConfig}. */
 public final class ServerSection implements ConfigSection<ServerConfig> {
@@ -57,6 +58,10 @@ public final class ServerSection implements ConfigSection<ServerConfig> {
     }
 
     private static AccessConfig readAccess(SectionReader in) {
+        if (SecurityConfig.read(in).mode() != SecurityConfig.Mode.REQUIRE) {
+            in.warnOfNoEffect(
+                    "on clients that use plain text; set balsa.security.mode = require", "client-certificates");
+        }
         return new AccessConfig(
                 in.choice("client-certificates", AccessConfig.ClientCertificates.class),
                 in.integer("max-unauthenticated", 1, 1_000_000),

@@ -92,6 +92,7 @@ public final class BalsaCommand {
                 .toArray(String[]::new));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.registerConverter(Path.class, BalsaCommand::path);
+        line.setExecutionStrategy(BalsaCommand::execute);
         line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command.getErr()));
         CommandLine.IParameterExceptionHandler usual = line.getParameterExceptionHandler();
         line.setParameterExceptionHandler((wrong, arguments) -> {
@@ -112,6 +113,15 @@ public final class BalsaCommand {
     static boolean isLacking(String line) {
         return !line.isEmpty()
                 && List.of(System.getProperty(LACKING, "").split(",")).contains(line.split(" ", 2)[0]);
+    }
+
+    /** Only the last command of a line runs, and it does not see the options of those before it. */
+    private static int execute(CommandLine.ParseResult parsed) {
+        for (var outer = parsed; outer.hasSubcommand(); outer = outer.subcommand()) {
+            String inner = outer.subcommand().commandSpec().name();
+            Given.warnOfNoEffect(outer.commandSpec(), "here; write " + CONFIG + " after " + inner, CONFIG);
+        }
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     /** The help lists commands in the order in which they were added. */

@@ -94,6 +94,9 @@ final class CertCommand implements Callable<Integer> {
         Given.requireWithin("--authority-days", authorityDays, 1, MAX_DAYS);
         ClusterConfig cluster = NodeFile.load(file).cluster();
         CertificateFiles files = new CertificateFiles(directory, out == null ? directory : out);
+        if (files.hasAuthority()) {
+            Given.warnOfNoEffect(spec, "on the authority that " + directory + " already has", "--authority-days");
+        }
         try {
             List<Request> requests =
                     requests(cluster, !files.hasAuthority() || (members.isEmpty() && clients.isEmpty()));

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code balsa member}: who is a member of a running cluster. */
 @Command(
@@ -260,11 +262,22 @@ final class MemberCommand {
 
     /** Which configuration a change starts from. */
     static final class From {
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec spec = CommandSpec.create();
+
+        private long index = -1;
+
         @Option(
                 names = "--from",
                 paramLabel = "INDEX",
                 defaultValue = "-1",
                 description = "Refuses the change unless the membership still has this index, as printed by list.")
-        private long index = -1;
+        void index(long given) {
+            if (given < -1) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(), "--from is an index that balsa member list prints, not " + given);
+            }
+            index = given;
+        }
     }
 }

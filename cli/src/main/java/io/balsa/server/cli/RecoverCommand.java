@@ -156,6 +156,17 @@ final class RecoverCommand implements Callable<Integer> {
             throw new UserError(
                     "--salvage is for a host, and a step of its own: leave out --yes, --report and --survivors");
         }
+        if (reportFile != null) {
+            Given.warnOfNoEffect(spec, "with --report; give it to the step with --yes", "--copy-to");
+        }
+        boolean prepares = reportFile != null || salvages;
+        if (prepares) {
+            Given.warnOfNoEffect(
+                    spec, "with --report or --salvage; give it to the step with --yes", "--drill", "--force");
+        }
+        if (prepares || resumes || isDrill || isForced) {
+            TlsOptions.warnOfNoEffect(spec, "here, because no other member is asked");
+        }
     }
 
     private int run(StoppedNode node, boolean isHost) throws IOException {

@@ -149,6 +149,10 @@ final class ReplayCommand implements Callable<Integer> {
     /** Before the replay, which may take long. */
     private void checkOptions() {
         Given.requirePositive("--compare-interval", interval);
+        if (!compares()) {
+            Given.warnOfNoEffect(spec, "without --compare or --compare-class", "--compare-interval");
+        }
+        source.checkOptions(spec);
         bounds = new Bounds(fromIndex == null ? 0 : fromIndex, stop.index(), stop.timeMs());
         if (fromIndex != null && (fromIndex < 1 || fromIndex > bounds.toIndex())) {
             throw new UserError("--from-index must be at least 1, and at most --to-index, not " + fromIndex);

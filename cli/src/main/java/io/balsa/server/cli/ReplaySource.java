@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -50,6 +51,16 @@ final class ReplaySource {
     interface Use {
         /** @param inputs each call starts another reading */
         void of(Supplier<Input> inputs, Limits limits) throws IOException;
+    }
+
+    void checkOptions(CommandSpec command) {
+        if (path == null) {
+            Given.warnOfNoEffect(command, "on a running cluster, which sends only what is committed", "--committed");
+        } else {
+            String when = "with a path, because no cluster is called";
+            Given.warnOfNoEffect(command, when, "--timeout");
+            TlsOptions.warnOfNoEffect(command, when);
+        }
     }
 
     /** @param timeMs at which the replay stops */

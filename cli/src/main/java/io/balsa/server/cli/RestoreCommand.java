@@ -46,6 +46,8 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 final class RestoreCommand implements Callable<Integer> {
+    private static final String ON_A_NODE = "on a node, which has no groups";
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -135,6 +137,7 @@ final class RestoreCommand implements Callable<Integer> {
             }
             if (!logs.areOfHosts()) {
                 requireNoOptionOfHosts();
+                Given.warnOfNoEffect(spec, ON_A_NODE, "--skip-missing");
                 logs.restoreNode(node, target, drill);
                 return;
             }
@@ -149,6 +152,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private void restoreFromFiles(StoppedNode node) throws IOException {
+        Given.warnOfNoEffect(spec, "on a backup file, which has no log", "--committed");
         List<Path> others =
                 paths.stream().filter(file -> !HostBackupFile.isOne(file)).toList();
         if (others.isEmpty()) {
@@ -162,6 +166,7 @@ final class RestoreCommand implements Callable<Integer> {
             throw new UserError(
                     others.getFirst() + " cannot be read as the backup of a host; a node is restored from one file");
         } else {
+            Given.warnOfNoEffect(spec, ON_A_NODE, "--skip-missing");
             restoreNode(node, paths.getFirst());
         }
     }

@@ -121,6 +121,11 @@ final class TailCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, Failure {
         Checkpoint given = givenStart();
+        if (directory == null) {
+            Given.warnOfNoEffect(spec, "without --queue", "--roll-cycle");
+        } else {
+            Given.warnOfNoEffect(spec, "with --queue, which prints nothing", "--output");
+        }
         if (printsCheckpoints && (output != Output.JSON || directory != null)) {
             throw new UserError("--checkpoints needs --output json, and no --queue");
         }

@@ -11,6 +11,7 @@ import io.balsa.transport.aeron.AeronConfig;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The TLS options of every command that talks to a node. Without them, a command uses {@code balsa.security} of the node's file. */
@@ -38,6 +39,11 @@ final class TlsOptions {
             paramLabel = "FILE",
             description = "Authorities to trust (default: those of the node's configuration).")
     private @Nullable Path authorities;
+
+    /** For a use of a command that calls no node. */
+    static void warnOfNoEffect(CommandSpec command, String when) {
+        Given.warnOfNoEffect(command, when, "--cert", "--key", "--key-store", "--password-file", "--cacert");
+    }
 
     /** For the Redis port. */
     ClientTls forSockets(BalsaConfig node) {

@@ -13,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** What options do to a node's file, and what is said of those that cannot be used. No command here reaches a cluster. */
@@ -54,20 +56,60 @@ class OptionsTest {
         assertThat(run(2, "backup --config FILE data out.backup")).contains("balsa backup data out.backup");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        tail --roll-cycle HOURLY                            | --roll-cycle
+        tail --queue DIR/queue --output json                | --output
+        replay --class A --compare-interval 5               | --compare-interval
+        replay --class java.lang.Object --committed all     | --committed
+        replay DIR --class java.lang.Object --timeout 5     | --timeout
+        replay DIR --class java.lang.Object --cacert ca.pem | --cacert
+        restore FILE --config FILE --committed all          | --committed
+        restore FILE --config FILE --skip-missing           | --skip-missing
+        recover --config FILE --drill --cacert ca.pem       | --cacert
+        recover --config FILE --resume --cacert ca.pem      | --cacert
+        """)
+    void anOptionWithoutEffectIsReported(String line, String option) {
+        StringWriter out = new StringWriter();
+
+        execute(line, out);
+
+        assertThat(out.toString()).containsOnlyOnce("warning: " + option + " has no effect");
+    }
+
+    @Test
+    void theValidityOfAnAuthorityCountsOnlyForANewOne() {
+        String line = "cert --config FILE --dir DIR/certs --authority-days 400 --client ";
+
+        assertThat(run(0, line + "a:read")).doesNotContain("no effect");
+        assertThat(run(0, line + "b:read")).contains("--authority-days has no effect");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        member remove 2 --from -5                       | --from is an index
+        host --config FILE drain 2                      | write --config after drain
+        """)
+    void anOptionThatWouldBeDroppedIsRefused(String line, String advice) {
+        assertThat(run(2, line)).contains(advice);
+    }
+
     private static AddressOption address(String address) {
         return CommandLine.populateCommand(new AddressOption(), "--address", address);
     }
 
     private String run(int exitCode, String line) {
         StringWriter out = new StringWriter();
+        assertThat(execute(line, out)).as("%s", out).isEqualTo(exitCode);
+        return out.toString();
+    }
+
+    private int execute(String line, StringWriter out) {
         PrintWriter writer = new PrintWriter(out, true);
         String[] words = line.split(" ", -1);
         for (int i = 0; i < words.length; i++) {
-            words[i] = words[i].replace("FILE", file.toString()).replace("DIR", folder.toString());
+            words[i] = words[i].replaceFirst("^FILE", file.toString()).replaceFirst("^DIR", folder.toString());
         }
-        assertThat(BalsaCommand.commandLine().setOut(writer).setErr(writer).execute(words))
-                .as("%s", out)
-                .isEqualTo(exitCode);
-        return out.toString();
+        return BalsaCommand.commandLine().setOut(writer).setErr(writer).execute(words);
     }
 }

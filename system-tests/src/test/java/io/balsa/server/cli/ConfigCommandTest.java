@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import tools.jackson.databind.json.JsonMapper;
@@ -69,6 +70,39 @@ class ConfigCommandTest {
                 .isZero();
 
         assertThat(out.toString()).contains("balsa.security.denied: ", "\"shop\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        security.certificate = "a.pem"          | security.mode = off
+        security.authorities = "ca.pem"         | security.mode = off
+        server.client-certificates = required   | server.client-certificates = optional
+        admin.names = "db1, db2:9187"           | admin.names = "db1, db2"
+        loop.idle-yields = 5                    | loop.profile = low-latency
+        loop { idle-spins = 5, profile = low-latency } | loop.profile = balanced
+        transport.driver.idle = spin            | transport.driver.mode = dedicated
+        transport.driver { bytes-per-poll = 2MiB, mode = dedicated } | transport.driver.mode = embedded
+        journal { max-sync-delay = 2ms, durability = page-cache }    | journal.durability = fsync
+        journal { cache-size = 1GiB, write-mode = channel }          | journal.write-mode = mapped
+        """)
+    void aValueThatAnotherMakesUselessIsReported(String line, String remedy) throws IOException {
+        assertThat(run(RIGHT + "balsa." + line, "check")).isZero();
+        assertThat(out.toString()).containsOnlyOnce("node.conf:3: ").contains("no effect");
+
+        out.getBuffer().setLength(0);
+        assertThat(run(RIGHT + "balsa." + line + "\nbalsa." + remedy, "check")).isZero();
+        assertThat(out.toString()).doesNotContain("no effect");
+    }
+
+    @Test
+    void aCommentInTheDriversDirectoryOrInAPasswordIsWrong() throws IOException {
+        String cut = "balsa.transport.driver.directory = /dev/shm//a\nbalsa.security.password = hunter#2";
+
+        assertThat(run(RIGHT + cut, "check")).isEqualTo(2);
+
+        assertThat(out.toString())
+                .contains("directory: // begins a comment", "password: # begins a comment")
+                .doesNotContain("hunter");
     }
 
     @Test

@@ -87,7 +87,11 @@ public record AeronConfig(
     public static AeronConfig of(String hocon) {
         String anyNode =
                 "balsa { node.id = 1, cluster { name = any, members = [{ id = 1, address = \"localhost:1\" }] } }";
-        return BalsaConfig.parse(anyNode, "defaults").with(hocon).section(AeronConfig.class);
+        BalsaConfig config = BalsaConfig.parse(anyNode, "defaults").with(hocon);
+        config.warnOfNoEffect(
+                "on a client, which reads only balsa.transport and balsa.security; use RaftClient.Builder",
+                key -> !key.matches("balsa\\.(transport|security|node|cluster)\\..*"));
+        return config.section(AeronConfig.class);
     }
 
     /** Which media driver. */

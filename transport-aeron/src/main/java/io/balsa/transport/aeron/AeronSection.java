@@ -47,7 +47,7 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
 
     /** Empty for the default. A relative one starts from the working directory, as {@code aeron.dir} of an external driver does. */
     private static String driverDirectory(SectionReader in) {
-        String text = in.text("driver.directory");
+        String text = in.freeText("driver.directory");
         try {
             return HomePaths.expand(text).toString();
         } catch (IllegalArgumentException e) {
@@ -57,8 +57,19 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
     }
 
     private static DriverConfig driver(SectionReader in) {
+        DriverMode mode = in.choice("driver.mode", DriverMode.class);
+        if (mode != DriverMode.DEDICATED) {
+            in.warnOfNoEffect("without driver.mode = dedicated; remove it", "driver.idle");
+        }
+        if (mode != DriverMode.EMBEDDED) {
+            in.warnOfNoEffect(
+                    "without driver.mode = embedded; remove it",
+                    "driver.conduct-every",
+                    "driver.bytes-per-poll",
+                    "driver.receives-per-poll");
+        }
         return new DriverConfig(
-                in.choice("driver.mode", DriverMode.class),
+                mode,
                 driverDirectory(in),
                 in.choice("driver.idle", DriverIdle.class),
                 in.flag("driver.sparse"),

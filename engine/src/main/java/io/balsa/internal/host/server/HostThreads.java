@@ -49,6 +49,8 @@ public final class HostThreads {
         NodeIdentity identity = Shard.identity(config);
         int id = identity.nodeId();
         HostConfig host = config.section(HostConfig.class);
+        config.warnOfNoEffect(
+                "on a host; remove it", key -> key.equals("balsa.cluster.group-id") || key.startsWith("balsa.server."));
         FrameFit.check(transport.maxFrameLength(), config.limits());
         name = "host " + id + " of " + identity.clusterName();
         ListenerThread listener = ShardThreads.listener(identity, config, application.listener());
