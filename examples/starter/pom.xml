@@ -77,7 +77,10 @@
             <filter><artifact>io.aeron:aeron-all</artifact><excludes><exclude>org/agrona/**</exclude></excludes></filter>
             <filter> <!-- signatures and module descriptors do not apply to a merged jar -->
               <artifact>*:*</artifact>
-              <excludes><exclude>META-INF/*.SF</exclude><exclude>**/module-info.class</exclude></excludes>
+              <excludes>
+                <exclude>META-INF/*.SF</exclude><exclude>META-INF/*.RSA</exclude><exclude>META-INF/*.DSA</exclude><exclude>META-INF/*.EC</exclude>
+                <exclude>META-INF/SIG-*</exclude><exclude>**/module-info.class</exclude>
+              </excludes>
             </filter>
           </filters>
           <transformers>

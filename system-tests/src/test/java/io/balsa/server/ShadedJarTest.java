@@ -79,6 +79,16 @@ class ShadedJarTest {
         assertThat(ROOT.resolve("examples/starter/pom.xml")).content().contains(entries);
     }
 
+    /** A signature block without its .SF file fails the JVM's launcher. */
+    @Test
+    void noPartOfASignatureGetsIntoAShadedJar() {
+        for (String pom : List.of("pom.xml", "examples/starter/pom.xml")) {
+            for (String part : List.of("*.SF", "*.RSA", "*.DSA", "*.EC", "SIG-*")) {
+                assertThat(ROOT.resolve(pom)).content().contains("<exclude>META-INF/" + part + "</exclude>");
+            }
+        }
+    }
+
     private static String settings(URL reference) throws Exception {
         try (Shaded jar = new Shaded(reference)) {
             Class<?> type = jar.loadClass(BalsaConfig.class.getName());
