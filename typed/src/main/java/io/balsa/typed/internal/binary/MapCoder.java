@@ -39,7 +39,7 @@ record MapCoder(Container container, KeyOrder order, Coder keys, Coder values) i
             int at = in.position();
             Object key = keys.readNullable(in);
             order.check(in, previous, previousAt, key, at);
-            map.put(key, values.readNullable(in));
+            map.put(key, RefusedValueException.readRow(key, values, in));
             previous = key;
             previousAt = at;
         }
@@ -53,7 +53,10 @@ record MapCoder(Container container, KeyOrder order, Coder keys, Coder values) i
         in.enter();
         Map<@Nullable Object, @Nullable Object> map = container.newMap();
         PageReader pages = new PageReader(in, "a Table that is now a map");
-        pages.readRows(row -> map.put(keys.read(row), values.readNullable(row)));
+        pages.readRows(row -> {
+            Object key = keys.read(row);
+            map.put(key, RefusedValueException.readRow(key, values, row));
+        });
         Input.require(map.size() == pages.size, "a map has a key twice");
         in.leave();
         return container.finish(map);

@@ -294,7 +294,9 @@ final class RecordCoder implements Coder {
         try {
             value = in.depth() <= maxComposedDepth ? (Object) reader.invokeExact(in) : readInLoop(in);
         } catch (Throwable e) {
-            throw locate(unchecked(e), "", in);
+            throw in.purpose == Purpose.STATE
+                    ? RefusedValueException.ifOfConstructor(type, unchecked(e))
+                    : locate(unchecked(e), "", in);
         }
         while (!in.take(Tags.END)) {
             skipUnknown(in);

@@ -74,7 +74,7 @@ final class TableCoder implements Coder {
         PageReader pages = new PageReader(in, name);
         TableBuilder table = forSize.apply(pages.size);
         pages.copyIfSame(own, table);
-        pages.readRows(row -> table.add(keys.read(row), values.readNullable(row)));
+        pages.readRows(row -> readRow(row, table));
         return table;
     }
 
@@ -83,10 +83,16 @@ final class TableCoder implements Coder {
         Input.require(items % 2 == 0, "a map has a key without a value");
         TableBuilder table = forSize.apply(items / 2);
         for (int left = items / 2; left > 0; left--) {
-            boolean isInOrder = table.add(keys.read(in), values.readNullable(in));
+            boolean isInOrder = readRow(in, table);
             Input.require(isInOrder || !in.isRequest(), "a set or map is not in canonical order");
         }
         return table;
+    }
+
+    /** Returns whether the keys so far were in order. */
+    private boolean readRow(Input in, TableBuilder table) {
+        Object key = keys.read(in);
+        return table.add(key, RefusedValueException.readRow(key, values, in));
     }
 
     private TableDescription description() {

@@ -15,6 +15,7 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.jsontype.TypeSerializer;
 
 /** A table whose keys no map could have is an array in which keys and values alternate. Any other is an object, like a map. */
@@ -79,11 +80,15 @@ final class TableArrays {
                 if (token == JsonToken.END_ARRAY || (token == JsonToken.VALUE_NULL && refusesNull)) {
                     return context.reportInputMismatch(type, "a table has a key without a value");
                 }
-                table.add(
-                        key,
-                        token == JsonToken.VALUE_NULL
-                                ? values.getNullValue(context)
-                                : values.deserialize(parser, context));
+                try {
+                    table.add(
+                            key,
+                            token == JsonToken.VALUE_NULL
+                                    ? values.getNullValue(context)
+                                    : values.deserialize(parser, context));
+                } catch (ValueInstantiationException e) {
+                    throw e.prependPath(type.getRawClass(), String.valueOf(key));
+                }
             }
             return table.build();
         }

@@ -151,6 +151,15 @@ public final class TableBuilder {
 
     /** Whether a search finds a stored row, and a read gives what was hashed. The hash does not cover a lossy sort key. */
     private boolean comesBack(StoredLeaf leaf, int at, long hash) {
+        try {
+            return isRebuilt(leaf, at, hash);
+        } catch (RuntimeException ofConstructor) {
+            // The row is then decoded as objects, which fails again and names its type and key.
+            return false;
+        }
+    }
+
+    private boolean isRebuilt(StoredLeaf leaf, int at, long hash) {
         if (Leaf.tag(leaf.bytes, at) >= Row.HAS_KEY) {
             Cursor row = moveTo(leaf, at);
             if (tree.layout.encode(row.key()).compareTo(row.storedKey()) != 0) {
