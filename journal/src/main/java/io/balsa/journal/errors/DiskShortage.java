@@ -31,14 +31,13 @@ public enum DiskShortage {
      * Classifies a failure that has just happened.
      *
      * @param path on the file system that failed; it need not exist
-     * @return null for any other failure, and if the system's messages are not in English
+     * @return null for any other failure
      */
     public static @Nullable DiskShortage of(IOException failure, Path path) {
-        String message = String.valueOf(failure.getMessage());
-        if (message.contains("uota exceeded")) {
+        if (SystemError.EDQUOT.isCauseOf(failure)) {
             return QUOTA;
         }
-        if (!message.contains("No space left")) {
+        if (!SystemError.ENOSPC.isCauseOf(failure)) {
             return null;
         }
         // A failed write is a plain IOException.

@@ -2,6 +2,7 @@ package io.balsa.journal.snapshot;
 
 import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.FileErrors;
+import io.balsa.journal.errors.SystemError;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.AccessDeniedException;
@@ -36,9 +37,9 @@ final class Failures {
                 cause);
     }
 
-    /** A sector that the disk cannot return counts as damage. Java reports EIO only by its message. */
+    /** A sector that the disk cannot return counts as damage. */
     static IOException reading(Path file, long offset, IOException cause) {
-        if ("Input/output error".equals(cause.getMessage())) {
+        if (SystemError.EIO.isCauseOf(cause)) {
             DamagedSnapshot damage = new DamagedSnapshot(file, offset, "the disk reports an I/O error");
             damage.initCause(cause);
             return damage;

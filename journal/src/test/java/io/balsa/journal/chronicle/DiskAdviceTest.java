@@ -3,6 +3,7 @@ package io.balsa.journal.chronicle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** A file that cannot be made for want of descriptors is no full disk. */
@@ -16,5 +17,11 @@ class DiskAdviceTest {
                 .contains("ulimit -n");
         assertThat(DiskAdvice.on(new IOException("No space left on device"), 100, 150))
                 .startsWith("make room");
+    }
+
+    @Test
+    void anUnknownFailureIsNoFullDisk() {
+        assertThat(DiskAdvice.on(new IOException("Read-only file system"), Path.of(".")))
+                .doesNotContain("make room");
     }
 }
