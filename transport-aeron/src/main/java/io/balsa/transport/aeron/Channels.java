@@ -38,6 +38,8 @@ final class Channels {
 
     private static final int PORT_SHIFT = 16;
     private static final String PREFIX = "aeron:udp?endpoint=";
+    /** Aeron's defaults, which a system property or an external driver may have changed for other streams. */
+    private static final String RELIABLE = "|reliable=true|tether=true|rejoin=true";
 
     final SourceAddresses sources;
 
@@ -55,7 +57,7 @@ final class Channels {
     /** Where to listen. */
     String listening(InetSocketAddress at) {
         return PREFIX + endpoint(at) + "|so-rcvbuf=" + buffers.receiveBuffer() + "|rcv-wnd=" + buffers.receiveWindow()
-                + externalCongestionControl();
+                + RELIABLE + externalCongestionControl();
     }
 
     /**

@@ -147,6 +147,9 @@ record DriverStarter(
                 // Names of hosts are looked up by us: the thread would have nothing to do.
                 .asyncExecutorEnabled(false)
                 .reResolutionCheckIntervalNs(0)
+                // Aeron's system properties may be meant for a driver of the application.
+                .resolverInterface(null)
+                .resolverBootstrapNeighbor(null)
                 .timerIntervalNs(TIMER_NS)
                 .imageLivenessTimeoutNs(links.livenessNs())
                 .publicationConnectionTimeoutNs(links.livenessNs())

@@ -108,6 +108,20 @@ class AeronConfigTest extends ReferenceKeys {
                 .contains("|mtu=1440|");
     }
 
+    /** With {@code -Daeron.reliable.stream=false}, a driver would otherwise fill a gap with padding. */
+    @Test
+    void aStreamIsReliableWhateverTheDriversDefaults() {
+        Channels channels = new Channels(
+                config("").section(AeronConfig.class),
+                new SocketBuffers(1 << 20, 1 << 20, 1 << 20, 16 * 1024),
+                SourceAddresses.NONE,
+                new NarrowPaths(new ErrorLog("node 1"), () -> 0));
+
+        assertThat(channels.listening(new InetSocketAddress(InetAddress.getLoopbackAddress(), 9001))
+                        .split("\\|", -1))
+                .contains("reliable=true", "tether=true", "rejoin=true");
+    }
+
     @Test
     void aWindowHoldsTheLongestDatagram() {
         assertThatThrownBy(() -> config("balsa.transport.udp { receive-window = 16KiB }"))
