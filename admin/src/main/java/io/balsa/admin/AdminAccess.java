@@ -4,6 +4,7 @@ import io.balsa.api.Identity;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.security.Credentials;
+import io.balsa.internal.security.Tls13;
 import io.balsa.internal.security.TlsFailures;
 import io.balsa.internal.security.TlsFailures.Cause;
 import io.balsa.internal.security.TlsFailures.Failure;
@@ -76,7 +77,7 @@ final class AdminAccess implements AutoCloseable {
             return null;
         }
         SSLSocket tls = (SSLSocket) keys.context().getSocketFactory().createSocket(socket, in, false);
-        tls.setEnabledProtocols(new String[] {"TLSv1.3"});
+        Tls13.enable(tls);
         tls.setWantClientAuth(true);
         try {
             tls.startHandshake();

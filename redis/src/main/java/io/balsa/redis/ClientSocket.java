@@ -2,6 +2,7 @@ package io.balsa.redis;
 
 import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.security.Credentials;
+import io.balsa.internal.security.Tls13;
 import io.balsa.internal.security.TlsFailures;
 import io.balsa.redis.AccessConfig.ClientCertificates;
 import java.io.ByteArrayInputStream;
@@ -55,7 +56,7 @@ final class ClientSocket {
         SSLSocket socket = (SSLSocket) keys.context()
                 .getSocketFactory()
                 .createSocket(channel.socket(), new Input(Arrays.copyOf(received, length)), true);
-        socket.setEnabledProtocols(new String[] {"TLSv1.3"});
+        Tls13.enable(socket);
         if (certificates == ClientCertificates.REQUIRED) {
             socket.setNeedClientAuth(true);
         } else {

@@ -4,6 +4,7 @@ import io.balsa.config.SecurityConfig;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.security.Credentials;
+import io.balsa.internal.security.Tls13;
 import io.balsa.internal.security.TlsFailures;
 import java.io.IOException;
 import java.net.Socket;
@@ -31,7 +32,7 @@ public record ClientTls(Credentials.View keys, String cluster) {
         try {
             SSLSocket tls =
                     (SSLSocket) keys.context().getSocketFactory().createSocket(socket, null, socket.getPort(), true);
-            tls.setEnabledProtocols(new String[] {"TLSv1.3"});
+            Tls13.enable(tls);
             tls.startHandshake();
             CertificateName name = keys.verify(tls.getSession().getPeerCertificates());
             if (!(name instanceof CertificateName.Member) || !name.cluster().equals(cluster)) {

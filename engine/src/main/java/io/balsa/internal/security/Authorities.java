@@ -96,6 +96,14 @@ final class Authorities extends X509ExtendedTrustManager {
                             + " intermediates to the certificate's file",
                     e);
         }
+        if (e.getCause() instanceof CertPathValidatorException path
+                && path.getReason() == CertPathValidatorException.BasicReason.UNDETERMINED_REVOCATION_STATUS) {
+            return new Refusal(
+                    Cause.OTHER,
+                    "this JVM cannot find out whether " + what + " is revoked; make its authority's revocation list"
+                            + " available, or unset com.sun.net.ssl.checkRevocation and use balsa.security.denied",
+                    e);
+        }
         String message = TlsFailures.printable(e.getMessage());
         String advice = message.contains("key usage")
                 ? "; issue it for client authentication and, for a member, also for server authentication"

@@ -203,7 +203,7 @@ public final class Credentials implements AutoCloseable {
         public SSLEngine engine(boolean isClient) {
             SSLEngine engine = context().createSSLEngine();
             engine.setUseClientMode(isClient);
-            engine.setEnabledProtocols(new String[] {"TLSv1.3"});
+            Tls13.enable(engine);
             engine.setNeedClientAuth(true);
             return engine;
         }

@@ -4,6 +4,8 @@ import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
+import java.security.Provider;
+import java.security.Security;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,7 +39,9 @@ final class KeyMaterial extends X509ExtendedKeyManager {
         this.chain = chainOf(all, authorities, issuers);
         this.outdatedAt = issuers.nextChange(Stream.concat(all.stream(), authorities.certificates().stream()));
         this.authorities = authorities;
-        context = SSLContext.getInstance("TLS");
+        // The ports rely on the JDK's sockets and engines, whichever provider the application prefers.
+        Provider jdk = Security.getProvider("SunJSSE");
+        context = jdk == null ? SSLContext.getInstance("TLS") : SSLContext.getInstance("TLS", jdk);
         context.init(new KeyManager[] {this}, new TrustManager[] {authorities}, null);
     }
 
