@@ -42,7 +42,7 @@ public final class CarrierSafeLogger implements System.Logger {
                 + DEFAULT_MAX_WAITING_LINES;
         // This thread may be a carrier.
         Thread.startVirtualThread(
-                () -> System.getLogger(CarrierSafeLogger.class.getName()).log(Level.ERROR, error));
+                () -> Loggers.getLogger(CarrierSafeLogger.class.getName()).log(Level.ERROR, error));
         return DEFAULT_MAX_WAITING_LINES;
     }
 

@@ -17,7 +17,7 @@ public final class WarmUpAwareLogger implements System.Logger {
     private final System.Logger delegate;
 
     public WarmUpAwareLogger(String name) {
-        delegate = System.getLogger(name);
+        delegate = Loggers.getLogger(name);
     }
 
     /** Runs a warm-up on this thread, and on those that it starts. */

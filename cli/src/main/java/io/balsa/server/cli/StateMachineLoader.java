@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 
 /**
  * Creates instances of a user's state machine from a class path. Only the engine and Agrona are shared with this program. All else comes from the
@@ -25,12 +26,14 @@ final class StateMachineLoader extends URLClassLoader {
     private static final Pattern SHARED = Pattern.compile(
             "org\\.agrona\\..*|io\\.balsa\\.([A-Z][^.]*|(api|codec|config|core|internal|metrics|node|spi)\\..*)");
 
+    private final List<Path> entries;
     private final String className;
     /** Empty for the constructor. */
     private final String methodName;
 
-    private StateMachineLoader(URL[] urls, String name) {
+    private StateMachineLoader(URL[] urls, List<Path> entries, String name) {
         super(urls, getPlatformClassLoader());
+        this.entries = entries;
         String[] parts = name.split("#", 2);
         className = parts[0];
         methodName = parts.length > 1 ? parts[1] : "";
@@ -53,7 +56,7 @@ final class StateMachineLoader extends URLClassLoader {
         for (Path entry : entries) {
             urls.add(entry.toUri().toURL());
         }
-        return new StateMachineLoader(urls.toArray(URL[]::new), name);
+        return new StateMachineLoader(urls.toArray(URL[]::new), entries, name);
     }
 
     private static List<Path> entriesOf(String classPath) throws IOException {
@@ -91,9 +94,7 @@ final class StateMachineLoader extends URLClassLoader {
                     + (methodName.isEmpty() ? " is not a " : " does not return a ")
                     + StateMachine.class.getName());
         } catch (ClassNotFoundException e) {
-            throw new IllegalArgumentException(
-                    "the class path has no class " + className + "; give its full name, with $ before a nested class",
-                    e);
+            throw new IllegalArgumentException("the class path has no class " + className + "; " + whereToFind(), e);
         } catch (NoSuchMethodException | InstantiationException | IllegalAccessException e) {
             throw new IllegalArgumentException(
                     name() + " cannot be called without arguments; write a static method without parameters that"
@@ -104,6 +105,25 @@ final class StateMachineLoader extends URLClassLoader {
         } catch (LinkageError e) {
             throw new IllegalArgumentException(
                     name() + " could not be loaded (" + e + "); put its dependencies on the class path too", e);
+        }
+    }
+
+    private String whereToFind() {
+        String nested = "BOOT-INF/classes/" + className.replace('.', '/') + ".class";
+        for (Path entry : entries) {
+            if (holds(entry, nested)) {
+                return "Spring Boot has nested it in " + entry + ". Run java -Djarmode=tools -jar " + entry
+                        + " extract --destination extracted, and give --class-path extracted/" + entry.getFileName();
+            }
+        }
+        return "give its full name, with $ before a nested class";
+    }
+
+    private static boolean holds(Path jar, String name) {
+        try (ZipFile file = new ZipFile(jar.toFile())) {
+            return file.getEntry(name) != null;
+        } catch (IOException noJar) {
+            return false;
         }
     }
 

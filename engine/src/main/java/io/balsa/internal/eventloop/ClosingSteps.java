@@ -1,12 +1,13 @@
 package io.balsa.internal.eventloop;
 
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.spi.Loggers;
 import org.jspecify.annotations.Nullable;
 
 /** The steps that end a loop: each is taken, whatever became of those before it, so that nothing stays open or untold. */
 public final class ClosingSteps {
     // Released: the level of this logger can be set by its name.
-    private static final System.Logger LOG = System.getLogger("io.balsa.node.Ending");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.node.Ending");
 
     private final Interrupts interrupts = new Interrupts();
     private @Nullable Error error;

@@ -3,6 +3,7 @@ package io.balsa.internal.eventloop;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.platform.CpuPin;
 import io.balsa.spi.HelperThreads;
+import io.balsa.spi.Loggers;
 import io.balsa.spi.ReplicationThreads;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -99,7 +100,7 @@ public final class LoopRunner implements LoopControl {
         try {
             CpuPin.pinCurrentThread(config.cpu());
         } catch (RuntimeException | LinkageError e) {
-            System.getLogger(LoopThread.LOGGER)
+            Loggers.getLogger(LoopThread.LOGGER)
                     .log(System.Logger.Level.WARNING, thread.getName() + " runs unpinned: " + e.getMessage());
         }
     }

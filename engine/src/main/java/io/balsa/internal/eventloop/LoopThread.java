@@ -1,5 +1,6 @@
 package io.balsa.internal.eventloop;
 
+import io.balsa.spi.Loggers;
 import io.balsa.spi.ReplicationThreads;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -82,7 +83,7 @@ public final class LoopThread {
     /** Logs once that there is no hook. */
     static @Nullable SchedulerHook orFallback(@Nullable SchedulerHook hook) {
         if (hook == null && !IS_FALLBACK_LOGGED.getAndSet(true)) {
-            System.getLogger(LOGGER)
+            Loggers.getLogger(LOGGER)
                     .log(
                             System.Logger.Level.WARNING,
                             "event loops run on platform threads, because this JVM does not let Balsa schedule virtual"

@@ -1,5 +1,6 @@
 package io.balsa.internal.security;
 
+import io.balsa.spi.Loggers;
 import java.security.GeneralSecurityException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.crypto.Cipher;
@@ -43,7 +44,7 @@ public final class CipherWarmUp {
                 cipher.update(plain, 0, BLOCK_LENGTH, encrypted);
             }
         } catch (GeneralSecurityException e) {
-            System.getLogger("io.balsa.security").log(System.Logger.Level.DEBUG, "AES-GCM is not warmed up", e);
+            Loggers.getLogger("io.balsa.security").log(System.Logger.Level.DEBUG, "AES-GCM is not warmed up", e);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.balsa.config.SecurityConfig;
 import io.balsa.config.WarmUpConfig;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.spi.HelperThreads;
+import io.balsa.spi.Loggers;
 import io.balsa.spi.TransportException;
 import io.balsa.spi.WarmUpAwareLogger;
 import java.io.IOException;
@@ -30,7 +31,7 @@ import java.util.function.Supplier;
  * goes through the rare events, so that their branches are in the profiles early.
  */
 public final class WarmUpRun {
-    static final System.Logger LOG = System.getLogger("io.balsa.warmup");
+    static final System.Logger LOG = Loggers.getLogger("io.balsa.warmup");
 
     private static final long FIRST_STEP_NS = 100_000_000;
     private static final long MAX_STEP_NS = 1_000_000_000;

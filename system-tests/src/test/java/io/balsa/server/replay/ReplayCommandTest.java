@@ -27,6 +27,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.function.LongSupplier;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import javax.tools.ToolProvider;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeAll;
@@ -259,6 +261,19 @@ class ReplayCommandTest {
                 .contains("the state hash is " + Long.toHexString(120 - 2 * 15 + 1));
         assertThat(expect(1, replay + " --compare " + plugIn(folder, TenfoldFee.class)))
                 .contains("first differ at index " + INDEXES[1] + "\n", "returns -1\n", "returns -19\n");
+    }
+
+    @Test
+    void anExecutableJarOfSpringBootGetsTheCommandThatExtractsIt(@TempDir Path folder) throws IOException {
+        Path jar = folder.resolve("app.jar");
+        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
+            out.putNextEntry(new ZipEntry("BOOT-INF/classes/shop/Bank.class"));
+        }
+
+        assertThat(expect(2, whole() + " --class shop.Bank --class-path " + jar))
+                .contains("java -Djarmode=tools -jar " + jar + " extract", "--class-path extracted/app.jar");
+        assertThat(expect(2, whole() + " --class shop.Other --class-path " + jar))
+                .contains("give its full name");
     }
 
     private static Path plugIn(Path folder, Class<?> rule) throws IOException {

@@ -5,6 +5,7 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair;
+import io.balsa.spi.Loggers;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -180,7 +181,7 @@ public final class SharedJournal implements AutoCloseable {
         try {
             snapshots.deleteGroup(groupId);
         } catch (IOException cause) {
-            System.getLogger("io.balsa.host")
+            Loggers.getLogger("io.balsa.host")
                     .log(
                             System.Logger.Level.WARNING,
                             "the old snapshots of group " + groupId + " could not be deleted (" + cause
