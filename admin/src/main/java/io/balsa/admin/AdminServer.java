@@ -8,8 +8,10 @@ import io.balsa.admin.HttpPort.Answer;
 import io.balsa.api.Identity;
 import io.balsa.config.AdminConfig;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.platform.Libraries;
 import io.balsa.internal.security.Credentials;
 import io.balsa.micrometer.BalsaMetrics;
+import io.balsa.spi.Loggers;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdminServer implements AutoCloseable {
     // Released: the level of this logger can be set by its name.
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
     private static final int BACKLOG = 128;
     private static final Set<String> METHODS = Set.of("GET", "HEAD");
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
@@ -91,6 +93,7 @@ public final class AdminServer implements AutoCloseable {
     }
 
     static ServerSocket listen(AdminConfig config) throws IOException {
+        Libraries.requireModule("jdk.httpserver");
         InetSocketAddress address = new InetSocketAddress(config.address(), config.port());
         if (address.isUnresolved()) {
             throw new UnknownHostException(

@@ -23,6 +23,9 @@ public final class FlightEvents {
     /** A sync that takes longer is worth an event: a healthy disk needs a tenth of it. */
     private static final long SLOW_SYNC_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    private static final boolean HAS_RECORDER =
+            ModuleLayer.boot().findModule("jdk.jfr").isPresent();
+
     private final int node;
 
     /** @param node id of the node */
@@ -135,7 +138,7 @@ public final class FlightEvents {
 
     /** Whether a recording may be running. */
     public static boolean isRecorded() {
-        return FlightRecorder.isInitialized();
+        return HAS_RECORDER && FlightRecorder.isInitialized();
     }
 
     /** The node's part changed. A candidate stands for an election. */

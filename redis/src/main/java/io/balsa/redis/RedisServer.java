@@ -3,6 +3,7 @@ package io.balsa.redis;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.platform.Libraries;
 import io.balsa.redis.store.Keyspace;
 import io.balsa.redis.store.Occupancy;
 import io.balsa.redis.store.Roster;
@@ -91,6 +92,8 @@ public final class RedisServer implements AutoCloseable {
             Supplier<Roster> roster,
             Occupancy store)
             throws IOException {
+        Libraries.requireModule("jdk.management");
+        Libraries.requireModule("jdk.net");
         MemoryConfig memory = config.memory().of(Runtime.getRuntime().maxMemory());
         ServerSocketChannel listener = listen(config);
         RedisServer server;

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import io.balsa.internal.platform.Libraries;
 import java.security.CodeSource;
 import java.util.function.Supplier;
 
@@ -20,6 +21,7 @@ final class JacksonDependency {
         try {
             return code.get();
         } catch (LinkageError e) {
+            Libraries.explainMissingModule(e);
             throw new IllegalStateException(
                     "Jackson cannot be loaded (" + e + "), probably because its jars are of different releases:"
                             + " jackson-databind is " + locate("tools.jackson.databind.JavaType")
