@@ -3,12 +3,14 @@ package io.balsa.admin;
 import io.balsa.config.Address;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.SectionReader;
+import io.balsa.spi.Loggers;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Addresses, names, ports and mounts that a booting machine may provide only after the node has started. */
 final class LateResources {
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
 
     private LateResources() {}
 
@@ -60,6 +62,10 @@ final class LateResources {
     /** Whether a start that has failed so may succeed later with the same configuration. */
     static boolean isTemporary(Throwable failure, BalsaConfig config) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof OverlappingFileLockException) {
+                // An offline command, or the previous process, holds the data directory.
+                return true;
+            }
             if (cause instanceof SocketException || cause instanceof UnknownHostException) {
                 return !(cause instanceof BindException && PrivilegedPorts.isAnyDenied(config));
             }

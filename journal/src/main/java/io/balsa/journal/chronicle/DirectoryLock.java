@@ -5,7 +5,9 @@ import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -43,12 +45,30 @@ public final class DirectoryLock implements AutoCloseable {
                 return lock;
             }
             if (deadline - System.nanoTime() <= 0) {
-                throw new JournalException("the journal directory " + directory
-                        + " is in use, by a running node or another process: stop that one and try again; two nodes"
-                        + " need two directories (balsa.journal.directory)");
+                throw inUse(directory);
             }
             LockSupport.parkNanos(RETRY_NS);
         }
+    }
+
+    /** Creates nothing. @throws JournalException when the directory is locked, or was deleted by its holder just now */
+    static void requireFree(Path directory) {
+        try {
+            share(directory).close();
+        } catch (JournalException | NoSuchFileException held) {
+            throw inUse(directory);
+        } catch (IOException unknown) {
+            // The caller refuses the directory anyway.
+        }
+    }
+
+    /** Its cause tells a supervised process that a later start may succeed. */
+    private static JournalException inUse(Path directory) {
+        return new JournalException(
+                "the journal directory " + directory
+                        + " is in use, by a running node or another process: stop that one and try again; two nodes"
+                        + " need two directories (balsa.journal.directory)",
+                new OverlappingFileLockException());
     }
 
     /**

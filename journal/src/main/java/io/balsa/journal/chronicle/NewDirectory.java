@@ -105,17 +105,19 @@ public final class NewDirectory implements AutoCloseable {
                 && Files.exists(place.resolve(INSIDE).resolve(CONTENT).resolve(IDENTITY));
     }
 
-    /** @throws JournalException when a directory has no journal because the attempt to make it did not end */
+    /** @throws JournalException when a directory has no journal because the attempt to make it did not end, or still runs */
     public static void requireNoneBegun(Path place) {
         if (Files.exists(place.resolve(IDENTITY))) {
             return;
         }
         if (Files.exists(place.resolve(INSIDE))) {
+            DirectoryLock.requireFree(place);
             throw new JournalException(place + " holds what an interrupted balsa restore left: run that again; or empty"
                     + " the directory for a node that begins without the backup");
         }
         Path folder = folderBeside(place);
         if (Files.exists(folder)) {
+            DirectoryLock.requireFree(folder);
             throw new JournalException(
                     place + " holds no journal, and " + folder + " is what an interrupted balsa restore left:"
                             + " run that again; or delete " + folder + " for a node that begins without the backup");

@@ -218,7 +218,7 @@ class NodeCommandTest {
         Path data = folder.resolve("data");
         String inUse = data + " is in use, by a running node or another process: stop that one and try again";
         try (DirectoryLock lock = DirectoryLock.acquire(data, 0)) {
-            fails(valid(), inUse);
+            exits(1, "node", valid(), inUse);
             Outcome verify = run("journal", "verify", data.toString());
             assertThat(verify.err).contains(inUse).doesNotContain("\tat ");
             assertThat(verify.exitCode).isEqualTo(2);

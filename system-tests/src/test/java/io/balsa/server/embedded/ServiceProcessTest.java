@@ -9,6 +9,7 @@ import io.balsa.config.Address;
 import io.balsa.config.BalsaConfig;
 import io.balsa.harness.Program;
 import io.balsa.journal.ChronicleJournal;
+import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.host.KvHost;
 import io.balsa.server.host.KvStateMachine;
@@ -92,7 +93,7 @@ class ServiceProcessTest {
                 + FreePorts.tcp(1).getFirst());
         int exitCode = execute(file, first -> {
             try (AutoCloseable _ = start(kind, first)) {
-                assertThat(execute(file, second -> start(kind, second))).isEqualTo(2);
+                assertThat(execute(file, second -> start(kind, second))).isOne();
             }
         });
         assertThat(exitCode).as(err::toString).isZero();
@@ -116,6 +117,19 @@ class ServiceProcessTest {
                 .start()
                 .close();
         assertThat(err).hasToString("journal transport");
+    }
+
+    @Test
+    void aStartDuringARestoreIsRepeatedButNotAfterAnInterruptedOne() throws IOException {
+        Path data = folder.resolve("restored");
+        Path file = file("balsa.journal { lock-wait = 0s, directory = \"" + data + "\" }");
+        try (NewDirectory _ = NewDirectory.begin(data)) {
+            assertThat(execute(file, ServiceProcessTest::startNode)).isOne();
+            assertThat(err.toString()).contains("is in use").doesNotContain("interrupted");
+        }
+        Files.createDirectories(folder.resolve("restored.unfinished"));
+
+        assertThat(execute(file, ServiceProcessTest::startNode)).isEqualTo(2);
     }
 
     @Test
