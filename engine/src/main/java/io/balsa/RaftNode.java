@@ -29,6 +29,7 @@ import io.balsa.internal.statemachine.Service;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
 import io.balsa.spi.Journal;
+import io.balsa.spi.Loggers;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import java.time.Duration;
@@ -49,10 +50,11 @@ import org.jspecify.annotations.Nullable;
  * incomplete future throw {@link IllegalStateException}, and {@link #close} returns at once.
  */
 public final class RaftNode extends CallMethods implements ReplicatedStateMachine, AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final System.Logger LOG = Loggers.getLogger(RaftNode.class.getName());
 
     private final NodeHandle threads;
     private final @Nullable BalsaConfig config;
+    private final long lastIndexAtStart;
 
     /** A replica on a host. */
     RaftNode(NodeHandle threads) {
@@ -60,9 +62,14 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
     }
 
     RaftNode(NodeHandle threads, @Nullable BalsaConfig config) {
+        this(threads, config, 0);
+    }
+
+    private RaftNode(NodeHandle threads, @Nullable BalsaConfig config, long lastIndexAtStart) {
         super(threads.calls());
         this.threads = threads;
         this.config = config;
+        this.lastIndexAtStart = lastIndexAtStart;
     }
 
     /**
@@ -82,6 +89,15 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
      */
     public @Nullable BalsaConfig config() {
         return config;
+    }
+
+    /**
+     * Where the log ended when the node started; 0 on a host.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public long lastIndexAtStart() {
+        return lastIndexAtStart;
     }
 
     /**
@@ -297,7 +313,8 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
                         "this state machine has the state of the node that its builder started before, and the whole"
                                 + " log is applied to it again: give .stateMachine(...) a new one before each start()");
             }
-            return new RaftNode(NodeThreads.start(config, setup, events, messages, isOrdered), config);
+            long lastIndex = opened.recovered().lastIndex();
+            return new RaftNode(NodeThreads.start(config, setup, events, messages, isOrdered), config, lastIndex);
         }
 
         private static <T> T required(@Nullable T part, String name) {

@@ -10,8 +10,10 @@ import io.balsa.internal.cli.OutOfMemory;
 import io.balsa.internal.cli.ProcessExit;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.platform.ShutdownLog;
+import io.balsa.node.StateMachineException;
 import io.balsa.spi.BeforeIncarnation;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.Loggers;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.TransportException;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -38,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>0 if the application has closed the node or host.
  *   <li>1 after a failure that a restart may fix, and if the member was removed or a recovery has replaced its history.
- *   <li>2 if the arguments, the configuration or the JVM's flags are wrong, or the data cannot be opened. With
+ *   <li>2 if the arguments, the configuration or the JVM's flags are wrong, or the data cannot be opened. Also if the state machine
+ *       throws for an entry that was in the log at the start, because each restart would apply it again. With
  *       {@code BALSA_STAY_DOWN_IF_REMOVED=true} in the environment, also after a removal or such a recovery.
  *   <li>3 if the JVM has run out of memory.
  *   <li>130 or 143 after Ctrl-C or SIGTERM.
@@ -46,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceProcess {
     // Released: the level of this logger can be set by its name.
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
     private static final String STAY_DOWN = "BALSA_STAY_DOWN_IF_REMOVED";
     private static final int FAILED = 1;
     private static final int INVALID = 2;
@@ -80,7 +83,8 @@ public final class ServiceProcess {
         T open() throws IOException;
     }
 
-    private record Member(String kind, BooleanSupplier isStopped, Callable<@Nullable Throwable> awaitStop) {}
+    private record Member(
+            String kind, BooleanSupplier isStopped, Callable<@Nullable Throwable> awaitStop, long lastIndexAtStart) {}
 
     /** A failed start whose message says what to do, so that it needs no stack trace. */
     private static final class StartException extends RuntimeException {
@@ -182,7 +186,7 @@ public final class ServiceProcess {
     public RaftHost start(RaftHost.Builder builder, MeterBinder... meters) {
         requireNoMember();
         RaftHost host = open(builder::start);
-        member = new Member("host", host::isStopped, host::awaitStop);
+        member = new Member("host", host::isStopped, host::awaitStop, 0);
         shutdown.addFirst(host, closeTimeouts(CLOSE_STEPS));
         shutdown.addLast(open(() -> AdminServer.open(host, meters)));
         return host;
@@ -205,7 +209,7 @@ public final class ServiceProcess {
      * @hidden Internal, not part of the API.
      */
     public void supervise(RaftNode node, AutoCloseable owner, Duration closeLimit) {
-        member = new Member("node", node::isStopped, node::awaitStop);
+        member = new Member("node", node::isStopped, node::awaitStop, node.lastIndexAtStart());
         shutdown.addFirst(owner, closeLimit);
     }
 
@@ -269,7 +273,10 @@ public final class ServiceProcess {
         OutOfMemory.endIfCausedBy(cause);
         ShutdownLog.write(() ->
                 LOG.log(System.Logger.Level.ERROR, "the " + member.kind() + " stopped: " + describe(cause), cause));
-        return staysDown(cause) ? INVALID : FAILED;
+        // The first failure may not repeat. One during the replay would, and each start adds an election to the log.
+        boolean isInReplay =
+                cause instanceof StateMachineException thrown && thrown.index() <= member.lastIndexAtStart();
+        return isInReplay || staysDown(cause) ? INVALID : FAILED;
     }
 
     private static int report(Throwable failure, PrintWriter err) {

@@ -69,6 +69,13 @@ class TailerExampleTest {
         assertThat(tailedEntries())
                 .isEqualTo(LongStream.rangeClosed(first, last).boxed().toList());
         assertThat(Directories.inspect(directory).payloads()).isEqualTo(held.payloads());
+
+        new RecordJournal(ChronicleRecordStore.open(config), Directories.IDENTITY, config, threads).close();
+
+        assertThat(directory.resolve("life-0000000001/metadata.cq4t")).doesNotExist();
+        assertThat(tailedEntries())
+                .as("after a restart")
+                .isEqualTo(LongStream.rangeClosed(first, last).boxed().toList());
     }
 
     private void write(Journal journal, int entries) {

@@ -31,6 +31,7 @@ final class SegmentFiles {
     static final String NAME_FORMAT = "yyyyMMdd-HHmmss";
 
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(NAME_FORMAT);
+    private static final String METADATA = "metadata.cq4t";
     private static final String LIFE_PREFIX = "life-";
     /** At the least, so that lives are listed in their order. */
     private static final int DIGITS = 10;
@@ -101,12 +102,24 @@ final class SegmentFiles {
 
     /** Makes the folder of a life. The life before may have ended with names that are not durable yet: they are on return. */
     void beginLife(Path life, byte[] metadata) throws IOException {
+        dropMetadata();
         Files.createDirectories(life);
-        Files.write(life.resolve("metadata.cq4t"), metadata);
+        Files.write(life.resolve(METADATA), metadata);
         syncFolder(life);
         syncFolder(directory);
         if (!files.isEmpty()) {
             syncFolder(Objects.requireNonNull(files.lastEntry().getValue().getParent()));
+        }
+    }
+
+    /** Only a life's own appender needs its metadata, which is far larger than the records of a start that soon fails. */
+    private void dropMetadata() {
+        for (Path segment : files.values()) {
+            try {
+                Files.deleteIfExists(segment.resolveSibling(METADATA));
+            } catch (IOException ignored) {
+                // It only takes space, until its folder is purged.
+            }
         }
     }
 
