@@ -263,6 +263,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
             var openJournal = required(journal, "journal");
             var openTransport = required(transport, "transport");
             AdminModule.warnIfMissing(config);
+            config.warnOfNoEffect("on a node, only on a host; remove it", key -> key.startsWith("balsa.host."));
             DirectMemory.check(config);
             WarmUpParticipants.warmMember(WarmUpParticipants.Kind.NODES, config, warmUp, stateMachine);
             try {

@@ -46,7 +46,7 @@ final class Defaults {
     private static Config branch(Config all, List<String> steps) {
         ConfigValue value = all.root();
         int depth = 0;
-        while (depth < steps.size() && value instanceof ConfigObject section && hasKeys(section)) {
+        while (depth < steps.size() && value instanceof ConfigObject section && KnownKeys.hasKeys(section)) {
             value = section.get(steps.get(depth++));
             if (value == null) {
                 return ConfigFactory.empty();
@@ -67,7 +67,7 @@ final class Defaults {
         Deque<String> needed = new ArrayDeque<>(substitutionsIn(own));
         while (!needed.isEmpty()) {
             String path = needed.pop();
-            if (seen.add(path) && paths.stream().noneMatch(section -> Schema.isWithin(path, section))) {
+            if (seen.add(path) && paths.stream().noneMatch(section -> KnownKeys.isWithin(path, section))) {
                 String property = System.getProperty(path);
                 Config more = property == null
                         ? at(path)
@@ -95,15 +95,5 @@ final class Defaults {
 
     static boolean isResolved(ConfigValue value) {
         return value.atKey("value").isResolved();
-    }
-
-    /** False for a section that is merged with a substitution, whose keys are not known yet. */
-    static boolean hasKeys(ConfigObject section) {
-        try {
-            var unused = section.keySet();
-            return true;
-        } catch (com.typesafe.config.ConfigException.NotResolved e) {
-            return false;
-        }
     }
 }

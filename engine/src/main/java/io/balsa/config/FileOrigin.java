@@ -24,7 +24,8 @@ final class FileOrigin implements SecurityConfig.Origin {
         return new BalsaConfig(input.reread(), schema, skipped -> {}).section(SecurityConfig.class);
     }
 
-    boolean isReread() {
+    @Override
+    public boolean isReread() {
         return input.texts().isReread();
     }
 

@@ -39,13 +39,28 @@ final class KnownKeys {
     static Map<String, ConfigValue> leaves(ConfigObject values, String base) {
         Map<String, ConfigValue> leaves = new LinkedHashMap<>();
         values.forEach((name, value) -> {
-            if (value instanceof ConfigObject section && Defaults.hasKeys(section)) {
+            if (value instanceof ConfigObject section && hasKeys(section)) {
                 leaves.putAll(leaves(section, base + name + "."));
             } else {
                 leaves.put(base + name, value);
             }
         });
         return leaves;
+    }
+
+    /** False for a section that is merged with a substitution, whose keys are not known yet. */
+    static boolean hasKeys(ConfigObject section) {
+        try {
+            var unused = section.keySet();
+            return true;
+        } catch (com.typesafe.config.ConfigException.NotResolved e) {
+            return false;
+        }
+    }
+
+    /** Whether a path is the other one, or lies under it. */
+    static boolean isWithin(String path, String section) {
+        return path.equals(section) || path.startsWith(section + ".");
     }
 
     /** Whether this is a key, or so near to one that it can only be a misspelling. */

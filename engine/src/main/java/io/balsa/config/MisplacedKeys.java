@@ -68,13 +68,13 @@ final class MisplacedKeys {
 
     private boolean isApplications(String path) {
         return schema.hasRoot(Schema.rootOf(path))
-                || input.texts().substitutions().stream().anyMatch(used -> Schema.isWithin(path, used))
+                || input.texts().substitutions().stream().anyMatch(used -> KnownKeys.isWithin(path, used))
                 || schema.hasDefaultsFor(Schema.rootOf(path));
     }
 
     private boolean hasOnlyKnownKeys(String section) {
         return written.keySet().stream()
-                .filter(path -> Schema.isWithin(path, section))
+                .filter(path -> KnownKeys.isWithin(path, section))
                 .allMatch(path -> schema.known().isKeyOrSlip(PREFIX + path));
     }
 

@@ -66,7 +66,7 @@ record Schema(
         for (String key : keys) {
             ConfigValue value = found.get(key);
             boolean isOpen = value == null
-                    ? found.keySet().stream().noneMatch(other -> isWithin(other, key))
+                    ? found.keySet().stream().noneMatch(other -> KnownKeys.isWithin(other, key))
                     : !Defaults.isResolved(value);
             if (isOpen) {
                 all = all.withValue(ConfigUtil.joinPath(key.split("\\.")), ConfigValueFactory.fromAnyRef(null));
@@ -103,11 +103,6 @@ record Schema(
     boolean hasDefaultsFor(String name) {
         return unresolved.root().containsKey(name)
                 || !defaults.at(ConfigUtil.joinPath(name)).root().isEmpty();
-    }
-
-    /** Whether a path is the other one, or lies under it. */
-    static boolean isWithin(String path, String section) {
-        return path.equals(section) || path.startsWith(section + ".");
     }
 
     static String rootOf(String path) {

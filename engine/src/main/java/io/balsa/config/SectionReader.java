@@ -140,7 +140,7 @@ public final class SectionReader {
 
     /** Whether a running process has read its file again. */
     boolean isReread() {
-        return source.file() instanceof FileOrigin file && file.isReread();
+        return source.file() instanceof SecurityConfig.Origin file && file.isReread();
     }
 
     SecurityConfig.@Nullable Origin origin() {

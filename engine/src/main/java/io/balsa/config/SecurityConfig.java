@@ -77,7 +77,10 @@ public record SecurityConfig(
         /** As {@link #setsMode}, for the denied names. */
         boolean setsDenied();
 
-        /** As {@link BalsaConfig#warnings}. */
+        /** Whether this is the result of {@link #reread}. */
+        boolean isReread();
+
+        /** A line for each value of the file that probably has no effect. */
         List<String> warnings();
     }
 

@@ -31,7 +31,6 @@ public final class NodeThreads {
             ListenerThread listener,
             @Nullable MessageListener heard,
             boolean isOrdered) {
-        config.warnOfNoEffect("on a node, only on a host; remove it", key -> key.startsWith("balsa.host."));
         String name = RoleLog.nameOf(setup.identity);
         long closeTimeoutNs = setup.limits.closeTimeoutNs();
         NodeLoop loop = setup.assemble();
