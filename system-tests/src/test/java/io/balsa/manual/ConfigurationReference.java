@@ -101,7 +101,8 @@ final class ConfigurationReference {
         if (end == from) {
             throw new IllegalArgumentException("this example in reference.conf does not end: " + comment.get(from));
         }
-        blocks.add("```hocon\n" + String.join("\n", comment.subList(from, end)) + "\n```");
+        blocks.add(
+                "```hocon\n" + String.join(".", path) + "." + String.join("\n", comment.subList(from, end)) + "\n```");
         return end;
     }
 

@@ -84,7 +84,7 @@ class ReferencesTest {
             - or &lt;none>
 
             ```hocon
-            modes = [
+            balsa.loop.modes = [
               spin
             ]
             ```

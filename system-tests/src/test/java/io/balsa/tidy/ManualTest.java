@@ -174,6 +174,19 @@ class ManualTest {
                 .isEmpty();
     }
 
+    /** Users paste such a line at the top level of a file. */
+    @Test
+    void everySettingWithAValueHasItsWholeKey() {
+        Function<Page, Stream<String>> assigned = page -> page.codes()
+                .filter(code -> code.matches("[a-z.-]+ \\+?= .*") && !code.startsWith("balsa."))
+                .map(code -> code.substring(0, code.indexOf(' ')));
+        List<Page> pages = PAGES.stream()
+                .filter(page -> !page.file().endsWith("CHANGELOG.md"))
+                .toList();
+        assertThat(missing(pages, assigned, (page, name) -> !EXISTING.isKey(name)))
+                .isEmpty();
+    }
+
     @Test
     void everyCommandAndOptionExists() {
         assertThat(missing(Page::commands, (page, command) -> EXISTING.isCommand(command)))
