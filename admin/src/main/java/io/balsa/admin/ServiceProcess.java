@@ -142,7 +142,8 @@ public final class ServiceProcess {
             open(this::checkMachine);
             setup.run(this);
         } catch (Exception e) {
-            int exitCode = shutdown.hasBegun() ? FAILED : report(e, err);
+            boolean isLogged = member != null && member.isStopped().getAsBoolean() && isRemoval(e);
+            int exitCode = shutdown.hasBegun() || isLogged ? FAILED : report(e, err);
             shutdown.close();
             // A call of the setup also fails if its member was removed, and that decides about a restart.
             return member != null && member.isStopped().getAsBoolean() ? Math.max(exitCode, await(member)) : exitCode;
@@ -272,7 +273,7 @@ public final class ServiceProcess {
         }
         OutOfMemory.endIfCausedBy(cause);
         ShutdownLog.write(() ->
-                LOG.log(System.Logger.Level.ERROR, "the " + member.kind() + " stopped: " + describe(cause), cause));
+                LOG.log(System.Logger.Level.ERROR, "the " + member.kind() + " stopped: its cause is logged above"));
         // The first failure may not repeat. One during the replay would, and each start adds an election to the log.
         boolean isInReplay =
                 cause instanceof StateMachineException thrown && thrown.index() <= member.lastIndexAtStart();
@@ -291,9 +292,13 @@ public final class ServiceProcess {
 
     /** A removed node exits with 1 by default, which a service manager without a start limit would restart forever. */
     private static boolean staysDown(Throwable failure) {
+        return isRemoval(failure) && Boolean.parseBoolean(System.getProperty(STAY_DOWN, System.getenv(STAY_DOWN)));
+    }
+
+    private static boolean isRemoval(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof RemovedException) {
-                return Boolean.parseBoolean(System.getProperty(STAY_DOWN, System.getenv(STAY_DOWN)));
+                return true;
             }
         }
         return false;

@@ -34,8 +34,7 @@ class FailingSyncTest {
         assertThat(acknowledged).isBetween(1, FAILING - 3);
         String said = Files.readString(cluster.folder().resolve("node1.log"));
         assertThat(said)
-                .containsPattern(
-                        "the node stopped: .*" + cluster.folder() + ".*\\.cq4 failed \\(injected by -D" + FAULT);
+                .containsPattern("has stopped: .*" + cluster.folder() + ".*\\.cq4 failed \\(injected by -D" + FAULT);
 
         Files.writeString(flags, "");
         holds(node, acknowledged);
