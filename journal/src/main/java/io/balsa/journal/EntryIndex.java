@@ -185,8 +185,4 @@ final class EntryIndex {
     long[] segments() {
         return Arrays.copyOf(segments, segmentCount);
     }
-
-    int size() {
-        return size;
-    }
 }

@@ -144,12 +144,7 @@ final class Repairs implements JournalRepair {
         return this;
     }
 
-    /** A segment of the log is damaged or missing. Reporting the same damage again is harmless. Any thread. */
-    void report(long segment, String what) {
-        report(segment, what, store::read);
-    }
-
-    /** The same, with another way to read the segment, such as past the page cache. */
+    /** A segment of the log is damaged or missing. Reporting the same damage again is harmless. Any thread. @param source reads the segment */
     void report(long segment, String what, Source source) {
         if (isAttached) {
             results.add(() -> scan(segment, what, source));

@@ -111,11 +111,6 @@ public final class PolledLoop implements Wakeup {
     }
 
     @Override
-    public boolean isBetweenTurns() {
-        return isOnLoop() && !turning && !ended;
-    }
-
-    @Override
     public void checkMayWait() {
         Thread owner = thread;
         if (owner == null) {

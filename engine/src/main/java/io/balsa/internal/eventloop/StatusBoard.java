@@ -34,11 +34,6 @@ public final class StatusBoard {
         }
     }
 
-    /** The last status known. Any thread. */
-    public NodeStatus latest() {
-        return answer.status;
-    }
-
     /** Answers whether or not anybody asked. Loop thread. */
     public void publish() {
         // In this order: who asks while the status is made is told of a later one.

@@ -5,11 +5,6 @@ package io.balsa.internal.eventloop;
 public interface Wakeup {
     void wake();
 
-    /** Whether the present thread turns the loop, and no turn is under way. */
-    default boolean isBetweenTurns() {
-        return false;
-    }
-
     /** Before anything that waits for the loop. @throws IllegalStateException where that would never end */
     default void checkMayWait() {}
 }

@@ -37,7 +37,6 @@ final class MessageBatch {
     private ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessagesEncoder messages = new MessagesEncoder();
 
-    private final LoopContext context;
     private final ReplyChannel channel;
 
     private MessageEncoder message;
@@ -52,7 +51,6 @@ final class MessageBatch {
     MessageBatch(long session, long clientLink, LoopContext context, int queueBytes) {
         this.session = session;
         this.clientLink = clientLink;
-        this.context = context;
         this.channel = new ReplyChannel(context, Requester.CLIENT, clientLink, queueBytes);
         this.message = messages.wrap(frame, Envelope.LENGTH).messageCount(0);
     }

@@ -72,11 +72,6 @@ public final class FeedState {
         long lastIndex;
     }
 
-    /** The lowest index that the record covers. */
-    public long firstIndex() {
-        return firstIndex;
-    }
-
     /** The lowest index from which the record has what pages of that mode need. */
     public long firstIndex(FeedMode mode) {
         return switch (mode) {

@@ -5,7 +5,6 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,12 +175,7 @@ public final class BackupFile implements Closeable {
         return head;
     }
 
-    /** The state of the state machine. It ends only where the whole file was found intact. */
-    public InputStream state() throws IOException {
-        return new StateStream(file, head);
-    }
-
-    /** The same with the timers of the state machine and the sessions of its clients. */
+    /** The state of the state machine, with its timers and the sessions of its clients. It ends only where the whole file was found intact. */
     public SnapshotStore.Content content() throws IOException {
         return new StateStream(file, head);
     }
