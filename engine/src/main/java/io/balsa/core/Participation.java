@@ -27,10 +27,10 @@ public final class Participation {
 
     /** Of the present leader; 0 for none. */
     private long leaderTerm;
-    /** That leader's commit index when it was first heard, or heard again. */
-    private long catchUpIndex;
 
-    private boolean hasCaughtUp;
+    /** Whether it has stored a timed entry of that leader's term, or the whole log. */
+    private boolean hasStored;
+
     private boolean isLagging;
 
     /** The entry that is being timed; 0 for none. */
@@ -58,8 +58,7 @@ public final class Participation {
         long term = state.leaderId() == 0 ? 0 : state.term();
         if (term != leaderTerm) {
             leaderTerm = term;
-            catchUpIndex = committedIndex;
-            hasCaughtUp = false;
+            hasStored = false;
             isLagging = false;
             isSampleLate = false;
             sampleIndex = 0;
@@ -69,10 +68,6 @@ public final class Participation {
         }
         long storedIndex =
                 roles.present() == RoleName.LEADER ? state.log.durableIndex() : roles.follower.acknowledgedIndex();
-        if (!hasCaughtUp) {
-            long reached = Math.min(appliedIndex, storedIndex);
-            hasCaughtUp = reached >= catchUpIndex && state.readiness.isOfCurrentTerm(reached);
-        }
         timeSample(storedIndex, committedIndex);
     }
 
@@ -85,6 +80,7 @@ public final class Participation {
             if (sampleIndex != 0) {
                 previousCommitNs = commitNs == UNCOMMITTED ? state.nowNs() - sampleAtNs : commitNs;
             }
+            hasStored = hasStored || ((sampleIndex != 0 || !hasMore) && state.readiness.isOfCurrentTerm(storedIndex));
             isLagging = isSampleLate && hasMore;
             isSampleLate = false;
             sampleIndex = hasMore ? newestIndex : 0;
@@ -130,6 +126,6 @@ public final class Participation {
         if (roles.leader.ranks.hosts == null && roles.follower.reachability.isCutOffFromVoter()) {
             return Obstacle.CUT_OFF;
         }
-        return hasCaughtUp ? Obstacle.NONE : Obstacle.NOT_CAUGHT_UP;
+        return hasStored && state.readiness.hasCaughtUpWithLeader() ? Obstacle.NONE : Obstacle.NOT_CAUGHT_UP;
     }
 }

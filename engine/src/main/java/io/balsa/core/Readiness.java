@@ -24,6 +24,9 @@ public final class Readiness implements RaftView.ApplyState {
     /** Of the leader that was known then; 0 for none. */
     private long targetTerm;
 
+    /** The term in which it has caught up with the leader that it knows; 0 for none. */
+    private long caughtUpTerm;
+
     private long lastApplied;
     private long lastAppliedAtNs;
 
@@ -39,12 +42,15 @@ public final class Readiness implements RaftView.ApplyState {
         hasBacklog = appliedIndex < committedIndex;
         isStuck = state.nowNs() - lastAppliedAtNs >= state.config.maxApplyLagNs() / 2;
         isHalted = state.isStateLost || state.isFenced;
+        caughtUpTerm = state.leaderId() == 0 ? 0 : caughtUpTerm;
         if (hasBacklog && appliedIndex < targetIndex) {
             isBehind |= isLate;
             isReady &= !isLate && !isHalted;
             return;
         }
-        if (!isReady && (!hasBacklog || (!isLate && targetTerm == state.term())) && isOfCurrentTerm(appliedIndex)) {
+        boolean isInTime = !hasBacklog || (!isLate && targetTerm == state.term());
+        if (!(isReady && hasCaughtUpWithLeader()) && isInTime && isOfCurrentTerm(appliedIndex)) {
+            caughtUpTerm = state.term();
             isBehind = false;
             isReady = true;
         }
@@ -67,6 +73,11 @@ public final class Readiness implements RaftView.ApplyState {
     @Override
     public boolean isReady() {
         return isReady;
+    }
+
+    /** A member stays ready through an election or a partition, so that its rank is stable. The readiness probe waits for this too. */
+    boolean hasCaughtUpWithLeader() {
+        return caughtUpTerm != 0 && caughtUpTerm == state.term();
     }
 
     /** Whether it was ready at any time since it started. */
