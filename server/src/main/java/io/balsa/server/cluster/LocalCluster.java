@@ -386,7 +386,7 @@ public final class LocalCluster implements AutoCloseable {
             balsa.node.id = %d
             balsa.journal.directory = "%s"
             balsa.transport.driver.directory = "%s"
-            balsa.server.port = %d
+            %s
             balsa.admin.port = %d
             """.formatted(
                         common.name(),
@@ -394,7 +394,7 @@ public final class LocalCluster implements AutoCloseable {
                         id,
                         folder.resolve("node" + id),
                         driverFolder.resolve("node" + id),
-                        redisPort,
+                        isOfHosts() ? "" : "balsa.server.port = " + redisPort,
                         adminPorts.get(id - 1));
     }
 }
