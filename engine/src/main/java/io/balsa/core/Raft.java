@@ -469,7 +469,7 @@ public final class Raft implements RaftView {
     }
 
     /**
-     * The state machine has the state of a snapshot that a leader of this term, or of an earlier one, offered: the log goes on behind
+     * The state machine has the state of a snapshot that a member in this term, or in an earlier one, offered: the log goes on behind
      * it (§7). What the log holds after the snapshot stays, if it holds the snapshot's last entry.
      */
     public void install(SnapshotHead head) {
@@ -507,20 +507,21 @@ public final class Raft implements RaftView {
     }
 
     /**
-     * Rule 52: a member in that term says that an entry is committed. A later term is entered first, because the leader of an earlier one may
-     * not have the entry.
+     * Rule 52: before this node believes a member that an entry is committed, it enters that member's term, because the leader of an earlier one
+     * may not have the entry.
      *
-     * @return whether this log holds the entry, in a durable term that is no earlier
+     * @return whether it is in a durable term that is no earlier
      */
-    public boolean holdsCommitted(long memberTerm, long index, long term) {
+    public boolean reachTerm(long memberTerm) {
         if (memberTerm > state.term() && Plausible.isTerm(memberTerm, state.term())) {
             role = roles.follower.enterTerm(memberTerm, 0, 0);
         }
-        return memberTerm <= state.term()
-                && isTermDurable()
-                && index >= firstIndex() - 1
-                && index <= lastIndex()
-                && termAt(index) == term;
+        return memberTerm <= state.term() && isTermDurable();
+    }
+
+    /** A member in that term says that an entry is committed. Returns whether this log holds the entry, after {@link #reachTerm}. */
+    public boolean holdsCommitted(long memberTerm, long index, long term) {
+        return reachTerm(memberTerm) && index >= firstIndex() - 1 && index <= lastIndex() && termAt(index) == term;
     }
 
     /** After {@link #holdsCommitted}. A leader, and a candidate that is about to be one, commit only by counting. */

@@ -114,7 +114,7 @@ public final class RepairLimits {
                 && isLeaderlessForGood(voters);
     }
 
-    /** Whether some voter can rebuild its log from the intact copies, and then get the votes of a majority. */
+    /** Whether some voter can rebuild its log from the intact copies and the snapshots, and then get the votes of a majority. */
     private static boolean canElectLeader(List<Node> running, int voters) {
         for (Node candidate : running) {
             LogEnd end = promisedEnd(candidate);
@@ -133,11 +133,12 @@ public final class RepairLimits {
         return floor == null ? new LogEnd(node.lastTerm(), node.lastIndex()) : floor;
     }
 
-    /** Goes back entry by entry until it meets the node's log. */
+    /** Goes back entry by entry until it meets the node's log, or a snapshot that the node can fetch. */
     private static boolean canReach(Node node, LogEnd end, List<Node> members) {
         long term = end.term();
         for (long index = end.index(); index >= node.firstIndex() - 1; index--) {
-            if (index <= node.lastIndex() && node.termAt(index) == term) {
+            if ((index <= node.lastIndex() && node.termAt(index) == term)
+                    || hasSnapshotAt(new LogEnd(term, index), node, members)) {
                 return true;
             }
             TermStart start = startOf(term, members);
@@ -147,6 +148,15 @@ public final class RepairLimits {
             term = start.index() == index ? start.termBefore() : term;
         }
         return false;
+    }
+
+    /** A member offers only its newest, and a node takes none while its state is in question. */
+    private static boolean hasSnapshotAt(LogEnd entry, Node node, List<Node> members) {
+        return !Divergences.wasCaused(node)
+                && members.stream()
+                        .filter(member -> member != node && !member.isMissingState())
+                        .flatMap(member -> member.snapshots().stream().limit(1))
+                        .anyMatch(head -> head.index() == entry.index() && head.term() == entry.term());
     }
 
     private static @Nullable TermStart startOf(long term, List<Node> members) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What this node and the other members together know of each term. */
@@ -57,6 +58,14 @@ final class Inventories {
                 .mapToInt(Map.Entry::getKey)
                 .findFirst()
                 .orElse(0);
+    }
+
+    /** The other members whose snapshots reach that index. */
+    IntStream snapshotHolders(long index) {
+        return terms.values().stream()
+                .flatMap(members -> members.entrySet().stream())
+                .filter(member -> member.getValue().snapshotIndex() >= index)
+                .mapToInt(Map.Entry::getKey);
     }
 
     /** The parts of a range that some journal is known to have, ascending. */

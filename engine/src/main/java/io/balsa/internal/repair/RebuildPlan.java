@@ -7,6 +7,7 @@ import io.balsa.spi.LogEnd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +84,14 @@ final class RebuildPlan {
     /** The entries that the log lacks and whose terms are known, ascending. */
     List<Range> runs() {
         return runs;
+    }
+
+    /** The lowest index of those runs and of the unlinked entries; {@link Long#MAX_VALUE} if there are none. */
+    long firstLacking() {
+        return Stream.concat(runs.stream(), unlinked.stream())
+                .mapToLong(Range::first)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Indexes of which nobody knows the term, each with the highest that it can be. */

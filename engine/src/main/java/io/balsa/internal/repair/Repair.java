@@ -37,7 +37,7 @@ final class Repair {
     private static final int MOST_TERMS = 64;
     /** Election timeouts without progress after which the node says why, or covers a hole with a snapshot. */
     private static final int STALLED = 2;
-    /** Election timeouts for which the state machine waits for a hole, before the node stops. */
+    /** Election timeouts for which the state machine waits for a hole before the node stops, and a rebuild for a snapshot before it says so. */
     private static final int GIVES_UP = 20;
 
     private final RepairSetup setup;
@@ -195,7 +195,7 @@ final class Repair {
         plan.openTerms().forEach(term -> questions.putIfAbsent(term, 1L));
         ask(questions);
         boolean isStalled = !isFetching && hasPassed(STALLED, progressAtNs) && !search.advance(plan.runs());
-        if (isStalled || !isFetching && isAlone()) {
+        if ((isStalled && !awaitsSnapshot(plan.firstLacking())) || !isFetching && isAlone()) {
             List<Range> wanted = new ArrayList<>(journal.holes());
             questions.putAll(firstIndexes(wanted));
             wanted.addAll(plan.runs());
@@ -204,6 +204,20 @@ final class Repair {
                 throw new JournalException(describe(found));
             }
         }
+    }
+
+    /**
+     * Fetches a snapshot in place of an entry that no log supplies. No leader may come to send one, because this node votes only for logs that reach
+     * its floor. Returns false if no member that answers has one, or its transfer does not begin.
+     */
+    private boolean awaitsSnapshot(long index) {
+        RepairSetup.Compaction compaction = setup.compaction();
+        if (compaction == null || known.snapshotHolders(index).allMatch(raft.members()::isSilent)) {
+            return false;
+        }
+        boolean isLacking = setup.appliedIndex().getAsLong() < index;
+        boolean isFetching = isLacking && compaction.fetchSnapshot().test(index);
+        return isFetching || !hasPassed(GIVES_UP, progressAtNs);
     }
 
     /** Returns false if the holes are stalled. */

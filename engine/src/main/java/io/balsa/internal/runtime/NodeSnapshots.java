@@ -471,29 +471,38 @@ final class NodeSnapshots
     }
 
     /**
-     * The state machine waits at a hole that no member's log fills. Asks for a snapshot that reaches this committed index, unless the state is in
+     * The state machine or a rebuild waits at a hole that no member's log fills. Asks for a snapshot that reaches this index, unless the state is in
      * question: members before release 0.8.0 take the request to mean that it is gone (Rule 53).
      *
      * @return whether one is being fetched
      */
     boolean fetchOverHole(long index) {
-        if (lost == null && !service.isFenced() && !applier.divergence.isUndecided()) {
+        if (!service.isFenced() && !applier.divergence.isUndecided()) {
             if (overHole == null || overHole.leastIndex() != index) {
                 overHole = new SnapshotSearch(
                         raft(), context.links(), context.raftConfig().heartbeatIntervalNs(), index, true);
             }
-            overHole.poll(nowNs());
+            // A node without a state asks anyway.
+            if (lost == null) {
+                overHole.poll(nowNs());
+            }
         }
         return isFetching();
     }
 
-    /** Such a snapshot may come from any member, because it commits nothing here. */
+    /** Such a snapshot may come from any member. Beyond the commit index, it stands for the entries that a rebuild would restore (Rule 51). */
     private boolean coversHole(SnapshotOfferDecoder offer) {
-        return overHole != null
-                && applier.appliedIndex() < overHole.leastIndex()
-                && offer.index() >= overHole.leastIndex()
-                && offer.index() <= raft().commitIndex()
-                && raft().isTermDurable();
+        if (overHole == null
+                || applier.appliedIndex() >= overHole.leastIndex()
+                || offer.index() < overHole.leastIndex()) {
+            return false;
+        }
+        if (offer.index() <= raft().commitIndex()) {
+            return raft().isTermDurable();
+        }
+        return raft().repair().mayRestore()
+                && !HistoryId.differ(raft().envelope().history().id(), offer.history())
+                && raft().reachTerm(offer.term());
     }
 
     /** What is fetched may end with an entry of this term, and so the term is durable first (Rule 1). */

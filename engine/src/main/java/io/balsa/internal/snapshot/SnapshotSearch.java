@@ -40,14 +40,14 @@ public final class SnapshotSearch {
         return leastIndex;
     }
 
-    /** Asks at most once in each interval. */
+    /** Asks at most once in each interval. A log that is being rebuilt may not name all members yet. */
     public void poll(long nowNs) {
         if ((hasAsked && nowNs - askedAtNs < intervalNs) || !raft.isTermDurable()) {
             return;
         }
         hasAsked = true;
         askedAtNs = nowNs;
-        for (Member member : raft.membership().all()) {
+        for (Member member : raft.repair().heard().all()) {
             if (member.id() != raft.envelope().nodeId()) {
                 ask(links.to(member.id()));
             }

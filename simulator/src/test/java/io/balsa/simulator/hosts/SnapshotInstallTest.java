@@ -1,9 +1,11 @@
 package io.balsa.simulator.hosts;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
+import io.balsa.node.Counter;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
@@ -56,6 +58,41 @@ class SnapshotInstallTest {
                         Outcome.Applied.class,
                         applied -> assertThat(applied.index()).isGreaterThanOrEqualTo(Registers.index(read.result())));
         assertThat(Registers.value(read.result())).isEqualTo(2);
+    }
+
+    /** The damaged member votes for no shorter log than it had, and the other one cannot send what it has purged. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDamagedMemberWithTheLongestLogFetchesASnapshotWithoutALeader(boolean isHosted) {
+        Node damaged = start(isHosted);
+        Node dead = simulation.node(damaged.id() % 3 + 1);
+        Node intact = simulation.node(dead.id() % 3 + 1);
+        write(damaged, 'x');
+        purge(damaged, intact);
+        intact.stop();
+        write(damaged, 3);
+        dead.crash();
+        damaged.stop();
+        damage(damaged, "x".repeat(Registers.LONG_LENGTH));
+        damaged.start();
+        intact.start();
+
+        simulation.until("a leader", Duration.ofSeconds(20), damaged::isLeader);
+
+        assertThat(damaged.count(Counter.SNAPSHOTS_INSTALLED)).isOne();
+        Operation read = simulation.await(simulation.client(intact.id()).query(Registers.read(KEY)));
+        assertThat(Registers.value(read.result())).isEqualTo(3);
+        write(damaged, 4);
+        assertThat(damaged.count(Counter.JOURNAL_DAMAGE_REPAIRED))
+                .isPositive()
+                .isEqualTo(damaged.count(Counter.JOURNAL_DAMAGE_FOUND));
+    }
+
+    private static void damage(Node node, String text) {
+        long segment = node.storage().segments().getFirst();
+        int offset = new String(node.storage().content(segment), ISO_8859_1).indexOf(text);
+        assertThat(offset).isPositive();
+        node.storage().corrupt(segment, offset, 1);
     }
 
     private Node start(boolean isHosted) {
