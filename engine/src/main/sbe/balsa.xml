@@ -283,7 +283,7 @@
         <data name="bytes" id="3" type="varDataEncoding" description="None: the sender does not have this snapshot any more"/>
     </sbe:message>
 
-    <sbe:message name="SnapshotWanted" id="54" sinceVersion="9" description="To all members, from one that has no snapshot of what precedes its log; answered by SnapshotOffer. One that has a state, and waits at a hole, adds a byte 1 to the block">
+    <sbe:message name="SnapshotWanted" id="54" sinceVersion="9" description="To all members, from one that has no snapshot of what precedes its log; answered by SnapshotOffer. One that has a state, and waits at a hole or rebuilds its log, adds a byte 1 to the block">
         <field name="term" id="1" type="int64" description="Of the sender"/>
         <field name="leastIndex" id="2" type="int64" description="That the snapshot must reach"/>
         <field name="committedIndex" id="3" type="int64" description="Of the last entry that the sender has purged"/>
@@ -546,7 +546,7 @@
 
     <!-- Between hosts of many groups. The envelope has the catalogue's group id, and the incarnation of the host's directory. -->
 
-    <sbe:message name="HostHeartbeat" id="28" sinceVersion="6" description="Stands in for the heartbeats of all sleeping groups; serves liveness only">
+    <sbe:message name="HostHeartbeat" id="28" sinceVersion="6" description="Stands in for the heartbeats of all sleeping groups; serves liveness only. While a link of the sender is down, it adds an int64 to the block, with a bit for that host's id modulo 64">
         <field name="givenUp" id="1" type="int32" description="A group whose replica has ended or is blocked on the sender; 0 for none. Extra heartbeats name each at once, and the regular ones all in turn"/>
         <field name="fit" id="2" type="uint8" description="0 while the sender closes or its journal is stalled: it should not lead"/>
         <field name="hearsReceiver" id="3" type="uint8" description="0 when the sender has had no heartbeat from the receiver for an election timeout. Otherwise 16 * log2 of that timeout in ms, rounded up, or 1 if it is not reported"/>

@@ -24,6 +24,9 @@ public enum Condition {
         /** Whether a member's host has been fit for so long that its priority counts. A sleeping group cannot measure that. */
         boolean isSteady(int member);
 
+        /** Whether the host of a member reports no link to that of another, which this host reaches. */
+        boolean isCutOff(int member, int other);
+
         /** Whether the journal of this host has stalled. A group that writes nothing cannot notice that. */
         boolean isDiskStalled();
 

@@ -312,6 +312,10 @@ final class Progress {
         return applyState == ApplyState.STARTING || applyState == ApplyState.BEHIND || hasSlowDisk(config);
     }
 
+    boolean hears(int member) {
+        return (heardMembers & (1L << member)) != 0;
+    }
+
     boolean hasSlowDisk(RaftConfig config) {
         return SyncTime.isSlowForLeader(syncNs, config);
     }

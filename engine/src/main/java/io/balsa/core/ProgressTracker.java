@@ -48,7 +48,7 @@ final class ProgressTracker {
     boolean isAlive(Progress peer, long nowNs) {
         boolean isHeardOf = false;
         for (Progress witness : members) {
-            isHeardOf |= answers(witness, nowNs) && (witness.heardMembers & (1L << peer.id)) != 0;
+            isHeardOf |= answers(witness, nowNs) && witness.hears(peer.id);
         }
         boolean isLongSilent = nowNs - peer.heardAtNs() > DETECTION_TIMEOUTS * config.electionTimeoutNs();
         return answers(peer, nowNs) || (isLongSilent && isHeardOf);

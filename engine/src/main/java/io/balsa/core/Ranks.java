@@ -46,6 +46,7 @@ final class Ranks {
     private int compare(Progress one, Progress other) {
         int order = conditionOf(one).compareTo(conditionOf(other));
         order = order != 0 ? order : one.applyState.compareTo(other.applyState);
+        order = order != 0 ? order : Boolean.compare(isCutOff(one), isCutOff(other));
         order = order != 0 ? order : Integer.compare(other.priority, one.priority);
         order = order != 0 ? order : Boolean.compare(isNewcomer(one), isNewcomer(other));
         order = order != 0 || hosts == null ? order : Integer.compare(hosts.order(one.id), hosts.order(other.id));
@@ -68,6 +69,23 @@ final class Ranks {
             return onHost(peer.id, Condition.SLOW);
         }
         return onHost(peer.id, peer.penaltyNs(state.nowNs()) > 0 ? Condition.PENALIZED : Condition.FIT);
+    }
+
+    /** Whether a member that this leader serves would be without a leader if that peer led. */
+    boolean isCutOff(Progress peer) {
+        for (Progress other : progress.all()) {
+            if (other != peer && isCutOffFrom(peer, other)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The replicas of a sleeping group neither probe each other nor reply, so their hosts report the links. */
+    private boolean isCutOffFrom(Progress peer, Progress other) {
+        return hosts == null
+                ? progress.answers(other, state.nowNs()) && !(peer.hears(other.id) && other.hears(peer.id))
+                : hosts.isCutOff(peer.id, other.id);
     }
 
     /** A silent member counts as it last reported. */

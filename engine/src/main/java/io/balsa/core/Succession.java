@@ -133,10 +133,13 @@ final class Succession {
                 : 0;
     }
 
-    /** A priority alone is worth a handover only between fit members. */
+    /** A priority alone is worth a handover only between fit members, and only if every member keeps a leader. */
     private boolean isBetter(Progress peer) {
         return own == Condition.FIT
-                ? peer.priority > state.priority() && ranks.hasRank(peer) && ranks.conditionOf(peer) == own
+                ? peer.priority > state.priority()
+                        && ranks.hasRank(peer)
+                        && ranks.conditionOf(peer) == own
+                        && !ranks.isCutOff(peer)
                 : ranks.hasRank(peer) && ranks.conditionOf(peer).isBetterThan(own);
     }
 

@@ -38,6 +38,8 @@ final class FaultyNode extends SendingTransport implements JournalEvents, RaftOb
         NodeIdentity identity = new NodeIdentity("test", 0, id);
         raft = new Raft(new Setup(
                 identity, cluster.initialMembersOf(id), cluster.config, journal, this, cluster.random::nextLong, this));
+        // There is no failure detector here, and a priority counts only among members that hear each other.
+        raft.members().reportHeard(-1);
         raft.limitBatches(1 << 10);
         checkedCommit = raft.commitIndex();
         lastTerm = raft.term();

@@ -124,10 +124,12 @@ class TransferTest {
         Scripted low = new Scripted(Scripted.membersOfPriority(1, 1, 5), new StreamJournal(), Scripted.CONFIG);
         low.pass(10 * Scripted.TIMEOUT_MS);
         low.leadsEstablished();
+        hearsAll(low, Scripted.HEARTBEAT_MS);
         long delayMs = Scripted.CONFIG.changes().priorityDelayNs() / Scripted.MS;
         for (long ms = 0; ms < delayMs; ms += Scripted.HEARTBEAT_MS) {
             assertThat(low.raft.takesCommands()).isTrue();
-            low.pass(Scripted.HEARTBEAT_MS).acknowledge(2).acknowledge(3);
+            acknowledge(low.pass(Scripted.HEARTBEAT_MS), 2);
+            acknowledge(low, 3);
         }
         low.turns(2).pass(Scripted.HEARTBEAT_MS);
         assertThat(low.sentTo(3, Message.CampaignNow.class)).isNotEmpty();
@@ -139,7 +141,7 @@ class TransferTest {
         low.pass(10 * Scripted.TIMEOUT_MS);
         low.leadsEstablished();
         for (long ms = 0; ms < 3 * Scripted.TIMEOUT_MS; ms += Scripted.HEARTBEAT_MS) {
-            low.pass(Scripted.HEARTBEAT_MS).acknowledge(2);
+            acknowledge(low.pass(Scripted.HEARTBEAT_MS), 2);
         }
 
         hearsAll(low, Scripted.CONFIG.changes().priorityDelayNs() / MS + 3 * Scripted.HEARTBEAT_MS);
@@ -231,6 +233,13 @@ class TransferTest {
         assertThat(node.sentTo(2, Message.CampaignNow.class)).as("it has led").isNotEmpty();
     }
 
+    /** As {@link Scripted#acknowledge}, by a member that hears all others, so that priorities count. */
+    private static void acknowledge(Scripted node, int peer) {
+        if (node.last(peer, Message.Append.class) instanceof Message.Append append) {
+            node.deliverBytes(Wire.hearingAll(peer, node.id, append.accepted()));
+        }
+    }
+
     private static void campaignsInVain(Scripted node) {
         long term = node.raft.term();
         node.hears(
@@ -249,7 +258,7 @@ class TransferTest {
     private static void hearsAll(Scripted node, long timeMs) {
         for (long ms = 0; ms < timeMs; ms += Scripted.HEARTBEAT_MS) {
             node.pass(Scripted.HEARTBEAT_MS);
-            node.peers().forEach(node::acknowledge);
+            node.peers().forEach(peer -> acknowledge(node, peer));
         }
         node.turns(2);
     }
@@ -263,8 +272,9 @@ class TransferTest {
         appendsMoreThanAWindowFor(3, node);
         long delayMs = Scripted.CONFIG.changes().priorityDelayNs() / MS;
         for (long ms = 0; ms < 2 * delayMs; ms += Scripted.HEARTBEAT_MS) {
-            node.pass(Scripted.HEARTBEAT_MS).acknowledge(2);
-            node.deliver(3, node.lastAppend(3).accepted(1)).turn();
+            acknowledge(node.pass(Scripted.HEARTBEAT_MS), 2);
+            node.deliverBytes(Wire.hearingAll(3, node.id, node.lastAppend(3).accepted(1)))
+                    .turn();
             assertThat(node.raft.takesCommands()).isTrue();
         }
         assertThat(node.raft.members().transfer(0)).isNull();

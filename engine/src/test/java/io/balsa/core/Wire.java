@@ -64,6 +64,13 @@ final class Wire {
         return frame;
     }
 
+    /** A reply of a member that hears all others. Those of {@link #encode} hear none. */
+    static byte[] hearingAll(int from, int to, Message.AppendReply reply) {
+        byte[] frame = encode(from, to, reply);
+        new AppendReplyEncoder().wrap(new UnsafeBuffer(frame), BODY).heardMembers(-1);
+        return frame;
+    }
+
     /** The frame as a release of an earlier schema version sends it, whose block ends after so many bytes. */
     static byte[] inVersion(byte[] frame, int version, int blockLength) {
         int blockEnd = BODY

@@ -171,7 +171,7 @@ final class Standing {
                     // A snapshot syncs with page-cache too, so its pause would never end (Rule 74).
                     return false;
                 }
-                if (hasPriorities(leader)) {
+                if (!preferredTo(leader).isEmpty()) {
                     // It may have handed over to a preferred member.
                     return false;
                 }
@@ -183,11 +183,16 @@ final class Standing {
         return true;
     }
 
-    private static boolean hasPriorities(Node leader) {
+    /** The voters to which it may hand over for their priorities. */
+    private List<Node> preferredTo(Node leader) {
         Member own = leader.membership().find(leader.id());
-        return leader.options().raft().changes().priorityDelayNs() > 0
-                && own != null
-                && leader.membership().voters().stream().anyMatch(voter -> voter.priority() > own.priority());
+        if (own == null || leader.options().raft().changes().priorityDelayNs() == 0) {
+            return List.of();
+        }
+        return leader.membership().voters().stream()
+                .filter(voter -> voter.priority() > own.priority())
+                .map(voter -> simulation.node(voter.id()))
+                .toList();
     }
 
     /** Of any voter, because each may come to lead. But if the leader has stayed, only its own retransmissions count. */
@@ -264,6 +269,7 @@ final class Standing {
     /** Through everybody: first calls that nobody may be able to answer; then, when all places are free, those that must be. */
     private void call(Node leader) {
         List<Node> members = members(leader);
+        outlastPriorityDelay(leader, members);
         List<Operation> others = new ArrayList<>();
         for (Node node : simulation.nodes()) {
             if (!members.contains(node)) {
@@ -279,19 +285,33 @@ final class Standing {
                 () -> load.open() == null && others.stream().noneMatch(Operation::isOpen));
         for (Node member : members) {
             SimClient client = simulation.client(member.id());
-            BooleanSupplier isCutOff = () -> stage.leading() instanceof Node successor
-                    && successor != leader
-                    && !majority.seeEachOther(successor, member);
-            serve(commitNs() + lossNs(), Demand.A_WRITE_THROUGH_A_MEMBER, () -> judge.write(client, OWN_KEY), isCutOff);
-            serve(commitNs(), Demand.A_READ_THROUGH_A_MEMBER, () -> judge.read(client, OWN_KEY), isCutOff);
+            serve(commitNs() + lossNs(), Demand.A_WRITE_THROUGH_A_MEMBER, () -> judge.write(client, OWN_KEY));
+            serve(commitNs(), Demand.A_READ_THROUGH_A_MEMBER, () -> judge.read(client, OWN_KEY));
         }
     }
 
-    /** A leader that stands may still hand over, as to a higher priority, and a member may have no link to its successor. */
-    private void serve(long ns, Demand demand, Supplier<Operation> call, BooleanSupplier isCutOff) {
-        BooleanSupplier succeeds = Liveness.succeeds(call);
-        within(ns, demand, () -> isCutOff.getAsBoolean() || succeeds.getAsBoolean());
-        demand.in(simulation).judgeUnless(isCutOff.getAsBoolean());
+    private void serve(long ns, Demand demand, Supplier<Operation> call) {
+        within(ns, demand, Liveness.succeeds(call));
+        demand.in(simulation).judge();
+    }
+
+    /** Rule 75: the members must still be served when a handover to a preferred member that they do not reach would be due. */
+    private void outlastPriorityDelay(Node leader, List<Node> members) {
+        boolean isCutOff = preferredTo(leader).stream()
+                .filter(members::contains)
+                .anyMatch(preferred -> members.stream().anyMatch(member -> isCut(preferred, member)));
+        if (isCutOff) {
+            simulation.judgements.reach("a preferred member is cut off from another");
+            simulation.advance(
+                    Duration.ofNanos(leader.options().raft().changes().priorityDelayNs() + electionNs));
+        }
+    }
+
+    private boolean isCut(Node one, Node other) {
+        Network network = simulation.network();
+        return one != other
+                && (network.link(one.id(), other.id()).isCut()
+                        || network.link(other.id(), one.id()).isCut());
     }
 
     /**

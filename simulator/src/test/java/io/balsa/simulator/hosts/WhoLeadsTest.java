@@ -251,6 +251,67 @@ class WhoLeadsTest {
         assertThat(restartAndAwaitLead(favourite)).isLessThan(15 * SECOND);
     }
 
+    /** On hosts, the group sleeps when the link fails and when it returns. */
+    @ParameterizedTest
+    @CsvSource({
+        "THREE_NODES, 1, 3",
+        "THREE_NODES, 3, 1",
+        "FIVE_NODES, 1, 3",
+        "THREE_HOSTS, 1, 3",
+        "THREE_HOSTS, 3, 1",
+        "FIVE_HOSTS, 1, 3"
+    })
+    void aPreferredMemberGetsNoLeadWhileItIsCutOffFromAVoter(Cluster cluster, int from, int to) {
+        Node favourite = restartFavouriteAsFollower(cluster);
+        simulation.network().link(from, to).cut(true);
+
+        simulation.advance(Duration.ofSeconds(20));
+
+        assertThat(simulation.leader().id()).isEqualTo(2);
+        assertThat(simulation
+                        .await(simulation.client(3).propose(Registers.write(0, 1)))
+                        .isApplied())
+                .isTrue();
+        simulation.advance(Duration.ofSeconds(5));
+        simulation.network().link(from, to).cut(false);
+        simulation.until("the handover", Duration.ofSeconds(15), favourite::isLeader);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THREE_NODES", "THREE_HOSTS"})
+    void aDeadVoterDoesNotKeepTheLeadFromAPreferredMember(Cluster cluster) {
+        Node favourite = restartFavouriteAsFollower(cluster);
+        simulation.node(3).crash();
+
+        simulation.until("the handover", Duration.ofSeconds(15), favourite::isLeader);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FIVE_NODES", "FIVE_HOSTS"})
+    void aLeaderChoosesASuccessorThatAllVotersReach(Cluster cluster) {
+        restartFavouriteAsFollower(cluster);
+        simulation.network().link(1, 3).cut(true);
+        simulation.advance(Duration.ofSeconds(4));
+
+        simulation.node(2).transferLeadership(0, Duration.ofSeconds(5));
+        simulation.advance(Duration.ofSeconds(2));
+
+        assertThat(simulation.leader().id()).isIn(4, 5);
+    }
+
+    /** Member 2 leads then, and the priority delay has just begun. */
+    private Node restartFavouriteAsFollower(Cluster cluster) {
+        start(cluster);
+        Node favourite = simulation.node(1);
+        favourite.transferLeadership(2, Duration.ofSeconds(5));
+        simulation.until("the handover", simulation.node(2)::isLeader);
+        favourite.crash();
+        simulation.advance(Duration.ofSeconds(1));
+        favourite.start();
+        simulation.advance(Duration.ofSeconds(3));
+        return favourite;
+    }
+
     /** @return how long the member waited for the lead after its start */
     private long restartAndAwaitLead(Node member) {
         simulation.advance(Duration.ofSeconds(2));

@@ -22,6 +22,11 @@ record HostConditions(int groupId, Catalogue catalogue, HostLinks hosts, SyncTim
     }
 
     @Override
+    public boolean isCutOff(int member, int other) {
+        return hosts.isUp(other) && hosts.reportsDown(member, other);
+    }
+
+    @Override
     public boolean isDiskStalled() {
         return hosts.isOpen() && !hosts.isFit(hosts.self());
     }

@@ -1,5 +1,6 @@
 package io.balsa.internal.host.server;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.api.Member;
@@ -38,6 +39,8 @@ final class HostLinks implements Quiescence.Hosts {
 
     /** Of the heartbeat before it had {@code busy} and {@code zone}. */
     private static final int FIRST_BLOCK_LENGTH = HostHeartbeatDecoder.busyEncodingOffset();
+    /** Where a heartbeat has {@link Peer#downHosts}. Its block ends before that while all hosts are up, and in releases up to 0.8.0. */
+    private static final int DOWN_HOSTS_OFFSET = HostHeartbeatEncoder.BLOCK_LENGTH;
     /** Election timeouts after which load no longer explains the silence of a replica. Its notice that it stopped leading may be lost. */
     private static final int EXCUSED_TIMEOUTS = 20;
 
@@ -112,6 +115,9 @@ final class HostLinks implements Quiescence.Hosts {
         long delayedAtNs;
         /** When it was last heard while either host was busy. */
         long excusedAtNs;
+
+        /** The hosts that it does not exchange heartbeats with: a bit for each id modulo 64. A collision only delays a handover. */
+        long downHosts;
 
         long zone;
         long syncNs;
@@ -248,6 +254,7 @@ final class HostLinks implements Quiescence.Hosts {
         peer.receivedAtNs = nowNs;
         peer.heartbeatAtNs = nowNs;
         readLaterFields(peer, header);
+        readDownHosts(peer, header, buffer);
         if (received.hearsReceiver() == 0) {
             // Its leaders step down without a word, because they hear no majority.
             return true;
@@ -278,6 +285,17 @@ final class HostLinks implements Quiescence.Hosts {
         peer.syncNs = hasSyncTime ? Math.max(0, received.syncNs()) : 0;
         peer.holdsUpgrade = header.blockLength() <= HostHeartbeatDecoder.holdsUpgradeEncodingOffset()
                 || received.holdsUpgrade() != 0;
+    }
+
+    private void readDownHosts(Peer peer, ReceivedFrame header, DirectBuffer buffer) {
+        boolean isReported = header.blockLength() >= DOWN_HOSTS_OFFSET + Long.BYTES;
+        long down = isReported ? buffer.getLong(header.bodyOffset() + DOWN_HOSTS_OFFSET, LITTLE_ENDIAN) : 0;
+        boolean isReconnected = (peer.downHosts & ~down) != 0;
+        peer.downHosts = down;
+        if (isReconnected && peer.isSteady) {
+            // Sleeping groups may now return to it.
+            listener.onHostChanged(peer.id);
+        }
     }
 
     private void onChanged(Peer peer, long incarnation, boolean saysFit) {
@@ -454,7 +472,12 @@ final class HostLinks implements Quiescence.Hosts {
                 .holdsUpgrade((short) (holdsUpgrade ? 1 : 0))
                 .syncNs(syncNs)
                 .zone(zone);
-        return send(peer.id, HostHeartbeatEncoder.TEMPLATE_ID, HostHeartbeatEncoder.BLOCK_LENGTH);
+        long down = 0;
+        for (int i = 0; i < peers.size(); i++) {
+            down |= peers.get(i).isUp ? 0 : 1L << peers.get(i).id;
+        }
+        frame.putLong(Envelope.LENGTH + DOWN_HOSTS_OFFSET, down, LITTLE_ENDIAN);
+        return send(peer.id, HostHeartbeatEncoder.TEMPLATE_ID, DOWN_HOSTS_OFFSET + (down == 0 ? 0 : Long.BYTES));
     }
 
     /** What the next heartbeats say of the disk. */
@@ -622,6 +645,12 @@ final class HostLinks implements Quiescence.Hosts {
     boolean isSteady(int id) {
         Peer peer = byId.get(id);
         return peer != null && peer.isSteady;
+    }
+
+    /** Whether the last heartbeat of a host said that its link to another does not work, in either direction. */
+    boolean reportsDown(int id, int other) {
+        Peer peer = byId.get(id);
+        return peer != null && (peer.downHosts & (1L << other)) != 0;
     }
 
     /** The hosts that are not heard. */
