@@ -95,12 +95,12 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         this.transport = transport instanceof CurrentLink ofShard ? ofShard : ownLinks(transport, settings, session);
         ownLinks = this.transport instanceof NodeLinks links ? links : null;
         search = new LeaderSearch(addresses, shared, this::isReady);
-        connection = new NodeConnection(this.transport, settings.times(), search, greeting, sender, own);
+        followerReads = settings.readsFromFollowers() ? new FollowerReads(pendingCalls, own) : null;
+        connection = new NodeConnection(this.transport, settings.times(), search, greeting, sender, own, followerReads);
         watch = new FollowerWatch(envelope, greeting, connection.history, addresses, this.transport);
         fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope, shared.feedBudget(settings.limits()));
         incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);
         taker = this::take;
-        followerReads = settings.readsFromFollowers() ? new FollowerReads(pendingCalls, own) : null;
         followerKinds = followerReads == null ? 0 : CallForms.QUERY | CallForms.READ;
         if (settings.kept() != null) {
             own.keepAlive(settings.kept());
@@ -159,10 +159,6 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         if (!own.isClosing()) {
             messages.follow(own.id(), own.heardBefore());
         }
-        if (followerReads != null && connection.takeFollowerRefusal()) {
-            followerReads.onRefused(nowNs);
-        }
-        connection.needsLeader(followerReads == null || followerReads.needsLeader(nowNs));
         work += connection.drive(nowNs);
         // After a pause the leader must answer again before it is sent the request to close the session.
         if (!own.isCloseDue() || !connection.isAtLeader() || connection.takesRequests()) {

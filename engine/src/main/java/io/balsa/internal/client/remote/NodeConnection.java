@@ -24,7 +24,11 @@ final class NodeConnection implements Sender.Listener {
         /** Up; the node has not answered yet. */
         GREETING,
         /** The node answered. */
-        OPEN
+        OPEN,
+        /** Another node is of more use, but this one still owes answers. */
+        MOVING,
+        /** As {@link #MOVING}, because this node will close. */
+        LEAVING
     }
 
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -57,6 +61,8 @@ final class NodeConnection implements Sender.Listener {
     final Greeting greeting;
     private final Sender requests;
     private final OwnSession session;
+    /** Null if the client reads only from the leader. */
+    private final @Nullable FollowerReads followerReads;
 
     final KnownHistory history;
     private final UnreachedNotice unreached = new UnreachedNotice();
@@ -90,8 +96,6 @@ final class NodeConnection implements Sender.Listener {
     /** In this turn. */
     private boolean isWelcomed;
 
-    private boolean isLeaving;
-    private boolean isMoving;
     private long movingSinceNs;
 
     /** False while the client only reads, and may do so from a follower. */
@@ -100,15 +104,15 @@ final class NodeConnection implements Sender.Listener {
     /** The follower that the client read from until it needed the leader; null for none. */
     private @Nullable String home;
 
-    private boolean wasRefusedByFollower;
-
     NodeConnection(
             CurrentLink transport,
             ClientSettings.Times times,
             LeaderSearch search,
             Greeting greeting,
             Sender requests,
-            OwnSession session) {
+            OwnSession session,
+            @Nullable FollowerReads followerReads) {
+        this.followerReads = followerReads;
         this.session = session;
         this.transport = transport;
         this.times = times;
@@ -126,6 +130,7 @@ final class NodeConnection implements Sender.Listener {
 
     /** Does what is due, after what came was heard. @return how much it was */
     int drive(long nowNs) {
+        needsLeader = followerReads == null || followerReads.needsLeader(nowNs);
         long stoodStillNs = nowNs - drivenNs - times.keepAliveNs();
         if (stoodStillNs > 0) {
             // No silence of the node: nobody listened.
@@ -151,7 +156,7 @@ final class NodeConnection implements Sender.Listener {
             case DOWN -> nowNs - pausedUntilNs >= 0 ? connect(nowNs) : 0;
             case CONNECTING -> connecting(nowNs);
             case GREETING -> greeting(nowNs);
-            case OPEN -> open(nowNs);
+            case OPEN, MOVING, LEAVING -> open(nowNs);
         };
     }
 
@@ -183,15 +188,15 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private boolean isSettled() {
-        return (isAtLeader() || staysWithFollower()) && !isMoving && transport.monitorsLink();
+        return (isAtLeader() || staysWithFollower()) && state == State.OPEN && transport.monitorsLink();
     }
 
     /** From the last turn to the next timer. A longer sleep than this would count as a pause. */
     long idleNs() {
-        if (state != State.OPEN || !transport.monitorsLink() || greeting.hasNews()) {
+        if (!isOpen() || !transport.monitorsLink() || greeting.hasNews()) {
             return 0;
         }
-        if (isMoving) {
+        if (state != State.OPEN) {
             return RETRY_NS;
         }
         return isResting ? REPLACEMENT_NS : Math.min(helloNs + helloIntervalNs() - drivenNs, untilTimeoutNs(heardNs));
@@ -199,7 +204,7 @@ final class NodeConnection implements Sender.Listener {
 
     /** Whether a node has answered on the present link. */
     boolean isOpen() {
-        return state == State.OPEN;
+        return state == State.OPEN || state == State.MOVING || state == State.LEAVING;
     }
 
     /** As {@link #idleNs}, until it {@link #isOpen}. Many clients that polled for a slow node would take its processors. */
@@ -218,37 +223,23 @@ final class NodeConnection implements Sender.Listener {
 
     /** Whether requests may be sent now. */
     boolean takesRequests() {
-        return isAtLeader() && !isMoving && !isUnsure;
+        return isAtLeader() && state == State.OPEN && !isUnsure;
     }
 
     /** Whether the node at the other end, leader or not, may be sent reads with their freshness now. */
     boolean takesReads() {
         return state == State.OPEN
-                && !isMoving
                 && !isUnsure
                 && history.acceptsState()
                 && version >= Features.SESSION_EVENTS;
     }
 
-    /** Before {@link #drive}. */
-    void needsLeader(boolean isNeeded) {
-        needsLeader = isNeeded;
-    }
-
-    /** Whether a follower that the client stayed with has refused a read since the last call. */
-    boolean takeFollowerRefusal() {
-        boolean wasRefused = wasRefusedByFollower;
-        wasRefusedByFollower = false;
-        return wasRefused;
-    }
-
     /** Whether the client is with a follower that serves all its calls. */
     boolean staysWithFollower() {
         return !needsLeader
-                && state == State.OPEN
+                && (state == State.OPEN || state == State.MOVING)
                 && !search.isAtLeader()
                 && search.leaderId() != 0
-                && !isLeaving
                 && history.acceptsState()
                 && !greeting.seen.isInDoubt()
                 && version >= Features.SESSION_EVENTS;
@@ -256,7 +247,7 @@ final class NodeConnection implements Sender.Listener {
 
     /** Whether the node answered, and leads as far as it knows. */
     boolean isAtLeader() {
-        return state == State.OPEN && search.isAtLeader();
+        return isOpen() && search.isAtLeader();
     }
 
     /** Version of the schema that the leader speaks at the other end; 0 when none is there. */
@@ -291,7 +282,7 @@ final class NodeConnection implements Sender.Listener {
 
     /** Whether a frame from this node can be meant for this connection. */
     boolean isFrom(int sender) {
-        return state == State.GREETING || (state == State.OPEN && search.nodeId() == sender);
+        return state == State.GREETING || (isOpen() && search.nodeId() == sender);
     }
 
     /**
@@ -299,10 +290,10 @@ final class NodeConnection implements Sender.Listener {
      * client connects anew, so that the dropped messages are sent again.
      */
     boolean admits(long sender, long nowNs) {
-        if (state == State.OPEN && sender > incarnation) {
+        if (isOpen() && sender > incarnation) {
             lose(nowNs);
         }
-        return state == State.OPEN && sender == incarnation;
+        return isOpen() && sender == incarnation;
     }
 
     /** Whether that answers a hello said on this connection. */
@@ -315,7 +306,7 @@ final class NodeConnection implements Sender.Listener {
      * meanwhile. The new life knows nothing of what the one before was asked.
      */
     void onIncarnation(long answering) {
-        if (state == State.OPEN && answering != incarnation) {
+        if (isOpen() && answering != incarnation) {
             requests.loseSentBefore(Long.MAX_VALUE);
         }
         incarnation = answering;
@@ -392,9 +383,12 @@ final class NodeConnection implements Sender.Listener {
     /** Nothing more is sent until the node told who leads now; one that will close soon is left. */
     @Override
     public void onRefused(Reason reason) {
-        wasRefusedByFollower |= reason == Reason.NOT_LEADER && staysWithFollower();
-        if (reason == Reason.CLOSED) {
-            isLeaving = true;
+        if (followerReads != null && reason == Reason.NOT_LEADER && staysWithFollower()) {
+            followerReads.onRefused(heardNs);
+        }
+        if (reason == Reason.CLOSED && isOpen()) {
+            movingSinceNs = state == State.OPEN ? heardNs : movingSinceNs;
+            state = State.LEAVING;
         } else if (!isUnsure) {
             isUnsure = true;
             asksAgain = true;
@@ -409,7 +403,7 @@ final class NodeConnection implements Sender.Listener {
 
     /** The client ends. */
     void close() {
-        if (state == State.GREETING || state == State.OPEN) {
+        if (state == State.GREETING || isOpen()) {
             sayGoodbye();
         }
         state = State.DOWN;
@@ -426,8 +420,6 @@ final class NodeConnection implements Sender.Listener {
         state = State.CONNECTING;
         sinceNs = nowNs;
         uselessTries = 0;
-        isLeaving = false;
-        isMoving = false;
         asksAgain = false;
         isUnsure = false;
         return 1;
@@ -472,16 +464,16 @@ final class NodeConnection implements Sender.Listener {
             return timeOut(nowNs);
         }
         if (staysWithFollower()) {
-            isMoving = false;
+            state = State.OPEN;
             return keepAlive(nowNs);
         }
         if (!needsLeader && home != null && isAtLeader() && !home.equals(search.aimedAt())) {
             return returnTo(home, nowNs);
         }
-        if (isLeaving || isUseless() || search.isLeaderElsewhere(nowNs)) {
+        if (state == State.LEAVING || isUseless() || search.isLeaderElsewhere(nowNs)) {
             return move(nowNs);
         }
-        isMoving = false;
+        state = State.OPEN;
         return keepAlive(nowNs);
     }
 
@@ -540,7 +532,7 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private int timeOut(long nowNs) {
-        if (state != State.OPEN) {
+        if (!isOpen()) {
             transport.onSetupTimeout();
         } else if (isAtLeader()) {
             transport.onLeaderTimeout(search.term());
@@ -562,8 +554,8 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private int move(long nowNs) {
-        if (!isMoving) {
-            isMoving = true;
+        if (state == State.OPEN) {
+            state = State.MOVING;
             movingSinceNs = nowNs;
         }
         boolean isOwed = requests.hasSent();
@@ -573,13 +565,12 @@ final class NodeConnection implements Sender.Listener {
         }
         if (isOwed && isAtLeader()) {
             // The answers are worth more than the move: go on here for now.
-            isLeaving = false;
-            isMoving = false;
+            state = State.OPEN;
             uselessTries = 0;
             return 0;
         }
         requests.loseSentBefore(Long.MAX_VALUE);
-        if (isLeaving) {
+        if (state == State.LEAVING) {
             search.leave(nowNs);
         }
         detours++;
@@ -592,10 +583,10 @@ final class NodeConnection implements Sender.Listener {
         search.failed(nowNs);
         requests.loseSentBefore(Long.MAX_VALUE);
         // A node that served for a while may just have died, and another is there: no pause before the first try.
-        boolean served = state == State.OPEN && nowNs - sinceNs >= times.keepAliveNs();
+        boolean served = isOpen() && nowNs - sinceNs >= times.keepAliveNs();
         failures = served ? 0 : failures + 1;
         // The back-off begins once addresses fail again, so that it does not grow with their number.
-        int doublings = isRepeated || state == State.OPEN ? Math.min(failures - 1, MOST_DOUBLINGS) : 0;
+        int doublings = isRepeated || isOpen() ? Math.min(failures - 1, MOST_DOUBLINGS) : 0;
         pausedUntilNs = served ? nowNs : nowNs + (FIRST_PAUSE_NS << doublings);
         state = State.DOWN;
         return 1;
