@@ -66,6 +66,15 @@ public interface ClientTransport extends Arrivals, AutoCloseable {
         return false;
     }
 
+    /**
+     * Whether the handshake has advanced since the last call. A client begins a new attempt if that has not happened for a while.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default boolean takeHandshakeProgress() {
+        return isHandshaking();
+    }
+
     /** Why TLS last kept a link from coming up, until one is up; otherwise null. Calls that expire meanwhile get this reason. */
     default @Nullable Reason refusal() {
         return null;

@@ -34,12 +34,10 @@ public final class StatusProbe implements AutoCloseable {
     public static final String EARLIER_RELEASE = "earlier_release";
 
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** For a link to come up, and again for the reply. A dead node costs all of it. */
-    private static final long TIMEOUT_NS = 2000 * MS;
-    /** For an address that was silent a moment ago. The transport goes on connecting where it left off. */
-    private static final long SHORT_TIMEOUT_NS = 500 * MS;
-
-    private static final long HANDSHAKE_TIMEOUT_NS = 8000 * MS;
+    /** There is no other node to turn to, so the link is used so often: to connect, and again for the reply. A dead node costs all of them. */
+    private static final int TRIES = 4;
+    /** The link's answer timeout. The node's election timeout is not known. */
+    private static final long ANSWER_NS = Times.DEFAULT.connectNs();
     /** After this long without a question, the node may have dropped the link. */
     private static final long IDLE_NS = 1500 * MS;
     /** An earlier release ignores the request and answers a hello. It comes late, because a wrong cluster name in it is logged. */
@@ -110,7 +108,8 @@ public final class StatusProbe implements AutoCloseable {
         answer = new CompletableFuture<>();
         var call = StatusCall.values(new UnsafeBuffer(request, 0, length), nonce, answer);
         pending = call;
-        NodeInfo info = await(call, wasSilent && !isIdle ? SHORT_TIMEOUT_NS : TIMEOUT_NS);
+        // For an address that was silent a moment ago, the link goes on connecting where it left off.
+        NodeInfo info = await(call, wasSilent && !isIdle ? 1 : TRIES);
         askedAtNs = System.nanoTime();
         wasSilent = info == null;
         if (info == null) {
@@ -125,25 +124,23 @@ public final class StatusProbe implements AutoCloseable {
                 : new Inquiry(Outcome.REFUSED, null, explain(Reason.REMOVED_MEMBER));
     }
 
-    private @Nullable NodeInfo await(StatusCall<?> call, long timeoutNs) {
-        ClientTransport transport = link.transport();
-        boolean wasConnected = transport.isConnected();
-        long deadlineNs = timeoutNs;
+    private @Nullable NodeInfo await(StatusCall<?> call, int tries) {
+        boolean wasConnected = link.transport().isConnected();
         long helloAtNs = isEarlierRelease ? 0 : HELLO_AFTER_NS;
         long waitedNs = 0;
-        while (!answer.isDone() && waitedNs < deadlineNs) {
-            boolean isConnected = transport.isConnected();
-            if (isConnected && !wasConnected) {
+        Link.Use use = link.use();
+        for (int left = tries; !answer.isDone() && left > 0; waitedNs += step()) {
+            if (use.update(ANSWER_NS, Long.MAX_VALUE) == Link.State.DOWN) {
+                left--;
+                use = link.use();
+            } else if (use.isConnected() && !wasConnected) {
                 wasConnected = true;
-                deadlineNs = waitedNs + TIMEOUT_NS;
+                left = TRIES;
                 helloAtNs += waitedNs;
-            } else if (!wasConnected && transport.isHandshaking() && transport.refusal() == null) {
-                deadlineNs = Math.clamp(waitedNs + SHORT_TIMEOUT_NS, deadlineNs, HANDSHAKE_TIMEOUT_NS);
             }
             if (call.send(link, waitedNs) && waitedNs >= helloAtNs) {
-                transport.send(hello, 0, hello.capacity());
+                link.transport().send(hello, 0, hello.capacity());
             }
-            waitedNs += step();
         }
         return answer.isDone() ? new NodeInfo(answer.join()) : null;
     }
@@ -151,7 +148,7 @@ public final class StatusProbe implements AutoCloseable {
     /** @return the time that counts as waiting */
     private long step() {
         long beganNs = System.nanoTime();
-        int work = links.flush() + links.poll(listenedNs, SHORT_TIMEOUT_NS, FRAMES_PER_POLL);
+        int work = links.flush() + links.poll(listenedNs, ANSWER_NS, FRAMES_PER_POLL);
         if (work == 0 && !links.await(MS)) {
             LockSupport.parkNanos(MS / 4);
         }

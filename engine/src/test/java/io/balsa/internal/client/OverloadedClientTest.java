@@ -45,16 +45,16 @@ class OverloadedClientTest {
     void itWaitsLongerForALeaderThatItAbandonedInVain() {
         client.submit(1, "a", 60_000);
 
-        assertThat(timeoutMsAtLeaderOf(1)).isEqualTo(200);
-        assertThat(timeoutMsAtLeaderOf(1)).isEqualTo(400);
-        assertThat(timeoutMsAtLeaderOf(1)).isEqualTo(800);
+        assertThat(timeoutMsAt(1, 1)).isEqualTo(200);
+        assertThat(timeoutMsAt(1, 1)).isEqualTo(400);
+        assertThat(timeoutMsAt(1, 1)).isEqualTo(800);
 
-        client.link(1, 1, 1);
+        linkTo(1, 1);
         for (int i = 0; i < 100; i++) {
             client.pass(100);
             client.welcome(1, 1, 1);
         }
-        assertThat(timeoutMsAtLeaderOf(1)).isEqualTo(200);
+        assertThat(timeoutMsAt(1, 1)).isEqualTo(200);
     }
 
     @Test
@@ -62,7 +62,7 @@ class OverloadedClientTest {
         client.submit(1, "a", 60_000);
 
         for (int term = 1; term <= 3; term++) {
-            assertThat(timeoutMsAtLeaderOf(term)).isEqualTo(200);
+            assertThat(timeoutMsAt(term, term)).isEqualTo(200);
         }
     }
 
@@ -92,8 +92,20 @@ class OverloadedClientTest {
         assertThat(future).isNotDone();
     }
 
-    private int timeoutMsAtLeaderOf(long term) {
-        client.link(1, 1, term);
+    private void linkTo(int leader, long term) {
+        String address = "n" + leader + ":1";
+        transport.reachable.clear();
+        transport.reachable.add(address);
+        long hellos = client.hellos();
+        for (int ms = 0; ms < 10_000 && client.hellos() == hellos; ms++) {
+            client.pass(1);
+        }
+        assertThat(transport.address).isEqualTo(address);
+        client.welcome(leader, leader, term);
+    }
+
+    private int timeoutMsAt(int leader, long term) {
+        linkTo(leader, term);
         int ms = 0;
         for (; !client.loop.isSearching() && ms < 10_000; ms++) {
             client.pass(1);

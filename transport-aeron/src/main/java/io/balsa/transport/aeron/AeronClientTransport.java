@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@link ClientTransport} over Aeron UDP. All links of a client share its media driver. A broken link reconnects to the same address until
- * {@link #connect} names another. The keys of {@code balsa.security} in the {@link AeronConfig} turn on mutual TLS.
+ * {@link #connect} names another. An attempt to connect has no timeout here: the caller begins the next with {@code connect}, as Balsa's
+ * clients do. The keys of {@code balsa.security} in the {@link AeronConfig} turn on mutual TLS.
  */
 public final class AeronClientTransport implements ClientTransport, MultiLinkTransport {
     /** One node answers; the rest is what earlier lives of it left, or strangers. */
@@ -122,6 +123,12 @@ public final class AeronClientTransport implements ClientTransport, MultiLinkTra
     @Override
     public boolean isHandshaking() {
         return own.isHandshaking();
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public boolean takeHandshakeProgress() {
+        return own.takeHandshakeProgress();
     }
 
     @Override

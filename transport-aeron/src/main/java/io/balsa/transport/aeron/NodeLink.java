@@ -16,12 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Both directions between a client and one node, on a driver that the client's other links share. Each attempt to connect listens on a new
  * port, and puts its number into the session id that it publishes with, so that the node knows where to reply. A broken link reconnects to the
- * same address until {@link #connect} names another. Loop thread only.
+ * same address until {@link #connect} names another. It has no timeout for an attempt: the client's {@code Link} begins the next one.
+ * Loop thread only.
  */
 final class NodeLink implements ClientTransport {
-    /** An attempt that the node answers but does not finish is begun again after so many liveness timeouts. It may have lacked memory once. */
-    private static final int ANSWERED_TIMEOUTS = 8;
-
     /** How long a full node is remembered. The client tries the others meanwhile, which only send it back. */
     private static final long FULL_NODE_NS = 5_000_000_000L;
 
@@ -51,11 +49,10 @@ final class NodeLink implements ClientTransport {
     private long fullAtNs;
     private int port;
     private boolean wasAnswered;
-    private long challengedAtNs;
+    private boolean hasProgressed;
     private boolean listening;
     private boolean publishing;
     private boolean wasConnected;
-    private long changedAtNs;
     private long life;
     private boolean closed;
 
@@ -112,8 +109,6 @@ final class NodeLink implements ClientTransport {
         endAttempt();
         address = to;
         wasConnected = false;
-        changedAtNs = media.nowNs();
-        challengedAtNs = changedAtNs;
         life = media.life();
         media.hurry();
     }
@@ -127,6 +122,14 @@ final class NodeLink implements ClientTransport {
     public boolean isHandshaking() {
         boolean isAnswered = (wasAnswered || isQueued) && refusal() == null;
         return (isAnswered || uplink.isHandshaking() || uplink.hasSession()) && !isConnected();
+    }
+
+    /** A node with many new clients challenges each setup frame until it is this link's turn. A TLS handshake has its own limit. */
+    @Override
+    public boolean takeHandshakeProgress() {
+        boolean has = hasProgressed || uplink.isHandshaking() || (isQueued && !listening);
+        hasProgressed = false;
+        return has;
     }
 
     @Override
@@ -157,10 +160,10 @@ final class NodeLink implements ClientTransport {
         }
         if (publishing && media.shared.takeChallenge(port)) {
             wasAnswered = true;
-            challengedAtNs = nowNs;
+            hasProgressed = true;
         }
         wasAnswered |= outbound.isConnected() || uplink.isHandshaking();
-        if (!maintainInbound(nowNs) || mustBeginAnew(to, nowNs)) {
+        if (!maintainInbound(nowNs) || mustBeginAnew(to)) {
             begin(to);
         }
         proceed(to, nowNs);
@@ -221,26 +224,11 @@ final class NodeLink implements ClientTransport {
     }
 
     /** A node that lost or dropped this link hears of it again only through a new one. */
-    private boolean mustBeginAnew(HostAddress to, long nowNs) {
-        if (life != media.life()) {
-            return true;
-        }
-        boolean connected = isConnected();
-        if (connected != wasConnected) {
-            boolean lost = wasConnected;
-            wasConnected = connected;
-            changedAtNs = nowNs;
-            return lost;
-        }
-        boolean hasMoved = !Objects.equals(to.resolved(), node);
-        return listening && !connected && (hasMoved || hasStalled(nowNs));
-    }
-
-    /** A node with many new clients challenges each setup frame until it is this link's turn. */
-    private boolean hasStalled(long nowNs) {
-        long livenessNs = config.links().livenessNs();
-        return !uplink.isConnecting(nowNs)
-                && (nowNs - challengedAtNs > livenessNs || (nowNs - changedAtNs) / ANSWERED_TIMEOUTS > livenessNs);
+    private boolean mustBeginAnew(HostAddress to) {
+        boolean isLost = wasConnected && !isConnected();
+        wasConnected = isConnected();
+        boolean hasMoved = listening && !wasConnected && !Objects.equals(to.resolved(), node);
+        return isLost || hasMoved || life != media.life();
     }
 
     /** One step on the way: look up the host, listen, publish. */
@@ -292,8 +280,6 @@ final class NodeLink implements ClientTransport {
             isQueued = false;
         }
         node = to;
-        changedAtNs = nowNs;
-        challengedAtNs = nowNs;
         return permit != null;
     }
 

@@ -81,21 +81,17 @@ public final class ClientLinks implements Arrivals {
         return null;
     }
 
-    /** Whether a link stays open when the client turns to another node. */
-    boolean keepsLinks() {
-        return !source.isExclusive();
-    }
-
     /** The link to that address, if a hello can leave on it at once and is likely to be answered. */
     @Nullable
     Link findReady(String address) {
-        return keepsLinks() && find(address) instanceof Link link && link.isUp() && !link.isDown() ? link : null;
+        Link link = source.isExclusive() ? null : find(address);
+        return link != null && link.isUp() && link.state() != Link.State.DOWN ? link : null;
     }
 
     /** Whether a search should skip that address. Its link then connects without pauses for a while, because only that ends the skipping. */
     public boolean checkDown(String address) {
         Link link = find(address);
-        if (link == null || !link.isDown()) {
+        if (link == null || link.state() != Link.State.DOWN) {
             return false;
         }
         link.keepConnecting();

@@ -6,19 +6,12 @@ import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client loop's view of whichever of the {@link ClientLinks} it uses, and how long it waits for that link. {@link #connect} only selects one.
- * Loop thread.
- */
+/** A client loop's view of whichever of the {@link ClientLinks} it uses. {@link #connect} only selects one. Loop thread. */
 public abstract class CurrentLink implements ClientTransport {
-    private static final long NOT_UP = -1;
     private static final int MAX_WATCHES = 8;
 
     private @Nullable Link link;
-    /** Of the link, when it was first found up. */
-    private long generation = NOT_UP;
-
-    private boolean wasPortClosed;
+    private Link.@Nullable Use use;
 
     /** The owner of the links. */
     protected abstract ClientLinks links();
@@ -34,25 +27,22 @@ public abstract class CurrentLink implements ClientTransport {
             link.release();
         }
         link = address == null ? null : links().acquire(address);
-        generation = NOT_UP;
-        wasPortClosed = link != null && link.isPortClosed();
+        use = link == null ? null : link.use();
     }
 
-    /** Whether the node's process seems to have ended since it was selected. A hint from before would keep it from being tried at all. */
-    public final boolean hasNodeDied() {
-        boolean isClosed = link != null && link.isPortClosed();
-        wasPortClosed &= isClosed;
-        return isClosed && !wasPortClosed;
+    /** Of the selected link. Null before the first and after the last use. */
+    public final Link.@Nullable Use use() {
+        return use;
+    }
+
+    /** Of the {@link #use}. */
+    public final Link.State state() {
+        return use == null ? Link.State.DOWN : use.state();
     }
 
     /** The link to that address, if changing to it costs only a hello. */
     public @Nullable Link readyLink(String address) {
         return links().findReady(address);
-    }
-
-    /** Whether the node has owed an answer for half a keep-alive interval. */
-    public final boolean isOverdue() {
-        return link != null && link.silence.isOverdue();
     }
 
     /** Whether this client may ask a follower about the present silence. A few are enough for all groups on a link. */
@@ -67,32 +57,9 @@ public abstract class CurrentLink implements ClientTransport {
         }
     }
 
-    /** How long a link may take to come up once the node has answered. @param limitNs of the back-off */
-    public final long handshakeTimeoutNs(long limitNs) {
-        return withBackoff(links().times.connectNs * LinkTimes.HANDSHAKE_FACTOR, limitNs);
-    }
-
-    /** How long the answer to the first frame after a pause may take, however short the answer timeout is. */
-    public final long firstAnswerNs() {
-        return link == null ? 0 : link.silence.firstAnswerNs();
-    }
-
-    /** A timeout, lengthened up to the limit if nodes have been slow lately. */
-    public long withBackoff(long ns, long limitNs) {
-        return ns;
-    }
-
-    /** The client gives up a node that has not welcomed it in time. */
-    public void onSetupTimeout() {}
-
-    /** The client gives up the leader of that term for its silence. */
-    public void onLeaderTimeout(long term) {}
-
-    public void onLeaderAnswered(long term) {}
-
     /** Sends the last frame of a connection, which gets no answer. */
     public void leave(Consumer<ClientTransport> goodbye) {
-        if (isSameConnection() && link != null) {
+        if (isConnected() && link != null) {
             goodbye.accept(link.transport());
         }
     }
@@ -105,11 +72,7 @@ public abstract class CurrentLink implements ClientTransport {
 
     @Override
     public final boolean isConnected() {
-        if (link == null || !link.transport().isConnected()) {
-            return false;
-        }
-        generation = generation == NOT_UP ? link.generation() : generation;
-        return generation == link.generation();
+        return use != null && use.isConnected();
     }
 
     @Override
@@ -134,16 +97,12 @@ public abstract class CurrentLink implements ClientTransport {
 
     @Override
     public final boolean hasRoom() {
-        return isSameConnection() && link != null && link.transport().hasRoom();
+        return isConnected() && link != null && link.transport().hasRoom();
     }
 
     @Override
     public final boolean send(DirectBuffer frame, int offset, int length) {
-        return isSameConnection() && link != null && link.send(frame, offset, length);
-    }
-
-    private boolean isSameConnection() {
-        return link != null && generation == link.generation();
+        return isConnected() && link != null && link.send(frame, offset, length);
     }
 
     @Override

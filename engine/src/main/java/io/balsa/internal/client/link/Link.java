@@ -7,11 +7,26 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's link to one address. While it is needed, it repeats attempts to connect: each gets twice the time of the one before, and one that
- * the node has answered is left to finish. Otherwise it is a <em>spare</em>, which closes after a failure until {@link SpareLinks} opens it again.
- * Loop thread.
+ * A client's link to one address. It has every deadline of that link, and reports one {@link State}: that of the link itself, or as one
+ * {@link Use} sees it. The transport only reports events, and users only choose among links.
+ *
+ * <p>While it is needed, it repeats attempts to connect: each gets twice the time of the one before, and one that the node has answered is left
+ * to finish. Otherwise it is a <em>spare</em>, which closes after a failure until {@link SpareLinks} opens it again. Loop thread.
  */
 public final class Link implements ClientTransport.FrameHandler {
+    public enum State {
+        CONNECTING,
+        UP,
+        /** An answer is overdue, so it is worth asking another node as well. */
+        SLOW,
+        /** The link was lost, the node's port is closed, or a timeout has passed. */
+        DOWN
+    }
+
+    /** Once a node has answered, its link may take so many timeouts: TLS needs more round trips, and a busy node opens links in turn. */
+    private static final int HANDSHAKE_FACTOR = 4;
+    /** A node is slow if it has not answered a new user in this part of the connect timeout. */
+    private static final int SLOW_DIVISOR = 5;
     /** A frame that takes longer to arrive delays the answers to the keep-alives of all groups. */
     private static final long SLOW_FRAME_NS = 20_000_000;
     /** A link that is up but silent for so many answer timeouts is opened again. */
@@ -52,6 +67,9 @@ public final class Link implements ClientTransport.FrameHandler {
     private long connectingNs;
 
     private long attemptNs;
+    /** Since the node last advanced the handshake of this attempt. */
+    private long stalledNs;
+
     private int backoff = 1;
     /** Doubles each time the link is opened again for its silence. The node stays down until a frame arrives. */
     private int silenceBackoff = 1;
@@ -59,6 +77,7 @@ public final class Link implements ClientTransport.FrameHandler {
     private boolean isPortClosed;
     private long trustsHintsAtNs;
     private long probedAtNs;
+    private long timesHeard;
     private long progress;
     private boolean isInFrame;
     private long frameBeganNs;
@@ -98,7 +117,7 @@ public final class Link implements ClientTransport.FrameHandler {
     }
 
     void keepConnecting() {
-        neededUntilNs = times.nowNs + (LinkTimes.HANDSHAKE_FACTOR + backoff) * times.connectNs;
+        neededUntilNs = times.nowNs + (HANDSHAKE_FACTOR + backoff) * times.connectNs;
     }
 
     /** Does nothing more than update its role if it is open. */
@@ -135,6 +154,7 @@ public final class Link implements ClientTransport.FrameHandler {
         isPortClosed = false;
         isInFrame = false;
         attemptNs = 0;
+        stalledNs = 0;
         silence.end();
     }
 
@@ -168,13 +188,16 @@ public final class Link implements ClientTransport.FrameHandler {
         attemptNs += times.stepNs;
         connectingNs += times.stepNs;
         boolean isAnswered = transport.isHandshaking();
-        isDown |= connectingNs / (isAnswered ? LinkTimes.HANDSHAKE_FACTOR : 1) >= times.connectNs;
-        long spentNs = attemptNs / (isAnswered ? STUCK_HANDSHAKE_TIMEOUTS : 1);
+        isDown |= connectingNs / (isAnswered ? HANDSHAKE_FACTOR : 1) >= times.connectNs;
+        stalledNs = transport.takeHandshakeProgress() ? 0 : stalledNs + times.stepNs;
+        // A node that once lacked the memory for an attempt never answers it again.
+        long spentNs =
+                isAnswered ? Math.max(stalledNs / HANDSHAKE_FACTOR, attemptNs / STUCK_HANDSHAKE_TIMEOUTS) : attemptNs;
         if (isSpare) {
             if (spentNs - times.firstAnswerNs >= times.connectNs || transport.refusal() == Reason.TOO_MANY_CLIENTS) {
                 failAsSpare();
             }
-        } else if (spentNs / backoff >= times.connectNs && !source.isExclusive()) {
+        } else if (spentNs / (isAnswered ? Math.min(backoff, 2) : backoff) >= times.connectNs && !source.isExclusive()) {
             backoff = Math.min(2 * backoff, LinkTimes.MAX_BACKOFF);
             reconnect();
         }
@@ -190,6 +213,7 @@ public final class Link implements ClientTransport.FrameHandler {
     private void restart() {
         trustsHintsAtNs = times.nowNs;
         isDown = true;
+        silence.onLost();
         if (isSpare) {
             failAsSpare();
         } else if (source.isExclusive()) {
@@ -219,6 +243,9 @@ public final class Link implements ClientTransport.FrameHandler {
             isPortClosed = true;
             trustsHintsAtNs = times.nowNs + DISTRUST_NS;
         }
+        if (silence.hasTimedOut()) {
+            timeOut();
+        }
         if (isPortClosed || silence.hasTimedOut()) {
             isDown = true;
             // A damaged datagram can block a stream for good, while the transport's heartbeats keep it open.
@@ -226,6 +253,14 @@ public final class Link implements ClientTransport.FrameHandler {
                 silenceBackoff = Math.min(2 * silenceBackoff, LinkTimes.MAX_BACKOFF);
                 restart();
             }
+        }
+    }
+
+    private void timeOut() {
+        isDown = true;
+        // On any other link, the frames may have been lost.
+        if (transport.monitorsLink()) {
+            silence.onTimeout();
         }
     }
 
@@ -281,6 +316,7 @@ public final class Link implements ClientTransport.FrameHandler {
 
     private void onHeard() {
         silence.onHeard();
+        timesHeard++;
         isDown = false;
         isPortClosed = false;
         silenceBackoff = 1;
@@ -300,14 +336,20 @@ public final class Link implements ClientTransport.FrameHandler {
         return transport;
     }
 
-    /** Whether the link was lost, its port is closed, or the node has been silent for a timeout. */
-    public boolean isDown() {
-        return isDown;
+    /** A link that is down stays so until it has connected again, or a frame arrives. */
+    public State state() {
+        if (isDown) {
+            return State.DOWN;
+        }
+        if (!isUp) {
+            return State.CONNECTING;
+        }
+        return silence.isOverdue() ? State.SLOW : State.UP;
     }
 
-    /** Whether the node's port was reported closed, and no frame has arrived since. */
-    boolean isPortClosed() {
-        return isPortClosed;
+    /** Begins a wait for the node's answers. It gets the full timeouts, even if the link is down. */
+    public Use use() {
+        return new Use();
     }
 
     void markDown() {
@@ -320,7 +362,7 @@ public final class Link implements ClientTransport.FrameHandler {
 
     /** Whether calls wait for it, because the node is slow to answer. */
     boolean isWaiting() {
-        return isUsed() && !isDown && (!isUp || silence.isOverdue());
+        return isUsed() && (state() == State.CONNECTING || state() == State.SLOW);
     }
 
     boolean isOpen() {
@@ -345,6 +387,131 @@ public final class Link implements ClientTransport.FrameHandler {
     public String toString() {
         String numeric = isOpen() ? transport.triedAddresses() : tried;
         return numeric.isEmpty() ? address : address + " (" + numeric + ")";
+    }
+
+    /**
+     * The link as one user sees it, from an attempt to connect until it is down. Only answers to that user count, because a host's replica can
+     * hang behind a link that is up.
+     */
+    public final class Use {
+        private static final long NOT_UP = -1;
+
+        private State state = State.CONNECTING;
+        /** The link's generation when it was first found up. */
+        private long connection = NOT_UP;
+        /** A hint from before would keep the node from being tried at all. */
+        private boolean ignoresClosedPort = isPortClosed;
+
+        private boolean isAnswered;
+        private boolean isResting;
+        private long updatedAtNs = times.nowNs;
+        private long waitingSinceNs = times.nowNs;
+        private long timesHeardBefore;
+        /** Until when the user last expected no answer. The next one is a whole round trip away. */
+        private long quietUntilNs;
+
+        private long leftNs;
+
+        private Use() {}
+
+        /**
+         * Once in each turn, after the frames. Time in which the user got no turns is no silence of the node.
+         *
+         * @param answerNs how long the node may be silent
+         * @param limitNs no timeout is lengthened beyond this
+         */
+        public State update(long answerNs, long limitNs) {
+            long stoodStillNs = Math.max(0, times.nowNs - updatedAtNs - times.keepAliveNs);
+            waitingSinceNs += Math.min(stoodStillNs, times.nowNs - waitingSinceNs);
+            updatedAtNs = times.nowNs;
+            if (state == State.DOWN) {
+                return state;
+            }
+            boolean hasConnected = connection == NOT_UP && transport.isConnected();
+            if (hasConnected || isResting) {
+                connection = hasConnected ? generation : connection;
+                isResting = false;
+                quietUntilNs = times.nowNs;
+                restartWait();
+            }
+            ignoresClosedPort &= isPortClosed;
+            leftNs = connection == NOT_UP ? leftToConnectNs(limitNs) : leftToAnswerNs(answerNs, limitNs);
+            state = judge();
+            return state;
+        }
+
+        private State judge() {
+            if ((isPortClosed && !ignoresClosedPort) || (connection != NOT_UP && !isConnected())) {
+                return State.DOWN;
+            }
+            if (leftNs <= 0) {
+                onTimeout();
+                return State.DOWN;
+            }
+            boolean isSlow = isAnswered
+                    ? silence.isOverdue()
+                    : waitedNs() >= times.connectNs / SLOW_DIVISOR && !transport.isHandshaking();
+            if (isSlow) {
+                return State.SLOW;
+            }
+            return connection == NOT_UP ? State.CONNECTING : State.UP;
+        }
+
+        private long leftToConnectNs(long limitNs) {
+            long handshakeNs = HANDSHAKE_FACTOR * times.connectNs;
+            long longerNs = source.isExclusive() ? Math.min(backoff * handshakeNs, limitNs) : 0;
+            return (transport.isHandshaking() ? Math.max(handshakeNs, longerNs) : times.connectNs) - waitedNs();
+        }
+
+        private long leftToAnswerNs(long answerNs, long limitNs) {
+            return Math.max(
+                    Math.max(answerNs, Math.min(silence.timeoutNs(), limitNs)) - waitedNs(),
+                    Math.min(silence.firstAnswerNs(), limitNs) - (times.nowNs - quietUntilNs));
+        }
+
+        private void onTimeout() {
+            if (source.isExclusive() && transport.isHandshaking()) {
+                // The attempt ends with its use, so the next one needs more time.
+                backoff = Math.min(2 * backoff, LinkTimes.MAX_BACKOFF);
+            } else if (timesHeard == timesHeardBefore && silence.isOwed() && waitedNs() >= silence.timeoutNs()) {
+                timeOut();
+            }
+        }
+
+        private long waitedNs() {
+            return times.nowNs - waitingSinceNs;
+        }
+
+        private void restartWait() {
+            waitingSinceNs = times.nowNs;
+            timesHeardBefore = timesHeard;
+        }
+
+        /** The node has answered this user, or is sending something that the answer may wait behind. */
+        public void onAnswer() {
+            isAnswered = true;
+            restartWait();
+        }
+
+        /** The user expects no answer until the next {@link #update}. */
+        public void rest() {
+            isResting = true;
+        }
+
+        /** As of the last {@link #update}. */
+        public State state() {
+            return state;
+        }
+
+        /** How long the user may sleep after the last {@link #update} without missing a timeout. */
+        public long idleNs() {
+            return leftNs;
+        }
+
+        /** Whether the link is up, and has not broken during this use. */
+        public boolean isConnected() {
+            return connection == generation && transport.isConnected();
+        }
     }
 
     private static final class Closed implements ClientTransport {

@@ -2,9 +2,6 @@ package io.balsa.internal.client.link;
 
 /** The time of a client's turn, and the timeouts that its links share. Loop thread. */
 public final class LinkTimes {
-    /** Once a node has answered, its link may take so many timeouts: TLS needs more round trips, and a busy node opens links in turn. */
-    static final int HANDSHAKE_FACTOR = 4;
-
     /** A timeout doubles after each attempt, up to so many times its configured length. */
     static final int MAX_BACKOFF = 8;
 

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The links of a client of nodes, which has them to itself: the one in use, and a spare to each other voter. Loop thread. */
 public final class NodeLinks extends CurrentLink implements Link.Receiver {
-    private final AnswerBackoff backoff = new AnswerBackoff();
     private final ClientLinks links;
     private final OtherNodes others;
     private final boolean keepsSpares;
@@ -114,34 +113,6 @@ public final class NodeLinks extends CurrentLink implements Link.Receiver {
         if (link() instanceof Link left) {
             left.silence.end();
         }
-    }
-
-    @Override
-    public long withBackoff(long ns, long limitNs) {
-        return Math.max(ns, Math.min(ns << backoff.doublings(nowNs), limitNs));
-    }
-
-    @Override
-    public void onSetupTimeout() {
-        // A silent node behind a link that stays open shows by its late answer whether it was slow.
-        if (isHandshaking() || (monitorsLink() && !links.keepsLinks())) {
-            backoff.onSlowNode(nowNs);
-        }
-    }
-
-    @Override
-    public void onLeaderTimeout(long term) {
-        if (link() instanceof Link silent && silent.silence.isOwed()) {
-            silent.markDown();
-        }
-        if (monitorsLink() || isHandshaking()) {
-            backoff.onLeaderAbandoned(term);
-        }
-    }
-
-    @Override
-    public void onLeaderAnswered(long term) {
-        backoff.onLeaderAnswered(term, nowNs);
     }
 
     public long idleNs() {

@@ -4,9 +4,15 @@ package io.balsa.internal.client.link;
  * Measures how long the node of one link has owed an answer.
  *
  * <p>While a client keeps sending, answers keep arriving at any distance, so the answer timeout is enough. Only the first frame after a pause
- * must wait for a whole round trip. That wait is measured, and the next one may take twice as long. Loop thread.
+ * must wait for a whole round trip. That wait is measured, and the next one may take twice as long.
+ *
+ * <p>A node that answers after its timeout was only slow, and gets twice that time for a while. Otherwise many clients would keep it overloaded
+ * by leaving it and sending their requests again. Loop thread.
  */
 final class Silence {
+    /** For so long after a late answer the timeout stays longer. */
+    private static final long SLOW_FOR_NS = 10_000_000_000L;
+
     /** How many clients of groups have asked a follower about it. */
     int watches;
 
@@ -18,6 +24,11 @@ final class Silence {
     private long sentAtNs;
     private boolean followsPause;
     private long firstAnswerNs;
+    /** The timeout that the node has missed, until it turns out to be slow or gone; otherwise 0. */
+    private long missedNs;
+
+    private long slowNs;
+    private long slowAtNs;
 
     Silence(LinkTimes times) {
         this.times = times;
@@ -27,7 +38,7 @@ final class Silence {
     void onConnected(long expectedNs) {
         firstAnswerNs = expectedNs;
         hasSent = false;
-        end();
+        onAlive();
     }
 
     void onSent() {
@@ -44,7 +55,29 @@ final class Silence {
             firstAnswerNs = 2 * ns;
             times.firstAnswerNs = firstAnswerNs;
         }
+        onAlive();
+    }
+
+    private void onAlive() {
+        if (missedNs > 0) {
+            slowNs = Math.min(2 * missedNs, LinkTimes.MAX_BACKOFF * times.answerNs);
+            slowAtNs = times.nowNs;
+            missedNs = 0;
+        }
         end();
+    }
+
+    void onTimeout() {
+        missedNs = timeoutNs();
+    }
+
+    void onLost() {
+        missedNs = 0;
+    }
+
+    /** How long the node may be silent. */
+    long timeoutNs() {
+        return Math.max(times.answerNs, times.nowNs - slowAtNs < SLOW_FOR_NS ? slowNs : 0);
     }
 
     void end() {
@@ -85,6 +118,6 @@ final class Silence {
     }
 
     boolean hasTimedOut() {
-        return ns >= times.answerNs && !(followsPause && ns < firstAnswerNs());
+        return ns >= timeoutNs() && !(followsPause && ns < firstAnswerNs());
     }
 }

@@ -42,6 +42,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
 
     private final PendingCalls pendingCalls;
     private final NanoClock clock;
+    private final ClientSettings.Times times;
     private final OwnSession own;
     private final OwnMessages messages = new OwnMessages();
     private final Sender sender;
@@ -83,6 +84,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
             long session) {
         this.pendingCalls = pendingCalls;
         this.clock = clock;
+        this.times = settings.times();
         this.maxPayloadLength = settings.limits().maxCommandLength();
         this.framesPerTurn = settings.limits().framesPerTurn();
         Envelope envelope = new Envelope(new NodeIdentity(settings.clusterName(), settings.groupId(), 0), 0);
@@ -96,7 +98,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         ownLinks = this.transport instanceof NodeLinks links ? links : null;
         search = new LeaderSearch(addresses, shared, this::isReady);
         followerReads = settings.readsFromFollowers() ? new FollowerReads(pendingCalls, own) : null;
-        connection = new NodeConnection(this.transport, settings.times(), search, greeting, sender, own, followerReads);
+        connection = new NodeConnection(this.transport, times.keepAliveNs(), search, greeting, sender, own, followerReads);
         watch = new FollowerWatch(envelope, greeting, connection.history, addresses, this.transport);
         fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope, shared.feedBudget(settings.limits()));
         incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);
@@ -166,7 +168,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         }
         work += takeCalls(nowNs);
         usedAtNs = fetches.isIdle() ? usedAtNs : nowNs;
-        connection.restIf(mayRest(nowNs), nowNs);
+        work += connection.keepAlive(mayRest(nowNs), nowNs);
         work += send(nowNs);
         int feedNodeId = connection.history.acceptsFeeds() ? search.nodeId() : 0;
         work += fetches.send(sink, feedNodeId, connection.version(), connection.roundTripNs(), nowNs);
@@ -183,13 +185,18 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
     }
 
     private int receive(long nowNs) {
+        connection.beginTurn(nowNs);
         if (ownLinks != null) {
-            ownLinks.beginTurn(nowNs, connection.answerNs());
+            ownLinks.beginTurn(nowNs, answerTimeoutNs());
             if (!isSearching()) {
                 ownLinks.onSettled(addresses.voters(), incoming.wasServed(), addresses.of(search.nodeId()));
             }
         }
         int work = transport.poll(incoming.at(nowNs), framesPerTurn);
+        if (transport.use() instanceof Link.Use use) {
+            // A longer timeout must leave time to keep the session alive at a new leader.
+            use.update(answerTimeoutNs(), own.isOpen() ? own.keepAliveIntervalNs() : Long.MAX_VALUE);
+        }
         if (watch.isReplaced(connection.isAtLeader(), search.nodeId(), search.term(), nowNs)) {
             transport.onReplaced();
             sender.onSilence(Long.MAX_VALUE);
@@ -229,7 +236,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
                 && !pendingCalls.isClosed()
                 && !own.hasWork()
                 && (messages.session() == 0 || isOrderedWithoutListener)
-                && own.keepAliveIntervalNs() > 2 * connection.answerNs();
+                && own.keepAliveIntervalNs() > 2 * answerTimeoutNs();
     }
 
     @Override
@@ -275,7 +282,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
 
     /** How long a node may be silent before it is abandoned. */
     public long answerTimeoutNs() {
-        return connection.answerNs();
+        return times.answerTimeoutNs(search.electionNs());
     }
 
     /** Sends a hello on any link, only to make the other end answer. */

@@ -115,6 +115,11 @@ public record ClientSettings(
             }
         }
 
+        /** Unless it is set, a little less than the election timeout, so that a client is with another node before the followers elect. */
+        public long answerTimeoutNs(long electionNs) {
+            return answerNs > 0 ? answerNs : Math.max(electionNs / 5 * 4, 2 * keepAliveNs);
+        }
+
         public LinkTimes ofLinks(long nowNs) {
             return new LinkTimes(connectNs, keepAliveNs, nowNs);
         }

@@ -40,7 +40,7 @@ final class FollowerWatch {
 
     /** In each turn. @return whether the silent leader of that id and term has a successor */
     boolean isReplaced(boolean isAtLeader, int nodeId, long term, long nowNs) {
-        boolean isOverdue = isAtLeader && current.isOverdue();
+        boolean isOverdue = isAtLeader && current.state() == Link.State.SLOW;
         if (watched != null
                 && (!isAtLeader || watched.generation() != generation || nowNs - overdueAtNs >= LINGER_NS)) {
             if (watched != current.link()) {

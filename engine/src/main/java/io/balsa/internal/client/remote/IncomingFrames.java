@@ -107,7 +107,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
 
     @Override
     public void onProgress() {
-        connection.onTraffic(nowNs);
+        connection.onTraffic();
     }
 
     private boolean isForUs() {
@@ -128,7 +128,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         switch (received.template()) {
             case RepliesDecoder.TEMPLATE_ID -> {
                 replies.wrap(frame, body, received.blockLength(), received.version());
-                connection.onReplies(replies.leaderId(), nowNs);
+                connection.onReplies(replies.leaderId());
                 wasServed = true;
                 connection.history.onFrame(
                         received.blockLength() < RepliesDecoder.BLOCK_LENGTH ? 0 : replies.lastTerm());
@@ -140,14 +140,14 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
                 return onWelcome(frame, members, length - Envelope.LENGTH - received.blockLength());
             }
             case MessagesDecoder.TEMPLATE_ID -> {
-                connection.onTraffic(nowNs);
+                connection.onTraffic();
                 return !connection.greeting.wantsMessages() || onMessages(frame);
             }
             case SurvivingEntryDecoder.TEMPLATE_ID -> {
                 return onSurvivingEntry(frame);
             }
             case FeedPageDecoder.TEMPLATE_ID -> {
-                connection.onTraffic(nowNs);
+                connection.onTraffic();
                 wasServed = true;
                 if (connection.history.acceptsFeeds()) {
                     fetches.onPage(received, frame, nowNs);

@@ -25,9 +25,6 @@ final class LeaderSearch {
     /** After so long among fallbacks a member is tried again. */
     private static final long FALLBACK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A dispensable address, or a guess with a ready alternative, gets this part of the time to answer. */
-    private static final int HASTE_DIVISOR = 5;
-
     /** The address is that of the leader, or a fallback, or the caller has named it. */
     private static final byte GIVEN = 0;
 
@@ -116,18 +113,18 @@ final class LeaderSearch {
         return failed > 0 && failed < (addresses.voters().size() - 1) / 2;
     }
 
-    /** How long the present address may be silent before the next one is tried. */
-    long firstAnswerNs(long connectNs) {
-        return choice == DISPENSABLE ? connectNs / HASTE_DIVISOR : connectNs;
+    /** Whether the next address should be tried as soon as the present one is slow to connect. */
+    boolean isDispensable() {
+        return choice == DISPENSABLE;
     }
 
     /**
-     * The member to turn to while the present one has not answered; null to keep waiting. Any member can name the leader, so a guess is not
+     * The member to turn to while the present one is slow to answer; null to keep waiting. Any member can name the leader, so a guess is not
      * worth a whole timeout if another costs only a hello. The guess has not failed: its link goes on connecting, and it gets its next turn.
      */
     @Nullable
-    String readyAlternative(long waitedNs, long connectNs, long nowNs) {
-        if (choice == GIVEN || waitedNs < connectNs / HASTE_DIVISOR || isLikelyToAnswer(aimedAt, nowNs)) {
+    String readyAlternative(long nowNs) {
+        if (choice == GIVEN || isLikelyToAnswer(aimedAt, nowNs)) {
             return null;
         }
         for (String member : addresses.members()) {

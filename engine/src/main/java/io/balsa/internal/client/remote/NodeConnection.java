@@ -6,6 +6,7 @@ import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.link.CurrentLink;
+import io.balsa.internal.client.link.Link;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.wire.Features;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the node that a client talks to, usually the leader: greets it, keeps the connection alive, and changes to another node when this one
- * is silent or of no use. A leader that still owes answers is not left, and another node only after a timeout. Loop thread.
+ * is of no use, or its {@link Link} reports that it is down. A leader that still owes answers is not left. Loop thread.
  */
 final class NodeConnection implements Sender.Listener {
     private enum State {
@@ -56,11 +57,10 @@ final class NodeConnection implements Sender.Listener {
     private static final int LATENESS_DIVISOR = 8;
 
     private final CurrentLink transport;
-    private final ClientSettings.Times times;
+    private final long keepAliveNs;
     private final LeaderSearch search;
     final Greeting greeting;
     private final Sender requests;
-    private final OwnSession session;
     /** Null if the client reads only from the leader. */
     private final @Nullable FollowerReads followerReads;
 
@@ -69,10 +69,6 @@ final class NodeConnection implements Sender.Listener {
 
     private State state = State.DOWN;
     private long sinceNs;
-    private long heardNs;
-    /** Until when the client last expected no answer. The next one is a whole round trip away. */
-    private long quietUntilNs;
-
     private long drivenNs;
     private long helloNs;
     private long roundTripNs;
@@ -84,17 +80,12 @@ final class NodeConnection implements Sender.Listener {
     private int failures;
     private int uselessTries;
     private int detours;
-    private boolean asksAgain;
+    /** Whether requests wait for a welcome, because what the last one said may no longer hold. */
     private boolean isUnsure;
+
     private boolean isHelloAnswered;
     /** Whether the transport watches the node in place of hellos, and the node reports changes. */
     private boolean isResting;
-    // In the last turn.
-    private boolean wasIdle;
-    private boolean wasDormant;
-
-    /** In this turn. */
-    private boolean isWelcomed;
 
     private long movingSinceNs;
 
@@ -106,16 +97,15 @@ final class NodeConnection implements Sender.Listener {
 
     NodeConnection(
             CurrentLink transport,
-            ClientSettings.Times times,
+            long keepAliveNs,
             LeaderSearch search,
             Greeting greeting,
             Sender requests,
             OwnSession session,
             @Nullable FollowerReads followerReads) {
         this.followerReads = followerReads;
-        this.session = session;
         this.transport = transport;
-        this.times = times;
+        this.keepAliveNs = keepAliveNs;
         this.search = search;
         this.greeting = greeting;
         this.requests = requests;
@@ -128,28 +118,19 @@ final class NodeConnection implements Sender.Listener {
         drivenNs = nowNs;
     }
 
-    /** Does what is due, after what came was heard. @return how much it was */
+    /** Before the frames of a turn. */
+    void beginTurn(long nowNs) {
+        long stoodStillNs = Math.max(0, nowNs - drivenNs - keepAliveNs);
+        sinceNs += stoodStillNs;
+        // Meanwhile a node of a restored cluster may have got the address, where another client has the session of this one.
+        isUnsure |= stoodStillNs > REPLACEMENT_NS;
+        drivenNs = nowNs;
+    }
+
+    /** Does what is due, after the frames of a turn. @return how much it was */
     int drive(long nowNs) {
         needsLeader = followerReads == null || followerReads.needsLeader(nowNs);
-        long stoodStillNs = nowNs - drivenNs - times.keepAliveNs();
-        if (stoodStillNs > 0) {
-            // No silence of the node: nobody listened.
-            sinceNs = Math.min(nowNs, sinceNs + stoodStillNs);
-            heardNs = Math.min(nowNs, heardNs + stoodStillNs);
-            if (stoodStillNs > REPLACEMENT_NS && !isWelcomed) {
-                // Meanwhile a node of a restored cluster may have got the address, where another client has the session
-                // of this one.
-                isUnsure = true;
-                asksAgain = true;
-            }
-        }
-        isWelcomed = false;
-        drivenNs = nowNs;
-        if (isResting || wasDormant) {
-            heardNs = nowNs;
-            quietUntilNs = nowNs;
-        }
-        if (state != State.DOWN && (search.hasGoneDown() || transport.hasNodeDied())) {
+        if (state != State.DOWN && (search.hasGoneDown() || transport.state() == Link.State.DOWN)) {
             return abandon(nowNs);
         }
         return switch (state) {
@@ -161,27 +142,31 @@ final class NodeConnection implements Sender.Listener {
     }
 
     /** In each turn, before requests are sent. @param isIdle whether nobody would notice the loss of the node */
-    void restIf(boolean isIdle, long nowNs) {
-        boolean wasResting = isResting;
-        wasIdle = isIdle;
-        wasDormant = isDormant();
-        isResting = mayRest();
-        if (wasResting && !isResting && nowNs - helloNs > REPLACEMENT_NS) {
-            // As after a pause, another cluster may have got the address.
-            isUnsure = true;
-            asksAgain = true;
+    int keepAlive(boolean isIdle, long nowNs) {
+        // As after a pause, another cluster may have got the address.
+        isUnsure |= isResting && !mayRest(isIdle) && nowNs - helloNs > REPLACEMENT_NS;
+        isResting = mayRest(isIdle);
+        if (state != State.OPEN) {
+            return 0;
         }
+        boolean isDormant = isDormant();
+        boolean isDue = nowNs - helloNs >= helloIntervalNs() && !isDormant;
+        int work = greeting.hasNews() || isDue ? sayHello(nowNs) : 0;
+        isResting = mayRest(isIdle);
+        if ((isResting || isDormant) && transport.use() instanceof Link.Use use) {
+            use.rest();
+        }
+        return work;
     }
 
     private boolean isDormant() {
         return transport instanceof SharedLinks shared && shared.isDormant();
     }
 
-    private boolean mayRest() {
-        return wasIdle
+    private boolean mayRest(boolean isIdle) {
+        return isIdle
                 && isSettled()
                 && !isUnsure
-                && !asksAgain
                 && isHelloAnswered
                 && version >= Features.IDLE_CLIENTS
                 && greeting.isSubscribed();
@@ -199,7 +184,8 @@ final class NodeConnection implements Sender.Listener {
         if (state != State.OPEN) {
             return RETRY_NS;
         }
-        return isResting ? REPLACEMENT_NS : Math.min(helloNs + helloIntervalNs() - drivenNs, untilTimeoutNs(heardNs));
+        long linkNs = transport.use() instanceof Link.Use use ? use.idleNs() : 0;
+        return isResting ? REPLACEMENT_NS : Math.min(helloNs + helloIntervalNs() - drivenNs, linkNs);
     }
 
     /** Whether a node has answered on the present link. */
@@ -213,7 +199,7 @@ final class NodeConnection implements Sender.Listener {
         if (state == State.GREETING && transport.monitorsLink()) {
             ns = Math.max(ns, helloNs + retryNs() - drivenNs);
         }
-        return Math.min(ns, times.keepAliveNs() / 2);
+        return Math.min(ns, keepAliveNs / 2);
     }
 
     /** How long the node took to answer the first hello, which is at least a round trip. */
@@ -323,12 +309,11 @@ final class NodeConnection implements Sender.Listener {
 
     /** The node answered a hello of this connection. */
     void onWelcome(WelcomeDecoder welcome, long origin, Lineage lineage, long nowNs) {
-        heardNs = nowNs;
         if (state == State.GREETING) {
             state = State.OPEN;
             roundTripNs = nowNs - sinceNs;
         }
-        isWelcomed = true;
+        onTraffic();
         isHelloAnswered = true;
         unreached.onWelcome();
         if (!history.onWelcome(welcome, origin, lineage)) {
@@ -337,9 +322,7 @@ final class NodeConnection implements Sender.Listener {
         }
         greeting.onWelcome(welcome.nonce(), version, history.acceptsState());
         isUnsure = greeting.seen.isInDoubt();
-        asksAgain = isUnsure;
         if (search.isAtLeader()) {
-            transport.onLeaderAnswered(welcome.term());
             search.end();
             detours = 0;
         } else if (staysWithFollower()) {
@@ -365,14 +348,16 @@ final class NodeConnection implements Sender.Listener {
     }
 
     /** Something arrives from the node that its answers to hellos may wait behind. */
-    void onTraffic(long nowNs) {
-        heardNs = nowNs;
+    void onTraffic() {
+        if (isOpen() && transport.use() instanceof Link.Use use) {
+            use.onAnswer();
+        }
     }
 
     /** The node answered requests. */
-    void onReplies(int leaderId, long nowNs) {
-        heardNs = nowNs;
-        asksAgain |= leaderId != search.leaderId();
+    void onReplies(int leaderId) {
+        onTraffic();
+        isUnsure |= isAtLeader() && leaderId != search.leaderId();
     }
 
     @Override
@@ -384,14 +369,13 @@ final class NodeConnection implements Sender.Listener {
     @Override
     public void onRefused(Reason reason) {
         if (followerReads != null && reason == Reason.NOT_LEADER && staysWithFollower()) {
-            followerReads.onRefused(heardNs);
+            followerReads.onRefused(drivenNs);
         }
         if (reason == Reason.CLOSED && isOpen()) {
-            movingSinceNs = state == State.OPEN ? heardNs : movingSinceNs;
+            movingSinceNs = state == State.OPEN ? drivenNs : movingSinceNs;
             state = State.LEAVING;
         } else if (!isUnsure) {
             isUnsure = true;
-            asksAgain = true;
             uselessTries++;
         }
     }
@@ -420,7 +404,6 @@ final class NodeConnection implements Sender.Listener {
         state = State.CONNECTING;
         sinceNs = nowNs;
         uselessTries = 0;
-        asksAgain = false;
         isUnsure = false;
         return 1;
     }
@@ -429,43 +412,30 @@ final class NodeConnection implements Sender.Listener {
         if (transport.isConnected()) {
             state = State.GREETING;
             sinceNs = nowNs;
-            quietUntilNs = nowNs;
             return sayHello(nowNs);
         }
-        long timeoutNs = transport.isHandshaking() ? handshakeNs() : search.firstAnswerNs(times.connectNs());
-        return nowNs - sinceNs >= timeoutNs ? timeOut(nowNs) : turnToReadyMember(nowNs);
+        return transport.state() == Link.State.SLOW && search.isDispensable() ? abandon(nowNs) : turnToReadyMember(nowNs);
     }
 
     private int turnToReadyMember(long nowNs) {
-        String member =
-                transport.isHandshaking() ? null : search.readyAlternative(nowNs - sinceNs, times.connectNs(), nowNs);
+        String member = transport.state() == Link.State.SLOW ? search.readyAlternative(nowNs) : null;
         return member == null ? 0 : connect(search.aimAt(member), nowNs);
     }
 
-    private long handshakeNs() {
-        return transport.handshakeTimeoutNs(session.isOpen() ? session.keepAliveIntervalNs() : Long.MAX_VALUE);
-    }
-
     private int greeting(long nowNs) {
-        if (!transport.isConnected() || untilTimeoutNs(sinceNs) <= 0) {
-            return timeOut(nowNs);
-        }
         if (turnToReadyMember(nowNs) > 0) {
             return 1;
         }
         // A node cannot answer before the way back is up, which takes a moment longer.
         // Over a monitored link it is up, so the node is only slow, and the interval doubles.
-        long backoffNs = transport.monitorsLink() ? Math.min(helloNs - sinceNs, times.keepAliveNs()) : 0;
+        long backoffNs = transport.monitorsLink() ? Math.min(helloNs - sinceNs, keepAliveNs) : 0;
         return nowNs - helloNs >= Math.max(retryNs(), backoffNs) ? sayHello(nowNs) : 0;
     }
 
     private int open(long nowNs) {
-        if (!transport.isConnected() || untilTimeoutNs(heardNs) <= 0) {
-            return timeOut(nowNs);
-        }
         if (staysWithFollower()) {
             state = State.OPEN;
-            return keepAlive(nowNs);
+            return 0;
         }
         if (!needsLeader && home != null && isAtLeader() && !home.equals(search.aimedAt())) {
             return returnTo(home, nowNs);
@@ -474,7 +444,7 @@ final class NodeConnection implements Sender.Listener {
             return move(nowNs);
         }
         state = State.OPEN;
-        return keepAlive(nowNs);
+        return 0;
     }
 
     /** One try: a follower that is gone is not looked for again. Only reads are in flight, and they are sent again. */
@@ -485,20 +455,13 @@ final class NodeConnection implements Sender.Listener {
         return connect(search.aimAt(follower), nowNs);
     }
 
-    private int keepAlive(long nowNs) {
-        // An answer may arrive just when the next hello is due, and so every time.
-        isResting |= mayRest();
-        boolean isDue = nowNs - helloNs >= helloIntervalNs() && !isDormant();
-        return greeting.hasNews() || isDue ? sayHello(nowNs) : 0;
-    }
-
     private long helloIntervalNs() {
         // Many clients that wake at once must not flood a node that is slow to answer them.
         boolean waitsForAnswer = !isHelloAnswered && isSettled();
-        if ((asksAgain && !waitsForAnswer) || !(isAtLeader() || staysWithFollower())) {
+        if ((isUnsure && !waitsForAnswer) || !(isAtLeader() || staysWithFollower())) {
             return retryNs();
         }
-        return isResting ? Math.max(RESTING_HELLO_NS, times.keepAliveNs()) : times.keepAliveNs();
+        return isResting ? Math.max(RESTING_HELLO_NS, keepAliveNs) : keepAliveNs;
     }
 
     /** A node that was elected meanwhile, and did not refuse since, is of use. */
@@ -509,35 +472,13 @@ final class NodeConnection implements Sender.Listener {
     /** A group without a leader for longer than an election takes is asked no more often than one that has one. */
     private long retryNs() {
         int doublings = Math.clamp(detours - FAST_DETOURS, 0, MOST_DOUBLINGS);
-        return Math.min(slowdown() * RETRY_NS << doublings, times.keepAliveNs());
+        return Math.min(slowdown() * RETRY_NS << doublings, keepAliveNs);
     }
 
     /** Each hello costs a node a turn, so those of many clients or groups would delay the election. A node announces a new leader unasked. */
     private int slowdown() {
         int least = transport.monitorsLink() ? MONITORED_SLOWDOWN : 1;
         return isAtLeader() ? 1 : Math.max(least, 1 + search.concurrentSearches() / FAST_SEARCHES);
-    }
-
-    /** Unless told otherwise a little less patient than followers are, so that this is elsewhere before they elect. */
-    long answerNs() {
-        return times.answerNs() > 0 ? times.answerNs() : Math.max(search.electionNs() / 5 * 4, 2 * times.keepAliveNs());
-    }
-
-    /** Until a node that has been silent since then is abandoned. A longer timeout must leave time to keep the session alive at a new leader. */
-    private long untilTimeoutNs(long silentSinceNs) {
-        long limitNs = session.keepAliveIntervalNs();
-        return Math.max(
-                transport.withBackoff(answerNs(), limitNs) - (drivenNs - silentSinceNs),
-                Math.min(transport.firstAnswerNs(), limitNs) - (drivenNs - quietUntilNs));
-    }
-
-    private int timeOut(long nowNs) {
-        if (!isOpen()) {
-            transport.onSetupTimeout();
-        } else if (isAtLeader()) {
-            transport.onLeaderTimeout(search.term());
-        }
-        return abandon(nowNs);
     }
 
     private int abandon(long nowNs) {
@@ -583,7 +524,7 @@ final class NodeConnection implements Sender.Listener {
         search.failed(nowNs);
         requests.loseSentBefore(Long.MAX_VALUE);
         // A node that served for a while may just have died, and another is there: no pause before the first try.
-        boolean served = isOpen() && nowNs - sinceNs >= times.keepAliveNs();
+        boolean served = isOpen() && nowNs - sinceNs >= keepAliveNs;
         failures = served ? 0 : failures + 1;
         // The back-off begins once addresses fail again, so that it does not grow with their number.
         int doublings = isRepeated || isOpen() ? Math.min(failures - 1, MOST_DOUBLINGS) : 0;

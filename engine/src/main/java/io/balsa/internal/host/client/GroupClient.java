@@ -301,7 +301,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         @Override
         public boolean isDown(String member) {
             if (link() instanceof Link link && member.equals(linkedTo)) {
-                return link.isDown();
+                return link.state() == Link.State.DOWN;
             }
             String address = shard.addressOf(member);
             return address == null || shard.links.checkDown(address);
