@@ -72,7 +72,8 @@ public final class ClientLinks implements Arrivals {
         return link;
     }
 
-    private @Nullable Link find(String address) {
+    @Nullable
+    Link find(String address) {
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).address.equals(address)) {
                 return links.get(i);

@@ -41,8 +41,19 @@ public abstract class CurrentLink implements ClientTransport {
     }
 
     /** The link to that address, if changing to it costs only a hello. */
-    public @Nullable Link readyLink(String address) {
-        return links().findReady(address);
+    public final @Nullable Link readyLink(String member) {
+        return addressOf(member) instanceof String address ? links().findReady(address) : null;
+    }
+
+    /** The link to that address, the first time that any client asks since it went down; otherwise null. */
+    public final @Nullable Link takeOutage(String member) {
+        Link found = addressOf(member) instanceof String address ? links().find(address) : null;
+        return found != null && found.takeOutage() ? found : null;
+    }
+
+    /** Of the link to a member, whose address a group knows only as the name of its host. Null if that is unknown. */
+    protected @Nullable String addressOf(String member) {
+        return member;
     }
 
     /** Whether this client may ask a follower about the present silence. A few are enough for all groups on a link. */

@@ -63,6 +63,7 @@ public final class Link implements ClientTransport.FrameHandler {
 
     private boolean isUp;
     private boolean isDown;
+    private boolean isOutageLogged;
     /** Since the link was opened or lost. */
     private long connectingNs;
 
@@ -317,6 +318,7 @@ public final class Link implements ClientTransport.FrameHandler {
     private void onHeard() {
         silence.onHeard();
         timesHeard++;
+        isOutageLogged = false;
         isDown = false;
         isPortClosed = false;
         silenceBackoff = 1;
@@ -350,6 +352,13 @@ public final class Link implements ClientTransport.FrameHandler {
     /** Begins a wait for the node's answers. It gets the full timeouts, even if the link is down. */
     public Use use() {
         return new Use();
+    }
+
+    /** True once in each outage. */
+    boolean takeOutage() {
+        boolean isNew = isDown && !isOutageLogged;
+        isOutageLogged |= isNew;
+        return isNew;
     }
 
     void markDown() {

@@ -288,6 +288,13 @@ final class LeaderSearch {
                 && (known == null || nowNs - known.sinceNs >= avoidLeaderNs() || known.term < term);
     }
 
+    /** The address of the leader, if it is another node that has failed in this search; otherwise null. */
+    @Nullable
+    String unreachedLeader() {
+        String address = leaderId == 0 || leaderId == nodeId ? null : addresses.of(leaderId);
+        return address != null && (hasFailed(address) || shared.isDown(address)) ? address : null;
+    }
+
     /** How long a node is avoided even when others name it as the leader: as long as they may take to notice its death and elect. */
     private long avoidLeaderNs() {
         return electionNs / 5 * 7;

@@ -315,8 +315,10 @@ final class NodeConnection implements Sender.Listener {
         }
         onTraffic();
         isHelloAnswered = true;
-        unreached.onWelcome();
-        if (!history.onWelcome(welcome, origin, lineage)) {
+        boolean isAccepted = history.onWelcome(welcome, origin, lineage);
+        String leader = isAccepted && !staysWithFollower() ? search.unreachedLeader() : null;
+        unreached.onWelcome(search.leaderId(), leader, transport, nowNs);
+        if (!isAccepted) {
             lose(nowNs);
             return;
         }

@@ -1,9 +1,12 @@
 package io.balsa.internal.client.remote;
 
+import io.balsa.internal.client.link.CurrentLink;
+import io.balsa.internal.client.link.Link;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.WarmUpAwareLogger;
+import org.jspecify.annotations.Nullable;
 
-/** Logs once in each outage which addresses a client has tried, because its calls only end with {@code NO_LEADER}. Loop thread. */
+/** Logs once in each outage which addresses a client cannot reach, because its calls only end with {@code NO_LEADER}. Loop thread. */
 final class UnreachedNotice {
     private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.client");
 
@@ -13,10 +16,31 @@ final class UnreachedNotice {
     private boolean isFailing;
     private boolean isLogged;
     private long sinceNs;
+    /** The leader that followers name, and that the client has failed to reach; 0 for none. */
+    private int leaderId;
 
-    void onWelcome() {
+    private long leaderSinceNs;
+
+    /**
+     * Of the clients that share the link to an unreachable leader, only the first logs it.
+     *
+     * @param unreached the address of the leader that the node names, if the client needs it and has failed to reach it
+     */
+    void onWelcome(int namedId, @Nullable String unreached, CurrentLink links, long nowNs) {
         isFailing = false;
         isLogged = false;
+        if (unreached == null || namedId != leaderId) {
+            leaderId = unreached == null ? 0 : namedId;
+            leaderSinceNs = nowNs;
+        } else if (nowNs - leaderSinceNs >= AFTER_NS
+                && links.refusal() == null
+                && links.takeOutage(unreached) instanceof Link link) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "this client cannot reach the leader, member " + leaderId + " at " + link
+                            + ", although another member answers. It goes on trying. Check that UDP passes both"
+                            + " ways between the client and that address");
+        }
     }
 
     /** @param isRepeated whether this address has failed before, so that the others have had their turn */

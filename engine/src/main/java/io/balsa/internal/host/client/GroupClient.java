@@ -293,8 +293,8 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
         }
 
         @Override
-        public @Nullable Link readyLink(String member) {
-            return shard.addressOf(member) instanceof String address ? super.readyLink(address) : null;
+        protected @Nullable String addressOf(String member) {
+            return shard.addressOf(member);
         }
 
         /** Also true for a host that has left the catalogue. */
