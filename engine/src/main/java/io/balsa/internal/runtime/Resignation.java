@@ -7,7 +7,10 @@ import io.balsa.internal.request.LoopContext;
 
 /**
  * How a leader that stops leaves office: nobody has to notice that it is gone, and to elect another one. Whoever led stays for a
- * heartbeat interval more, because members that have not heard of the next leader still ask this node, and have to be told. Loop thread.
+ * heartbeat interval more, because members that have not heard of the next leader still ask this node, and have to be told.
+ *
+ * <p>That interval begins when the successor has committed an entry. Until then clients ask every member for the leader, and would wait a whole
+ * timeout for one that is closing. Loop thread.
  */
 final class Resignation {
     private static final int PATIENT_HEARTBEATS = 3;
@@ -19,6 +22,9 @@ final class Resignation {
     private boolean hasLed;
     private long sinceNs;
     private long ledAtNs;
+    private long ledUpTo;
+    /** When it last led, or waited for its successor. */
+    private long neededAtNs;
 
     Resignation(LoopContext context) {
         this.context = context;
@@ -46,10 +52,13 @@ final class Resignation {
             isLeading = leads;
         }
         if (!leads) {
+            neededAtNs = awaitsSuccessor() ? context.clock().nowNs() : neededAtNs;
             return;
         }
         hasLed = true;
         ledAtNs = context.clock().nowNs();
+        ledUpTo = context.raft().lastIndex();
+        neededAtNs = ledAtNs;
         if (isStopping && !isResigning) {
             // It won an election that had begun before it was told to stop.
             resign();
@@ -57,6 +66,13 @@ final class Resignation {
             // The member that could take over had to catch up first.
             context.raft().members().transfer(Members.ANYBODY);
         }
+    }
+
+    private boolean awaitsSuccessor() {
+        Raft raft = context.raft();
+        return isResigning
+                && context.clock().nowNs() - ledAtNs < context.raftConfig().electionTimeoutNs()
+                && (raft.leaderId() == 0 || raft.commitIndex() <= ledUpTo);
     }
 
     /** Any thread. */
@@ -96,6 +112,6 @@ final class Resignation {
             return isResigning ? isAbandoned() || raft.takesCommands() && isInVain() : raft.takesCommands();
         }
         return !hasLed
-                || context.clock().nowNs() - ledAtNs >= context.raftConfig().heartbeatIntervalNs();
+                || context.clock().nowNs() - neededAtNs >= context.raftConfig().heartbeatIntervalNs();
     }
 }

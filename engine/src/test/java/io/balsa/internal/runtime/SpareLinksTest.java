@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
+import io.balsa.api.RoleName;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
@@ -325,6 +326,35 @@ class SpareLinksTest {
         toSuccessor.resume();
 
         assertThat(msUntil(call::isDone)).as("a fifth of the connect timeout").isLessThan(100 + HELLOS_MS);
+        assertThat(call.join().isApplied()).isTrue();
+    }
+
+    /** A client that finds no leader asks the other members. One that has ended, but still has its port, would cost it a timeout. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 250, 350, 450})
+    void aLeaderThatClosesDelaysNoClientBeyondASlowElection(int electionMs) {
+        Client client = withSpares();
+        leader.loop.refuseCalls();
+        leader.loop.onStopping();
+        List<Node> others = cluster.nodes.values().stream().filter(node -> node != leader).toList();
+        msUntil(() -> others.stream().anyMatch(node -> node.loop.raft().role() == RoleName.CANDIDATE));
+        for (Node to : others) {
+            cluster.nodes.keySet().stream()
+                    .filter(from -> from != to.id && to.loop.raft().role() == RoleName.CANDIDATE)
+                    .forEach(from -> cluster.network.link(from, to.id).hold());
+        }
+        CompletableFuture<Outcome> call = client.add();
+        for (int ms = 0; ms < electionMs; ms++) {
+            pass(1);
+            if (leader.loop.isQuiet() && cluster.nodes.remove(leader.id) != null) {
+                leader.loop.parts.clients.sayGoodbyeToAll();
+                leader.transport.flush();
+            }
+        }
+
+        cluster.network.heal();
+
+        assertThat(msUntil(call::isDone)).isLessThan(HELLOS_MS);
         assertThat(call.join().isApplied()).isTrue();
     }
 
