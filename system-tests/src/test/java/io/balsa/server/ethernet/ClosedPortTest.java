@@ -86,6 +86,28 @@ class ClosedPortTest {
         assertThat(cluster.ids()).allMatch(id -> cluster.ask(id, "term").equals(term));
     }
 
+    /** Flows that began while the rule was missing stay untranslated, so only a new source port reaches the member. */
+    @Test
+    void aMemberReturnsBehindAPortThatIsPublishedAgain() throws Exception {
+        String publish = "nft add rule ip published prerouting udp dport 9001 dnat to 192.0.2.33";
+        network.on(3, "ip addr add 192.0.2.33/24 dev eth0");
+        network.filter(3, "ct state new ip daddr 192.0.2.3 udp dport 9001 counter");
+        network.on(3, "nft 'table ip published { chain prerouting { type nat hook prerouting priority -100; }; }'");
+        network.on(3, publish);
+        cluster.start(directory, "nodes", "off", id -> id == 3 ? "transport.udp.bind-address = 192.0.2.33" : "");
+
+        cluster.kill(3);
+        network.on(3, "nft flush chain ip published prerouting");
+        // Beyond the first renewal of each link.
+        Thread.sleep(Duration.ofSeconds(10));
+        assertThat(network.on(3, "nft list table ip firewall")).doesNotContain("packets 0 ");
+        network.on(3, publish);
+        cluster.restart(3);
+
+        cluster.commit(cluster.awaitLeader(LONG_TIMEOUT), "submit");
+        cluster.commit(3, "submit");
+    }
+
     private void replace(int leader, Duration limit) throws InterruptedException {
         cluster.kill(leader);
         cluster.commit(cluster.awaitLeader(limit), "submit");

@@ -24,6 +24,7 @@ final class EthernetCluster {
     static final Duration EVENTUALLY = Duration.ofMinutes(3);
 
     private final Map<Integer, Program> members = new TreeMap<>();
+    private final Map<Integer, List<String>> commands = new TreeMap<>();
     private final Ethernet network;
 
     EthernetCluster(Ethernet network) {
@@ -60,10 +61,20 @@ final class EthernetCluster {
             Path file = Files.writeString(directory.resolve(id + ".conf"), text + certificates.settings(name, tls));
             List<String> java = JavaCommand.of(
                     MemberProgram.class.getName(), TestNodes.flags("-Xmx512m"), List.of(kind, file.toString()));
-            members.put(id, network.program(id, java).piped().started());
+            commands.put(id, java);
+            restart(id);
         }
         assertThat(ids()).allMatch(id -> ask(id, "submit").equals("true"));
         return awaitLeader(EVENTUALLY);
+    }
+
+    /** Starts a member that has been killed. */
+    void restart(int id) {
+        members.put(
+                id,
+                network.program(id, Objects.requireNonNull(commands.get(id)))
+                        .piped()
+                        .started());
     }
 
     /** Of the running members. */

@@ -11,9 +11,6 @@ final class MemberLink {
     /** Longest time between renewals, unless the liveness timeout needs more. An outage can last this much longer than its cause. */
     private static final long MAX_RENEW_INTERVAL_NS = 8_000_000_000L;
 
-    /** Linux reports a closed port once a second. */
-    private static final long REFUSAL_LASTS_NS = 3_000_000_000L;
-
     final int nodeId;
     final Uplink uplink;
     final Outbound outbound;
@@ -22,11 +19,9 @@ final class MemberLink {
     private final AeronConfig.LinkConfig config;
     private final Rejections rejections;
     private final PortProbe probe;
-    private final SourceAddresses sources;
     private @Nullable InetSocketAddress target;
     private long reportedAtNs;
     private final Backoff renewal;
-    private boolean wasRenewed;
 
     /** @throws io.balsa.spi.TransportException when the member's address is not {@code host:port} */
     MemberLink(Uplink.Members ends, String peerAddress, LinkSecurity security) {
@@ -36,8 +31,7 @@ final class MemberLink {
         uplink = new Uplink(security, ends);
         outbound = uplink.outbound;
         rejections = security.media.rejections;
-        sources = security.channels.sources;
-        probe = new PortProbe(security.config, sources);
+        probe = new PortProbe(security.config, security.channels.sources);
         renewal = new Backoff(2 * config.livenessNs(), MAX_RENEW_INTERVAL_NS);
         resetRenewal(security.media.nowNs());
     }
@@ -116,24 +110,18 @@ final class MemberLink {
     private void resetRenewal(long nowNs) {
         renewal.reset();
         renewal.failed(nowNs);
-        wasRenewed = false;
     }
 
     /**
      * A driver that once had no room for the buffers of a publication never answers that publication again. A socket whose source address the
-     * kernel chose also does not follow a change of the routes.
+     * kernel chose also does not follow a change of the routes. And a NAT keeps refusing a flow that began before its rule was added, even
+     * when the member runs, so a closed port is no reason to keep the sockets.
      */
     private void renew(long nowNs) {
         renewal.failed(nowNs);
-        // The first renewal also drops the frames that were never sent.
-        if (target != null && !(wasRenewed && isDown(target))) {
-            wasRenewed = true;
+        if (target != null) {
+            probe.close();
             uplink.openWithNewSocket(target);
         }
-    }
-
-    /** Creating a publication stalls the loop, and cannot help while no process listens. A firewall may also refuse a wrong source address. */
-    private boolean isDown(InetSocketAddress member) {
-        return sources.toward(member) != null && probe.wasRefusedSince(System.nanoTime() - REFUSAL_LASTS_NS);
     }
 }

@@ -25,8 +25,8 @@ final class PortProbe implements AutoCloseable {
     /** The last frames of a process may be taken from their buffer a little after the refusal that followed them. */
     private static final long REORDERING_NS = 20_000_000;
 
-    /** A socket whose source address the kernel chose is replaced after this time, because the route may have changed. */
-    private static final long UNBOUND_LIFETIME_NS = 10_000_000_000L;
+    /** The socket is replaced after this time, because the route or a rule of a NAT may have changed. */
+    private static final long SOCKET_LIFETIME_NS = 10_000_000_000L;
 
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -39,7 +39,6 @@ final class PortProbe implements AutoCloseable {
     private long sentAtNs = NEVER;
     private long readAtNs;
     private long openedAtNs;
-    private boolean isBound;
     private volatile long refusedAtNs = NEVER;
 
     /** For a client. */
@@ -97,12 +96,6 @@ final class PortProbe implements AutoCloseable {
         refusedAtNs = nowNs;
     }
 
-    /** Whether a datagram of the link was refused after that time of {@link System#nanoTime}. */
-    boolean wasRefusedSince(long sinceNs) {
-        long refusedNs = refusedAtNs;
-        return refusedNs != NEVER && refusedNs - sinceNs >= 0;
-    }
-
     private boolean probe(InetSocketAddress peer, long nowNs, long silentNs) throws IOException {
         boolean isFirst = sentAtNs == NEVER || nowNs - sentAtNs > silentNs;
         if (isFirst || nowNs - sentAtNs >= Math.max(MIN_INTERVAL_NS, silentNs / INTERVALS_PER_SILENCE)) {
@@ -111,7 +104,7 @@ final class PortProbe implements AutoCloseable {
             if (takeRefusal() && !isFirst) {
                 return true;
             }
-            if (!isBound && nowNs - openedAtNs > UNBOUND_LIFETIME_NS) {
+            if (nowNs - openedAtNs > SOCKET_LIFETIME_NS) {
                 closeSocket();
             }
             (channel == null ? open(peer, nowNs) : channel).write(datagram.clear());
@@ -139,8 +132,7 @@ final class PortProbe implements AutoCloseable {
         opened.configureBlocking(false);
         openedAtNs = nowNs;
         InetAddress source = sources.toward(peer);
-        isBound = source != null;
-        if (isBound) {
+        if (source != null) {
             opened.bind(new InetSocketAddress(source, 0));
         }
         opened.connect(peer);
