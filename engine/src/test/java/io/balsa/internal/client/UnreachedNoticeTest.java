@@ -21,7 +21,9 @@ class UnreachedNoticeTest {
         for (int outage = 1; outage <= 2; outage++) {
             transport.reachable.remove("n3:1");
             passWithLeader(3, 10_000);
-            assertThat(log.containing("cannot reach the leader")).hasSize(outage).allMatch(line -> line.contains("n3:1"));
+            assertThat(log.containing("cannot reach the leader"))
+                    .hasSize(outage)
+                    .allMatch(line -> line.contains("n3:1"));
 
             transport.reachable.add("n3:1");
             passWithLeader(3, 2_000);

@@ -336,7 +336,8 @@ class SpareLinksTest {
         Client client = withSpares();
         leader.loop.refuseCalls();
         leader.loop.onStopping();
-        List<Node> others = cluster.nodes.values().stream().filter(node -> node != leader).toList();
+        List<Node> others =
+                cluster.nodes.values().stream().filter(node -> node != leader).toList();
         msUntil(() -> others.stream().anyMatch(node -> node.loop.raft().role() == RoleName.CANDIDATE));
         for (Node to : others) {
             cluster.nodes.keySet().stream()

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
+import io.balsa.internal.client.link.ClientLinks;
+import io.balsa.internal.client.link.Link;
+import io.balsa.internal.client.link.LinkSource;
+import io.balsa.internal.client.link.LinkTimes;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.RecordedFrames;
@@ -78,9 +82,22 @@ class MovedHostTest {
             try (Transport one = open(members, 1);
                     ClientTransport client = AeronClientTransport.open(Configs.fast())) {
                 one.connect(members);
-                client.connect("several:" + ports[1]);
-                untilHeard(one, two, client);
-                assertThat(client.triedAddresses()).isEqualTo("127.0.0.2 and 127.0.0.1");
+                ClientLinks links = new ClientLinks(
+                        LinkSource.of(client),
+                        new LinkTimes(500_000_000, 100_000_000, System.nanoTime()),
+                        (_, _, _, _) -> {});
+                Link link = links.acquire("several:" + ports[1]);
+                Turns.until(() -> {
+                    Turns.send(one, 2);
+                    Turns.send(link.transport());
+                    links.poll(System.nanoTime(), Long.MAX_VALUE / 16, 10);
+                    links.flush();
+                    return Turns.turn(one, new RecordedFrames())
+                            && Turns.turn(two, heard)
+                            && !heard.fromPeers.isEmpty()
+                            && !heard.fromClients.isEmpty();
+                });
+                assertThat(link.transport().triedAddresses()).isEqualTo("127.0.0.2 and 127.0.0.1");
             }
         }
     }

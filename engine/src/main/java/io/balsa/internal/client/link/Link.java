@@ -198,7 +198,8 @@ public final class Link implements ClientTransport.FrameHandler {
             if (spentNs - times.firstAnswerNs >= times.connectNs || transport.refusal() == Reason.TOO_MANY_CLIENTS) {
                 failAsSpare();
             }
-        } else if (spentNs / (isAnswered ? Math.min(backoff, 2) : backoff) >= times.connectNs && !source.isExclusive()) {
+        } else if (spentNs / (isAnswered ? Math.min(backoff, 2) : backoff) >= times.connectNs
+                && !source.isExclusive()) {
             backoff = Math.min(2 * backoff, LinkTimes.MAX_BACKOFF);
             reconnect();
         }

@@ -98,7 +98,8 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         ownLinks = this.transport instanceof NodeLinks links ? links : null;
         search = new LeaderSearch(addresses, shared, this::isReady);
         followerReads = settings.readsFromFollowers() ? new FollowerReads(pendingCalls, own) : null;
-        connection = new NodeConnection(this.transport, times.keepAliveNs(), search, greeting, sender, own, followerReads);
+        connection =
+                new NodeConnection(this.transport, times.keepAliveNs(), search, greeting, sender, own, followerReads);
         watch = new FollowerWatch(envelope, greeting, connection.history, addresses, this.transport);
         fetches = new RemoteFetches(pendingCalls.forms().feeds(), envelope, shared.feedBudget(settings.limits()));
         incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);

@@ -122,7 +122,8 @@ final class NodeConnection implements Sender.Listener {
     void beginTurn(long nowNs) {
         long stoodStillNs = Math.max(0, nowNs - drivenNs - keepAliveNs);
         sinceNs += stoodStillNs;
-        // Meanwhile a node of a restored cluster may have got the address, where another client has the session of this one.
+        // Meanwhile a node of a restored cluster may have got the address, where another client has the session of this
+        // one.
         isUnsure |= stoodStillNs > REPLACEMENT_NS;
         drivenNs = nowNs;
     }
@@ -214,10 +215,7 @@ final class NodeConnection implements Sender.Listener {
 
     /** Whether the node at the other end, leader or not, may be sent reads with their freshness now. */
     boolean takesReads() {
-        return state == State.OPEN
-                && !isUnsure
-                && history.acceptsState()
-                && version >= Features.SESSION_EVENTS;
+        return state == State.OPEN && !isUnsure && history.acceptsState() && version >= Features.SESSION_EVENTS;
     }
 
     /** Whether the client is with a follower that serves all its calls. */
@@ -416,7 +414,9 @@ final class NodeConnection implements Sender.Listener {
             sinceNs = nowNs;
             return sayHello(nowNs);
         }
-        return transport.state() == Link.State.SLOW && search.isDispensable() ? abandon(nowNs) : turnToReadyMember(nowNs);
+        return transport.state() == Link.State.SLOW && search.isDispensable()
+                ? abandon(nowNs)
+                : turnToReadyMember(nowNs);
     }
 
     private int turnToReadyMember(long nowNs) {

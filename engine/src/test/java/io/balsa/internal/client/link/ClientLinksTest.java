@@ -41,6 +41,33 @@ class ClientLinksTest {
     }
 
     @Test
+    void anAnsweredAttemptThatMakesNoProgressIsBegunAgain() {
+        host.handshakeNs = Long.MAX_VALUE;
+        host.isAnswering = true;
+        host.isStalled = true;
+        links.acquire("host:1");
+        pass(3 * CONNECT_NS);
+        assertThat(host.attempts).isOne();
+        pass(2 * CONNECT_NS);
+        assertThat(host.attempts).isEqualTo(2);
+    }
+
+    @Test
+    void aUserThatGetsNoAnswerDoesNotTakeDownALinkOnWhichOthersDo() {
+        Link link = links.acquire("host:1");
+        Link.Use hung = link.use();
+        List<Link.State> states = new ArrayList<>();
+        for (long endNs = 2 * ANSWER_NS; nowNs < endNs; pass(10)) {
+            link.onFrame(new UnsafeBuffer(), 0, 0);
+            link.send(new UnsafeBuffer(), 0, 0);
+            states.add(hung.update(ANSWER_NS, Long.MAX_VALUE));
+        }
+
+        assertThat(states.stream().distinct()).containsExactly(Link.State.UP, Link.State.SLOW, Link.State.DOWN);
+        assertThat(link.state()).isEqualTo(Link.State.UP);
+    }
+
+    @Test
     void attemptsGoOnWhileAHostIsDown() {
         host.handshakeNs = Long.MAX_VALUE;
         links.acquire("host:1");
@@ -91,7 +118,13 @@ class ClientLinksTest {
         long handshakeNs;
         int attempts;
         boolean isAnswering;
+        boolean isStalled;
         private long beganNs;
+
+        @Override
+        public boolean takeHandshakeProgress() {
+            return isHandshaking() && !isStalled;
+        }
 
         @Override
         public boolean isHandshaking() {
