@@ -130,7 +130,7 @@ public final class StatusProbe implements AutoCloseable {
         long waitedNs = 0;
         Link.Use use = link.use();
         for (int left = tries; !answer.isDone() && left > 0; waitedNs += step()) {
-            if (use.update(ANSWER_NS, Long.MAX_VALUE) == Link.State.DOWN) {
+            if (use.update(ANSWER_NS, ANSWER_NS) == Link.State.DOWN) {
                 left--;
                 use = link.use();
             } else if (use.isConnected() && !wasConnected) {
