@@ -212,6 +212,14 @@ groups:
           summary: "keys and values use 90% of the memory limit on {{ $labels.instance }}"
           action: "Delete some, or give every node more heap."
 
+      - alert: BalsaManyClients
+        expr: balsa_clients / balsa_clients_max > 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is close to its limit of clients"
+          action: "Look for an application that does not close its clients, or raise balsa.limits.max-clients and ulimit -n."
+
       - alert: BalsaFewDescriptors
         expr: process_files_open_files / process_files_max_files > 0.8 and on (job, instance) balsa_term
         for: 5m

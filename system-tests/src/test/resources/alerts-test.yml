@@ -204,6 +204,19 @@ tests:
           summary: "balsa refuses commands, because no majority has room on its disk",
           action: "Make room on the disks that balsa status names. Writes resume by themselves." } } ]
 
+  - name: clients leak on one node
+    interval: 1m
+    input_series:
+      - { series: 'balsa_clients{job="balsa", instance="a"}', values: "700+50x6" }
+      - { series: 'balsa_clients_max{job="balsa", instance="a"}', values: "1024x6" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: BalsaManyClients }
+      - eval_time: 5m
+        alertname: BalsaManyClients
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: warning }, exp_annotations: {
+          summary: "a is close to its limit of clients",
+          action: "Look for an application that does not close its clients, or raise balsa.limits.max-clients and ulimit -n." } } ]
+
   - name: the repair of a journal does not end
     interval: 1m
     input_series:

@@ -168,6 +168,24 @@ public interface Transport extends Arrivals, AutoCloseable {
         return new DatagramCounts();
     }
 
+    /**
+     * For the metrics: how many clients it admits, which may be fewer than are configured.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default int maxClients(int configured) {
+        return configured;
+    }
+
+    /**
+     * How many links it admits beyond {@code balsa.limits.max-clients}, for the commands of an operator only.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default int operatorLinks() {
+        return 0;
+    }
+
     /** Flushes the frames sent in this turn. Called once, at the end of every turn. */
     int flush();
 

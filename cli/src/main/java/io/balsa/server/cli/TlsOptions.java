@@ -57,7 +57,7 @@ final class TlsOptions {
         AeronConfig defaults = withReceiveWindowOf(node);
         AeronConfig config =
                 new AeronConfig(defaults.driver(), defaults.udp(), defaults.links(), defaults.handshakes(), security);
-        return () -> AeronClientTransport.open(config);
+        return () -> AeronClientTransport.openForOperator(config);
     }
 
     /** The defaults, with the window of the file if that is larger: it limits a backup over a distance. */

@@ -25,7 +25,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The remote clients that said hello, at most {@code balsa.limits.max-clients} of them. Loop thread. */
+/** The remote clients that said hello, at most {@code balsa.limits.max-clients} of them and a few operators. Loop thread. */
 public final class Clients implements LoopPart {
     /** Between two tries to answer those to whom there is no way yet: a way comes up in the driver's turns, not in ours. */
     private static final long RETRY_NS = 1_000_000;
@@ -127,7 +127,7 @@ public final class Clients implements LoopPart {
     public boolean onHello(long link, ClientHelloDecoder hello, int blockLength) {
         Client client = clients.get(link);
         if (client == null) {
-            if (clients.size() >= context.limits().maxClients()) {
+            if (clients.size() >= context.limits().maxClients() + context.transport().operatorLinks()) {
                 context.counters().dropped(DropReason.CLIENT);
                 sayGoodbye(link, hello.nonce());
                 context.transport().disconnect(link);

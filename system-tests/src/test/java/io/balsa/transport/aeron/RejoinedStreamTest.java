@@ -62,7 +62,7 @@ class RejoinedStreamTest {
 
     private boolean hasImage(Node receiver, int stream) {
         var setup = new StreamGate.Setup(
-                stream, sessionId, Channels.TLS_DATA_MARK, 0, true, false, InetAddress.getLoopbackAddress());
+                stream, sessionId, Channels.TLS_DATA_MARK, 0, true, false, false, InetAddress.getLoopbackAddress());
         return receiver.security().gate.onSetup(setup).equals(StreamGate.Verdict.IGNORE);
     }
 }

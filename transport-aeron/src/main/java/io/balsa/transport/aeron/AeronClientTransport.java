@@ -25,6 +25,7 @@ public final class AeronClientTransport implements ClientTransport, MultiLinkTra
 
     private final Media media;
     private final LinkSecurity security;
+    private final boolean isOperator;
     private final List<NodeLink> links = new ArrayList<>();
     /** The one that {@link #connect} opens. */
     private final NodeLink own;
@@ -34,7 +35,8 @@ public final class AeronClientTransport implements ClientTransport, MultiLinkTra
     private final Runnable maintenance = this::maintain;
     private boolean closed;
 
-    private AeronClientTransport(LinkSecurity security) {
+    private AeronClientTransport(LinkSecurity security, boolean isOperator) {
+        this.isOperator = isOperator;
         this.security = security;
         media = security.media;
         own = addLink();
@@ -51,6 +53,19 @@ public final class AeronClientTransport implements ClientTransport, MultiLinkTra
      * @throws TransportException when the driver cannot be started or reached, or the keys cannot be used
      */
     public static AeronClientTransport open(AeronConfig config) {
+        return open(config, false);
+    }
+
+    /**
+     * As {@link #open(AeronConfig)}, for the commands of an operator. A node admits a few such links beyond {@code balsa.limits.max-clients}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public static AeronClientTransport openForOperator(AeronConfig config) {
+        return open(config, true);
+    }
+
+    private static AeronClientTransport open(AeronConfig config, boolean isOperator) {
         ErrorLog log = new ErrorLog("client");
         SocketBuffers buffers = SocketBuffers.probe(config.udp(), log);
         DriverSpace space = DriverSpace.ofClient(config.links());
@@ -72,7 +87,7 @@ public final class AeronClientTransport implements ClientTransport, MultiLinkTra
                         null,
                         log));
         log.opened();
-        return new AeronClientTransport(security);
+        return new AeronClientTransport(security, isOperator);
     }
 
     /** What tests take away underneath. */
@@ -91,7 +106,7 @@ public final class AeronClientTransport implements ClientTransport, MultiLinkTra
     }
 
     private NodeLink addLink() {
-        NodeLink link = new NodeLink(security, this::host);
+        NodeLink link = new NodeLink(security, this::host, isOperator);
         links.add(link);
         return link;
     }

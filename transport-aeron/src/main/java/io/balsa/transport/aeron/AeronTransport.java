@@ -366,6 +366,18 @@ public final class AeronTransport implements Transport {
         return media.counts;
     }
 
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public int maxClients(int configured) {
+        return admission.maxClients;
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public int operatorLinks() {
+        return ClientAdmission.OPERATOR_LINKS;
+    }
+
     private List<Integer> plainTextMembers() {
         Set<Integer> ids = new TreeSet<>();
         for (MemberLink link : members) {

@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * a link is closed, so spare links leave some free, and all are closed when that runs low.
  */
 final class ClientAdmission {
+    /** Links beyond the limit for the commands of an operator. Any client can claim one, so they are few. */
+    static final int OPERATOR_LINKS = 8;
+    /** Marks them in setup frames, beside {@link Channels#SPARE_FLAG}. Nodes of 0.8.0 and earlier ignore it. */
+    static final byte OPERATOR_FLAG = 2;
+
     /** By then an admitted stream has its buffers, or never gets them. */
     private static final long PENDING_NS = 2_000_000_000;
 
@@ -37,13 +42,13 @@ final class ClientAdmission {
 
     private static final long ROOM_CHECK_NS = 1_000_000_000;
 
-    private record Pending(long bytes, long sinceNs, boolean isSpare) {}
+    private record Pending(long bytes, long sinceNs, Setup setup) {}
 
     final OpeningStreams opening;
+    final int maxClients;
 
     private final AeronConfig.LinkConfig links;
     private final ErrorLog log;
-    private final int maxClients;
     private final int headroomLinks;
     private final String limitName;
     private final LinkedHashMap<Long, Pending> pending = new LinkedHashMap<>();
@@ -136,7 +141,7 @@ final class ClientAdmission {
         }
         boolean isDial = setup.streamId() == Channels.CLIENT_DIAL_STREAM;
         boolean isRenewal = isDial && linked.values().stream().anyMatch(link -> isSameClient(link, setup));
-        if (!isRenewal && isFull(setup, setup.isSpare())) {
+        if (!isRenewal && isFull(setup)) {
             return Verdict.reject(Rejection.TOO_MANY_CLIENTS);
         }
         long needed = bytesOf(setup) + (isDial && !isRenewal ? bytesOfLinks(1) : 0);
@@ -214,9 +219,10 @@ final class ClientAdmission {
                 && Channels.replyPort(one.sessionId()) == Channels.replyPort(other.sessionId());
     }
 
-    private boolean isFull(Setup setup, boolean isSpare) {
-        boolean isFull = linked.size() - (isSpare ? 0 : spares.size()) >= maxClients;
-        if (isFull && !isSpare) {
+    private boolean isFull(Setup setup) {
+        int limit = maxClients + (setup.isOperator() ? OPERATOR_LINKS : 0);
+        boolean isFull = linked.size() - (setup.isSpare() ? 0 : spares.size()) >= limit;
+        if (isFull && !setup.isSpare()) {
             report(setup, "there are already " + maxClients + ", " + limitName);
         }
         return isFull;
@@ -252,13 +258,13 @@ final class ClientAdmission {
 
     synchronized void onAdmitted(Setup setup) {
         if (isNew(setup)) {
-            pending.put(setup.key(), new Pending(bytesOf(setup), System.nanoTime(), setup.isSpare()));
+            pending.put(setup.key(), new Pending(bytesOf(setup), System.nanoTime(), setup));
         }
     }
 
     /** A data stream has its image. @return false at the limit, which a burst or an external driver can exceed */
     synchronized boolean tryLink(Setup setup) {
-        if (isFull(setup, wasAdmittedAsSpare(setup))) {
+        if (isFull(asAdmitted(setup))) {
             opening.remove(setup);
             return false;
         }
@@ -267,7 +273,12 @@ final class ClientAdmission {
     }
 
     synchronized boolean wasAdmittedAsSpare(Setup setup) {
-        return pending.get(setup.key()) instanceof Pending admitted && admitted.isSpare();
+        return asAdmitted(setup).isSpare();
+    }
+
+    /** With the flags of its setup frame, which an image does not have. */
+    private Setup asAdmitted(Setup setup) {
+        return pending.get(setup.key()) instanceof Pending admitted ? admitted.setup() : setup;
     }
 
     /** Whether a spare link must give its place to the one just linked. */

@@ -56,7 +56,7 @@ final class NodeLink implements ClientTransport {
     private long life;
     private boolean closed;
 
-    NodeLink(LinkSecurity security, Function<String, HostAddress> hosts) {
+    NodeLink(LinkSecurity security, Function<String, HostAddress> hosts, boolean isOperator) {
         this.hosts = hosts;
         this.security = security;
         config = security.config;
@@ -65,7 +65,7 @@ final class NodeLink implements ClientTransport {
         inlet = new Inlet(media, Channels.REPLY_STREAM, config.links(), security.log, this::onImage);
         uplink = new Uplink(security, null);
         outbound = uplink.outbound;
-        spare = new SpareSignal(media, outbound);
+        spare = new SpareSignal(media, outbound, isOperator);
         portProbe = new PortProbe(config);
     }
 

@@ -176,7 +176,7 @@ final class ReceiveEndpoint extends ReceiveChannelEndpoint {
         if (offload == null) {
             return super.receive(buffer);
         }
-        if (setupFlags != 0 && readiness != null && !readiness.isWorthReading(clock.nanoTime())) {
+        if (setupFlags == Channels.SPARE_FLAG && readiness != null && !readiness.isWorthReading(clock.nanoTime())) {
             return null;
         }
         if (offload.calls() instanceof Offload.Calls calls) {

@@ -15,11 +15,16 @@ package io.balsa.transport.aeron;
 final class SpareSignal {
     private final Media media;
     private final Outbound outbound;
+    private final byte flagsInUse;
     private boolean isSpare;
     private boolean isMarked;
 
-    /** @param outbound the link's data stream */
-    SpareSignal(Media media, Outbound outbound) {
+    /**
+     * @param outbound the link's data stream
+     * @param isOperator whether the link, unless it is spare, carries {@link ClientAdmission#OPERATOR_FLAG}
+     */
+    SpareSignal(Media media, Outbound outbound, boolean isOperator) {
+        flagsInUse = isOperator ? ClientAdmission.OPERATOR_FLAG : 0;
         this.media = media;
         this.outbound = outbound;
     }
@@ -40,7 +45,7 @@ final class SpareSignal {
     /** Called before each maintenance of the link, which listens at that port. */
     void maintain(int port) {
         if (media.shared.socketOf(Channels.sessionId(port, 0)) instanceof ReceiveEndpoint socket) {
-            socket.setupFlags = isSpare ? Channels.SPARE_FLAG : 0;
+            socket.setupFlags = isSpare ? Channels.SPARE_FLAG : flagsInUse;
         }
         isMarked = isSpare && outbound.isConnected() && (isMarked || outbound.markSpare());
     }

@@ -47,6 +47,7 @@ final class StreamGate {
             int termLength,
             boolean isAtStart,
             boolean isSpare,
+            boolean isOperator,
             InetAddress host) {
         static Setup of(SetupFlyweight frame, InetSocketAddress source) {
             boolean isAtStart = frame.activeTermId() == frame.initialTermId() && frame.termOffset() == 0;
@@ -57,6 +58,7 @@ final class StreamGate {
                     frame.termLength(),
                     isAtStart,
                     (frame.flags() & Channels.SPARE_FLAG) != 0,
+                    (frame.flags() & ClientAdmission.OPERATOR_FLAG) != 0,
                     source.getAddress());
         }
 
@@ -67,6 +69,7 @@ final class StreamGate {
                     image.initialTermId(),
                     image.termBufferLength(),
                     image.joinPosition() == 0,
+                    false,
                     false,
                     Channels.replyAddress(image).getAddress());
         }

@@ -39,7 +39,7 @@ class ClientAdmissionTest {
     @Test
     void spareLinksCountOnlyAgainstOtherSpareLinks() {
         ClientAdmission admission = new ClientAdmission(2, 1, AeronConfig.defaults(), new ErrorLog("test"));
-        Setup spare = new Setup(Channels.CLIENT_STREAM, 1, 0, 64 * 1024, true, true, InetAddress.getLoopbackAddress());
+        Setup spare = new Setup(Channels.CLIENT_STREAM, 1, 0, 64 * 1024, true, true, false, InetAddress.getLoopbackAddress());
         assertThat(admission.judge(spare).isAdmitted()).isTrue();
         assertThat(admission.tryLink(client(0))).isTrue();
 
@@ -51,11 +51,30 @@ class ClientAdmissionTest {
         assertThat(admission.judge(client(1)).rejection()).isEqualTo(Rejection.TOO_MANY_CLIENTS);
     }
 
+    @Test
+    void aFewOperatorsAreAdmittedBeyondTheLimit() {
+        ClientAdmission admission = new ClientAdmission(2, 1, AeronConfig.defaults(), new ErrorLog("test"));
+        assertThat(admission.tryLink(client(0))).isTrue();
+
+        int id = 1;
+        for (; id <= ClientAdmission.OPERATOR_LINKS; id++) {
+            assertThat(admission.judge(client(id)).rejection()).isEqualTo(Rejection.TOO_MANY_CLIENTS);
+            assertThat(admission.judge(operator(id)).isAdmitted()).isTrue();
+            admission.onAdmitted(operator(id));
+            assertThat(admission.tryLink(client(id))).as("an image has no flags").isTrue();
+        }
+        assertThat(admission.judge(operator(id)).rejection()).isEqualTo(Rejection.TOO_MANY_CLIENTS);
+    }
+
+    private static Setup operator(int id) {
+        return new Setup(Channels.CLIENT_STREAM, id, 0, 64 * 1024, true, false, true, InetAddress.getLoopbackAddress());
+    }
+
     private static Setup client(int id) {
         return setup(Channels.CLIENT_STREAM, id);
     }
 
     private static Setup setup(int stream, int id) {
-        return new Setup(stream, id, 0, 64 * 1024, true, false, InetAddress.getLoopbackAddress());
+        return new Setup(stream, id, 0, 64 * 1024, true, false, false, InetAddress.getLoopbackAddress());
     }
 }

@@ -230,6 +230,16 @@ final class GroupTransport implements Transport {
     }
 
     @Override
+    public int maxClients(int configured) {
+        return shared.maxClients(configured);
+    }
+
+    @Override
+    public int operatorLinks() {
+        return shared.operatorLinks();
+    }
+
+    @Override
     public NodeStatus.Security security() {
         return security.report();
     }

@@ -14,6 +14,8 @@ public final class HostMetrics {
     private static final List<String> OF_CATALOGUE = List.of(
             "balsa.leader",
             "balsa.term",
+            // Every client stays connected to the leader of the catalogue.
+            "balsa.clients",
             "balsa.member.",
             "balsa.clock.",
             "balsa.cluster.time.",
