@@ -127,7 +127,8 @@ public final class Clients implements LoopPart {
     public boolean onHello(long link, ClientHelloDecoder hello, int blockLength) {
         Client client = clients.get(link);
         if (client == null) {
-            if (clients.size() >= context.limits().maxClients() + context.transport().operatorLinks()) {
+            if (clients.size()
+                    >= context.limits().maxClients() + context.transport().operatorLinks()) {
                 context.counters().dropped(DropReason.CLIENT);
                 sayGoodbye(link, hello.nonce());
                 context.transport().disconnect(link);

@@ -98,7 +98,10 @@ final class MetricList {
                 NO_TAGS,
                 loop.pendingCalls().waitingBytes());
         gauge("balsa.clients", "", "Remote clients connected.", Counter.CLIENTS);
-        int maxClients = loop.parts.context.transport().maxClients(loop.parts.context.limits().maxClients());
+        int maxClients = loop.parts
+                .context
+                .transport()
+                .maxClients(loop.parts.context.limits().maxClients());
         gauge("balsa.clients.max", "", "Remote clients that may connect.", NO_TAGS, maxClients);
     }
 

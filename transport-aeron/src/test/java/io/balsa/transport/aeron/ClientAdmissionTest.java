@@ -39,7 +39,8 @@ class ClientAdmissionTest {
     @Test
     void spareLinksCountOnlyAgainstOtherSpareLinks() {
         ClientAdmission admission = new ClientAdmission(2, 1, AeronConfig.defaults(), new ErrorLog("test"));
-        Setup spare = new Setup(Channels.CLIENT_STREAM, 1, 0, 64 * 1024, true, true, false, InetAddress.getLoopbackAddress());
+        Setup spare =
+                new Setup(Channels.CLIENT_STREAM, 1, 0, 64 * 1024, true, true, false, InetAddress.getLoopbackAddress());
         assertThat(admission.judge(spare).isAdmitted()).isTrue();
         assertThat(admission.tryLink(client(0))).isTrue();
 
@@ -61,7 +62,9 @@ class ClientAdmissionTest {
             assertThat(admission.judge(client(id)).rejection()).isEqualTo(Rejection.TOO_MANY_CLIENTS);
             assertThat(admission.judge(operator(id)).isAdmitted()).isTrue();
             admission.onAdmitted(operator(id));
-            assertThat(admission.tryLink(client(id))).as("an image has no flags").isTrue();
+            assertThat(admission.tryLink(client(id)))
+                    .as("an image has no flags")
+                    .isTrue();
         }
         assertThat(admission.judge(operator(id)).rejection()).isEqualTo(Rejection.TOO_MANY_CLIENTS);
     }

@@ -107,6 +107,13 @@ class SetupQueueTest {
 
     private static Setup setup(int stream, int id, int mark, boolean isSpare) {
         return new Setup(
-                stream, id, mark, Channels.HANDSHAKE_TERM_LENGTH, true, isSpare, false, InetAddress.getLoopbackAddress());
+                stream,
+                id,
+                mark,
+                Channels.HANDSHAKE_TERM_LENGTH,
+                true,
+                isSpare,
+                false,
+                InetAddress.getLoopbackAddress());
     }
 }
