@@ -91,16 +91,18 @@ class ClosedPortTest {
     void aMemberReturnsBehindAPortThatIsPublishedAgain() throws Exception {
         String publish = "nft add rule ip published prerouting udp dport 9001 dnat to 192.0.2.33";
         network.on(3, "ip addr add 192.0.2.33/24 dev eth0");
-        network.filter(3, "ct state new ip daddr 192.0.2.3 udp dport 9001 counter");
+        // Counts Aeron's setup frames that arrive untranslated.
+        String count = "ct state new ip saddr 192.0.2.%d ip daddr 192.0.2.3 udp dport 9001 @th,112,8 5 counter";
+        network.filter(3, count.formatted(1) + "; " + count.formatted(2));
         network.on(3, "nft 'table ip published { chain prerouting { type nat hook prerouting priority -100; }; }'");
         network.on(3, publish);
         cluster.start(directory, "nodes", "off", id -> id == 3 ? "transport.udp.bind-address = 192.0.2.33" : "");
 
         cluster.kill(3);
         network.on(3, "nft flush chain ip published prerouting");
-        // Beyond the first renewal of each link.
-        Thread.sleep(Duration.ofSeconds(10));
-        assertThat(network.on(3, "nft list table ip firewall")).doesNotContain("packets 0 ");
+        await("both members have renewed their link")
+                .atMost(EVENTUALLY)
+                .until(() -> !network.on(3, "nft list table ip firewall").contains("packets 0 "));
         network.on(3, publish);
         cluster.restart(3);
 

@@ -105,6 +105,13 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         incoming = new IncomingFrames(envelope, connection, addresses, sender, messages, own, pendingCalls, fetches);
         taker = this::take;
         followerKinds = followerReads == null ? 0 : CallForms.QUERY | CallForms.READ;
+        isOrderedWithoutListener = settings.isOrdered() && settings.messages() == null;
+        configureSession(settings);
+        checkFrames();
+        connection.start(usedAtNs);
+    }
+
+    private void configureSession(ClientSettings settings) {
         if (settings.kept() != null) {
             own.keepAlive(settings.kept());
         }
@@ -113,9 +120,6 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
             own.deliverInOrder(
                     messages, wanted == null ? null : wanted.listener(), wanted == null ? 0 : wanted.queueBytes());
         }
-        isOrderedWithoutListener = settings.isOrdered() && settings.messages() == null;
-        checkFrames();
-        connection.start(usedAtNs);
     }
 
     private NodeLinks ownLinks(ClientTransport opened, ClientSettings settings, long clientId) {
