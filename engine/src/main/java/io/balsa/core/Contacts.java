@@ -292,7 +292,7 @@ final class Contacts {
      * still ends. A group on a host leaves all this to the catalogue.
      */
     private boolean isOfNewerHistory(boolean isNamed, IntroductionDecoder message) {
-        if (state.log.lastIndex() == 0 || state.mayLeave != null) {
+        if (state.log.lastIndex() == 0 || state.allowsReturns()) {
             return false;
         }
         boolean isNewer = TermGaps.separatesLive(state.term(), message.term());
@@ -377,7 +377,7 @@ final class Contacts {
         long namedAt = state.configurations.lastIndexWithMember(state.nodeId);
         boolean wasMember = isAdmitted && isAhead(namedAt, index, term) || admittedAt >= 0 && index > admittedAt;
         // Rule 66. A restart forgets what was committed, so any return counts that this removal does not follow.
-        boolean hasReturned = state.mayLeave != null && (index <= admittedAt || !isAhead(namedAt, index, term));
+        boolean hasReturned = state.allowsReturns() && (index <= admittedAt || !isAhead(namedAt, index, term));
         if (!isRemoved && wasMember && !hasReturned && mayLeave()) {
             isRemoved = true;
             state.observer.onRemoved(index);
@@ -385,7 +385,9 @@ final class Contacts {
     }
 
     private boolean mayLeave() {
-        return state.mayLeave == null || state.mayLeave.getAsBoolean();
+        return !(state.surroundings.host() instanceof Surroundings.Host host)
+                || !host.allowsReturns()
+                || host.mayLeave();
     }
 
     private boolean isAhead(Told one) {

@@ -6,7 +6,6 @@ import io.balsa.config.RaftConfig;
 import io.balsa.internal.membership.KnownIncarnations;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.Journal;
-import java.util.function.BooleanSupplier;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +17,7 @@ final class FoundingBatches {
     private final Journal journal;
     private final RaftConfig config;
     private final KnownIncarnations lives;
-
-    /** See {@link Members#foundWithBatchesIf}. */
-    BooleanSupplier isAllowed = () -> true;
+    private final Surroundings.@Nullable Host host;
 
     /** The members whose last vote reply reported support; null unless the log is empty. */
     private @Nullable IntHashSet supporters;
@@ -28,10 +25,11 @@ final class FoundingBatches {
     /** The term in which this node founded the cluster under that assumption, or -1. */
     private long foundedTerm = -1;
 
-    FoundingBatches(Journal journal, RaftConfig config, KnownIncarnations lives) {
+    FoundingBatches(Journal journal, RaftConfig config, KnownIncarnations lives, Surroundings.@Nullable Host host) {
         this.journal = journal;
         this.config = config;
         this.lives = lives;
+        this.host = host;
     }
 
     /** While the log is empty. */
@@ -53,7 +51,7 @@ final class FoundingBatches {
         boolean assumes = version >= Features.BATCH_AGREEMENT
                 && journal.isShipped()
                 && !config.mixedJournals()
-                && isAllowed.getAsBoolean();
+                && (host == null || host.mayFoundWithBatches());
         foundedTerm = assumes ? term : -1;
         boolean isAgreed = assumes;
         for (Member member : founders.all()) {

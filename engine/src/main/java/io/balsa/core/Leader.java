@@ -58,6 +58,7 @@ final class Leader extends Role {
         space = new SpaceQuorum(state, progress);
         replicator = new Replicator(state, progress, reads, space);
         ranks = new Ranks(state, progress);
+        ranks.hosts = state.hosts;
         transfer = new Transfer(state, progress, ranks);
         pace = new ApplyPace(state, progress);
         succession = new Succession(state, progress, ranks, transfer, pace);
@@ -94,7 +95,7 @@ final class Leader extends Role {
     private long appendNoOp() {
         EntryType type = state.log.openingType();
         // The stamp of a truncated reset is stale: deadlines would move back to it, and pass with the next entry.
-        long timeMs = type == EntryType.TIME_ERA ? state.majorityTimeMs.getAsLong() : state.log.clusterTimeMs();
+        long timeMs = type == EntryType.TIME_ERA ? state.surroundings.majorityTimeMs() : state.log.clusterTimeMs();
         // After a recovery or a restore, this random number names the history (Rule 83).
         state.log.origin(state.drawName(), 0, timeMs);
         long index = state.log.append(type, state.term(), nothing, 0, 0);
@@ -107,7 +108,7 @@ final class Leader extends Role {
      * they do not age by an outage (Rule 77). The time stands still while the log has no room for it.
      */
     void origin(long session, long sequence, long timeMs) {
-        if (!hasGivenTime && state.sessionsFollowTime.getAsBoolean()) {
+        if (!hasGivenTime && state.surroundings.sessionsFollowTime()) {
             state.log.origin(0, 0, timeMs);
             if (append(EntryType.CLOCK_STEP, nothing, 0, 0) < 0) {
                 state.log.origin(session, sequence, state.log.clusterTimeMs());

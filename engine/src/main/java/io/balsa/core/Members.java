@@ -16,9 +16,6 @@ import io.balsa.internal.wire.MessageCheck;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Plausible;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
-import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,14 +62,6 @@ public final class Members implements RaftView.Configuration {
         if (!changes.readmission().isUnderWay()) {
             changes.forget();
         }
-    }
-
-    /**
-     * Removed members may be added again, so a removal in the log may be out of date (Rule 66). This node ignores its own while
-     * {@code mayLeave} is false, and leaves Rule 41 to the transport. Before the first turn.
-     */
-    public void allowReturns(BooleanSupplier mayLeave) {
-        state.mayLeave = mayLeave;
     }
 
     /**
@@ -170,12 +159,6 @@ public final class Members implements RaftView.Configuration {
         return roles.present() == RoleName.LEADER && roles.leader.succession.isDue();
     }
 
-    /** The members run on hosts, which add to their ranks. Before the first turn. */
-    public void rankWith(Condition.Hosts hosts) {
-        roles.leader.ranks.hosts = hosts;
-        state.syncs.shareDiskWith(hosts.syncs());
-    }
-
     /** This node shuts down. It still votes and replicates, but does not campaign, not even when a leader hands over to it. */
     public void declineLeadership() {
         state.isStopping = true;
@@ -256,16 +239,6 @@ public final class Members implements RaftView.Configuration {
         return state.configurations.membership().find(id) != null;
     }
 
-    /** Sets the source of the cluster's version in the first entry of a log (Rule 80). */
-    public void beginLogWith(IntSupplier version) {
-        state.firstVersion = version;
-    }
-
-    /** While the condition holds, a new leader records that sessions have not aged since the last entry (Rule 77). */
-    public void skipOutagesWhile(BooleanSupplier sessionsFollowTime) {
-        state.sessionsFollowTime = sessionsFollowTime;
-    }
-
     /** The log has entries that need this version of the schema: no member that speaks an earlier one is added from now on. */
     public void requireVersion(int version) {
         state.leastVersion = Math.max(state.leastVersion, version);
@@ -274,11 +247,6 @@ public final class Members implements RaftView.Configuration {
     /** Whether a leader may record in the log that all members have agreed to batches (Rule 37). */
     public void logBatchAgreement(boolean isAllowed) {
         state.logsBatchAgreement = isAllowed;
-    }
-
-    /** A log that this node begins waits for every member's support of batches, unless the condition holds (Rule 37). */
-    public void foundWithBatchesIf(BooleanSupplier condition) {
-        state.foundingBatches.isAllowed = condition;
     }
 
     /** Whether this node calls the members at new addresses from its file, which the log does not have yet. */
@@ -317,9 +285,9 @@ public final class Members implements RaftView.Configuration {
         return isSettled ? state.takenIds.told(configurationIndex(), state.configurations.membership()) : null;
     }
 
-    /** Other members fell silent or spoke again. {@code isSilent} is kept, and tells of each member whether it was silent for long. */
-    public void onSilence(IntPredicate isSilent) {
-        state.onSilence(isSilent);
+    /** The {@link Surroundings} have another answer to which members are silent, fenced or outdated. */
+    public void onConditionsChanged() {
+        state.onConditionsChanged();
     }
 
     /** Which members this node hears, as {@code AppendReply.heardMembers} has them. */
@@ -332,16 +300,6 @@ public final class Members implements RaftView.Configuration {
         state.isPauseStalled = stalledNs > state.config.journalStallNs();
     }
 
-    /** A member, which may be this one, was fenced or repaired (Rule 49). {@code isFenced} is kept, and answers for each member. */
-    public void onFenced(IntPredicate isFenced) {
-        state.onFenced(isFenced);
-    }
-
-    /** As {@link #onFenced}, for members whose state machine is too old for the log (Rule 73). */
-    public void onOutdated(IntPredicate isOutdated) {
-        state.onOutdated(isOutdated);
-    }
-
     /** Whether a member is known to be too old for the log. */
     public boolean isOutdated(int id) {
         return state.isOutdated(id);
@@ -349,7 +307,7 @@ public final class Members implements RaftView.Configuration {
 
     /** Whether another member has not been heard for some election timeouts. */
     public boolean isSilent(int id) {
-        return state.isSilent.test(id);
+        return state.isSilent(id);
     }
 
     /** A frame of another node passed the check of histories, and told that one. */

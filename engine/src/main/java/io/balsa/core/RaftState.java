@@ -2,7 +2,6 @@ package io.balsa.core;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.membership.Configurations;
 import io.balsa.internal.membership.History;
@@ -19,9 +18,6 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +45,10 @@ final class RaftState {
     final Outbox outbox;
     final AppendBatch incoming;
     final RaftObserver observer;
+    final Surroundings surroundings;
+    /** Null on a node. */
+    final Condition.@Nullable Hosts hosts;
+
     final Contacts contacts;
     final Readiness readiness = new Readiness(this);
     final MemberLimits limits = new MemberLimits();
@@ -105,21 +105,11 @@ final class RaftState {
 
     final FoundingBatches foundingBatches;
 
-    /** See {@link Members#allowReturns}; null where an id is used only once. */
-    @Nullable
-    BooleanSupplier mayLeave;
-
     /** See {@link Raft#limitBatches}. */
     int batchLimit;
 
     /** See {@link Raft#useClocks}. */
     LongSupplier majorityTimeMs = () -> 0;
-
-    /** See {@link Members#beginLogWith}. */
-    IntSupplier firstVersion = () -> MessageHeaderEncoder.SCHEMA_VERSION;
-
-    /** See {@link Members#skipOutagesWhile}. */
-    BooleanSupplier sessionsFollowTime = () -> false;
 
     /** See {@link Members#reachAlso}. */
     List<Member> outsiders = List.of();
@@ -129,9 +119,6 @@ final class RaftState {
     private boolean hasPrecedence;
 
     private int stepsBelowHighestPriority;
-    IntPredicate isSilent = id -> false;
-    private IntPredicate fenced = id -> false;
-    private IntPredicate outdated = _ -> false;
     private List<Member> learners = List.of();
     private Membership membership;
 
@@ -141,6 +128,8 @@ final class RaftState {
         nodeId = setup.identity().nodeId();
         config = setup.config();
         observer = setup.observer();
+        surroundings = setup.surroundings();
+        hosts = surroundings.host() instanceof Surroundings.Host host ? host.conditions() : null;
         history = new History(setup.journal(), setup.restored() != null);
         log = new RaftLog(setup.journal(), config, history, setup.pool());
         hardState = new HardState(log, recovered.term(), recovered.votedFor());
@@ -151,14 +140,12 @@ final class RaftState {
         timer = new ElectionTimer(config.electionTimeoutNs(), setup.random());
         pledge = Pledge.of(setup.journal(), config);
         lives = new KnownIncarnations(setup.journal());
-        foundingBatches = new FoundingBatches(setup.journal(), config, lives);
+        foundingBatches = new FoundingBatches(setup.journal(), config, lives, surroundings.host());
         own = OwnIncarnation.of(nodeId, setup.journal(), setup.names());
         outbox = new Outbox(setup.transport(), new Envelope(setup.identity(), own, lives, history));
-        outbox.reportElectionTimeout(config.electionTimeoutNs());
-        reportJournal();
         syncs = new SyncTime(config.heartbeatIntervalNs(), config.electionTimeoutNs());
         penalty = new Penalty(config, Penalty.LOST_LEAD_DELAYS);
-        outbox.reportHealth(readiness::report, syncs::expectedNs, () -> penalty.leftNs(nowNs));
+        reportSelf();
         incoming = new AppendBatch(log.tail().buffer());
         commitIndex = log.firstIndex() - 1;
         floor = recovered.floor();
@@ -175,7 +162,13 @@ final class RaftState {
         }
     }
 
-    private void reportJournal() {
+    private void reportSelf() {
+        if (hosts != null) {
+            syncs.shareDiskWith(hosts.syncs());
+        }
+        outbox.reportHealth(readiness::report, syncs::expectedNs, () -> penalty.leftNs(nowNs));
+        outbox.reportClock(surroundings::wallMs);
+        outbox.reportElectionTimeout(config.electionTimeoutNs());
         if (log.storesBatches()) {
             outbox.reportBatches();
         }
@@ -367,25 +360,19 @@ final class RaftState {
         timer.resetForNextCampaign(nowNs, stepsBelowHighestPriority);
     }
 
-    /** Nobody waits for members that were silent for long. */
-    void onSilence(IntPredicate silent) {
-        isSilent = silent;
-        stepsBelowHighestPriority = stepsBelowHighestPriority();
-    }
-
-    boolean isSilent(int id) {
-        return isSilent.test(id);
-    }
-
-    void onFenced(IntPredicate members) {
-        fenced = members;
+    /** Elections do not wait for members that are silent, fenced or outdated. */
+    void onConditionsChanged() {
         isFenced = isFenced(nodeId);
         stepsBelowHighestPriority = stepsBelowHighestPriority();
     }
 
-    void onOutdated(IntPredicate members) {
-        outdated = members;
-        onFenced(fenced);
+    boolean isSilent(int id) {
+        return surroundings.isSilent(id);
+    }
+
+    /** Rule 66; false where an id is used only once. */
+    boolean allowsReturns() {
+        return surroundings.host() instanceof Surroundings.Host host && host.allowsReturns();
     }
 
     /** An outdated member applies nothing more, so its tail keeps nothing for that. */
@@ -394,12 +381,12 @@ final class RaftState {
     }
 
     boolean isOutdated(int id) {
-        return outdated.test(id);
+        return surroundings.isOutdated(id);
     }
 
     /** Whether a member is known to be fenced or outdated, and so should not lead. */
     boolean isFenced(int id) {
-        return fenced.test(id) || outdated.test(id);
+        return surroundings.isFenced(id) || isOutdated(id);
     }
 
     /** A configuration was appended or came back by truncation, or learners came or went. */
@@ -428,7 +415,7 @@ final class RaftState {
 
     /** Rule 41: whether that node was removed, and TLS proves which frames come from it. */
     boolean isShutOut(int id) {
-        return mayLeave == null
+        return !allowsReturns()
                 && configurations.isRemoved(id)
                 && setup.transport().offersTls();
     }
@@ -448,7 +435,7 @@ final class RaftState {
             if (voter.id() != latestLeaderId && !isFenced(voter.id())) {
                 hasPrecedence |= voter.priority() < priority;
                 isLastResort |= priority == 0 && voter.priority() > 0;
-                highest = isSilent.test(voter.id()) ? highest : Math.max(highest, voter.priority());
+                highest = isSilent(voter.id()) ? highest : Math.max(highest, voter.priority());
             }
         }
         return isLastResort ? ElectionTimer.LAST_RESORT : highest - priority;

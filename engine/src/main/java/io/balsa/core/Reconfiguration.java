@@ -61,7 +61,7 @@ final class Reconfiguration {
     @Nullable
     ClusterRefusal begin(MembershipChange change, boolean allowsReturns) {
         Configurations present = state.configurations;
-        if (state.mayLeave != null && !change.demoted().isEmpty()) {
+        if (state.allowsReturns() && !change.demoted().isEmpty()) {
             return ClusterRefusal.PLACED_BY_CATALOGUE;
         }
         if (isUnderWay()) {
@@ -315,7 +315,7 @@ final class Reconfiguration {
         Check.that(present <= state.commitIndex(), "15: one change at a time", present, state.commitIndex());
         payload.wrap(configuration);
         boolean isFirst = state.log.lastIndex() == 0;
-        int version = isFirst ? state.firstVersion.getAsInt() : 0;
+        int version = isFirst ? state.surroundings.firstVersion() : 0;
         boolean enablesBatches =
                 isFirst && state.foundingBatches.found(state.nodeId, state.membership(), state.term(), version);
         state.log.origin(0, version, state.log.clusterTimeMs());

@@ -30,6 +30,7 @@ public record Setup(
         LongSupplier random,
         LongSupplier names,
         RaftObserver observer,
+        Surroundings surroundings,
         @Nullable SnapshotHead restored,
         boolean backfills,
         BufferPool pool) {
@@ -51,6 +52,7 @@ public record Setup(
                 random,
                 random,
                 observer,
+                Surroundings.NONE,
                 null,
                 false,
                 BufferPool.NONE);

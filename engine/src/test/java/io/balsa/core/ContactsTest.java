@@ -8,6 +8,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.internal.membership.MembershipCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Where the links of a node lead that was away while the members changed. */
@@ -22,6 +23,32 @@ class ContactsTest {
             Membership.of(Scripted.members(4).voters().subList(1, 4));
 
     private final Scripted node = Scripted.of(3);
+
+    /** Its host agrees to every removal. */
+    private static Scripted replicaOnHost() {
+        Surroundings.Host host = new Surroundings.Host() {
+            @Override
+            public Condition.@Nullable Hosts conditions() {
+                return null;
+            }
+
+            @Override
+            public boolean allowsReturns() {
+                return true;
+            }
+
+            @Override
+            public boolean mayLeave() {
+                return true;
+            }
+
+            @Override
+            public boolean mayFoundWithBatches() {
+                return true;
+            }
+        };
+        return new Scripted(1, Scripted.members(3), new StreamJournal(), Scripted.CONFIG, host);
+    }
 
     private String addressOfTwo() {
         Member two = node.links.connected.find(2);
@@ -85,7 +112,7 @@ class ContactsTest {
     /** After a restart the replica does not know that its return is committed, and the other members may have missed it. */
     @Test
     void aReplicaIgnoresARemovalFromBeforeTheReturnInItsLog() {
-        node.raft.members().allowReturns(() -> true);
+        Scripted node = replicaOnHost();
         node.hears(
                 2,
                 Message.Append.of(4)
@@ -104,7 +131,7 @@ class ContactsTest {
 
     @Test
     void aReplicaIgnoresARemovalFromBeforeAReturnThatItWasToldOf() {
-        node.raft.members().allowReturns(() -> true);
+        Scripted node = replicaOnHost();
         node.hears(2, Message.Append.of(4).commit(1).with(List.of(configuration(1, Scripted.members(3)))));
         node.hears(2, new Message.Introduction(4, 4, true, Scripted.members(3)));
         node.hears(3, new Message.Introduction(3, 4, true, WITHOUT_ONE));
@@ -116,7 +143,7 @@ class ContactsTest {
 
     @Test
     void aReturnThatALaterLeaderHasReplacedDoesNotKeepAReplica() {
-        node.raft.members().allowReturns(() -> true);
+        Scripted node = replicaOnHost();
         node.hears(
                 2,
                 Message.Append.of(4)

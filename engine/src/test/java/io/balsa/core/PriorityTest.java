@@ -66,7 +66,7 @@ class PriorityTest {
     @Test
     void doesNotWaitForWhoWasSilentForLong() {
         Scripted node = withPriorities(1, 3, 2);
-        node.raft.members().onSilence(id -> id == 2);
+        node.findsSilent(2);
         node.hears(3, Message.Append.of(1)).sent().clear();
         node.pass(TIMEOUT_MS);
         assertThat(node.sent()).hasSize(2);
@@ -76,7 +76,7 @@ class PriorityTest {
     @Test
     void staysTheLastResortWhenThoseWhoMayLeadAreSilent() {
         Scripted node = withPriorities(0, 1, 1);
-        node.raft.members().onSilence(id -> id == 2);
+        node.findsSilent(2);
         node.hears(3, Message.Append.of(1)).sent().clear();
         node.pass(8 * TIMEOUT_MS);
         assertThat(node.sent()).isEmpty();

@@ -6,6 +6,7 @@ import io.balsa.api.RoleName;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.VoteKind;
 import io.balsa.config.RaftConfig;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalEvents;
 import io.balsa.spi.NodeIdentity;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * One Raft, member 1 unless said otherwise, whose peers, clock, disk and luck are the test's. A turn is one turn of the loop; by default the disk
  * is fast, so that what a turn wrote is durable within it, and no election timeout is longer than the shortest.
  */
-public final class Scripted implements JournalEvents, RaftObserver {
+public final class Scripted implements JournalEvents, RaftObserver, Surroundings {
     static final long MS = 1_000_000;
     static final long TIMEOUT_MS = 100;
     static final long HEARTBEAT_MS = 10;
@@ -57,6 +58,8 @@ public final class Scripted implements JournalEvents, RaftObserver {
     long luck;
     boolean diskIsFast = true;
     boolean coldReadsAreHeld;
+    private int silentMember;
+    private final @Nullable Host host;
     private final Deque<byte[]> inbox = new ArrayDeque<>();
 
     Scripted(Membership members, StreamJournal journal, RaftConfig config) {
@@ -64,11 +67,43 @@ public final class Scripted implements JournalEvents, RaftObserver {
     }
 
     Scripted(int id, Membership members, StreamJournal journal, RaftConfig config) {
+        this(id, members, journal, config, null);
+    }
+
+    Scripted(int id, Membership members, StreamJournal journal, RaftConfig config, @Nullable Host host) {
+        this.host = host;
         this.id = id;
         this.journal = journal;
         NodeIdentity identity = new NodeIdentity("test", 0, id);
-        raft = new Raft(new Setup(identity, members, config, journal, links, () -> luck, this));
+        raft = new Raft(new Setup(
+                identity,
+                members,
+                config,
+                journal,
+                links,
+                () -> luck,
+                () -> luck,
+                this,
+                this,
+                null,
+                false,
+                BufferPool.NONE));
         turn();
+    }
+
+    @Override
+    public @Nullable Host host() {
+        return host;
+    }
+
+    @Override
+    public boolean isSilent(int member) {
+        return member == silentMember;
+    }
+
+    void findsSilent(int member) {
+        silentMember = member;
+        raft.members().onConditionsChanged();
     }
 
     static Scripted of(int size) {

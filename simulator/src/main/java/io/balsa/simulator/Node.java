@@ -7,6 +7,7 @@ import io.balsa.api.PeerStatus;
 import io.balsa.api.RemovedException;
 import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
+import io.balsa.internal.runtime.HostedLoop;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.node.Counter;
 import io.balsa.simulator.machine.Chance;
@@ -18,6 +19,7 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -519,6 +521,15 @@ public final class Node {
     public int clusterVersion() {
         NodeLoop loop = loop();
         return loop == null ? 0 : loop.clusterVersion();
+    }
+
+    /**
+     * A log that its present process begins looks as if the release of that wire version had begun it.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void imitateVersion(int version) {
+        new HostedLoop(Objects.requireNonNull(loop())).clusterVersion().imitate(version);
     }
 
     private @Nullable NodeLoop loop() {

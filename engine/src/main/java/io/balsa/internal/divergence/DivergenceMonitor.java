@@ -23,7 +23,6 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
 import java.util.Objects;
-import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +47,6 @@ public final class DivergenceMonitor implements LoopPart {
 
     private final CheckReportDecoder report = new CheckReportDecoder();
     private final Checks checks = new Checks();
-    private final IntPredicate isFenced = this::isFenced;
     private final LoopContext context;
     private final GuardedStateMachine machine;
     private final Service service;
@@ -356,7 +354,7 @@ public final class DivergenceMonitor implements LoopPart {
         boolean wasFenced = votes.isFenced(member);
         Peer peer = votes.onReport(member, incarnation, divergedAt);
         if (wasFenced != votes.isFenced(member)) {
-            context.raft().members().onFenced(isFenced);
+            context.raft().members().onConditionsChanged();
         }
         return peer;
     }
@@ -494,7 +492,7 @@ public final class DivergenceMonitor implements LoopPart {
 
     private void setFenced(boolean fenced) {
         service.setFenced(fenced);
-        context.raft().members().onFenced(isFenced);
+        context.raft().members().onConditionsChanged();
         isAsleep = false;
         hasNews = true;
     }

@@ -52,7 +52,7 @@ public final class ClockMonitor {
     private long checkedAtMs;
     private int noticeChecksLeft;
 
-    /** From here on the core reports this node's clock, and the loop's clock gives the majority's time. */
+    /** From here on the loop's clock gives the majority's time. */
     public ClockMonitor(LoopContext context, RaftListener listener) {
         this.context = context;
         this.raft = context.raft();
@@ -61,7 +61,6 @@ public final class ClockMonitor {
         limitMs = context.raftConfig().maxClockSkewNs() / NS_PER_MS;
         majority = new MajorityClock(
                 raft.envelope().nodeId(), limitMs, context.raftConfig().electionTimeoutNs());
-        raft.useClocks(clock::wallMs, clock::nowMs);
         if (limitMs > 0) {
             clock.correctBy(this::majorityTimeMs);
         }

@@ -68,6 +68,11 @@ public final class ClusterRequests implements LoopPart {
         return upgrades;
     }
 
+    /** Whether a member is known to be too old for the log. */
+    public boolean isOutdated(int member) {
+        return upgrades != null && upgrades.isOutdated(member);
+    }
+
     /** As {@link Upgrades#membersBehind}. */
     public List<Integer> membersBehind() {
         return upgrades == null ? List.of() : upgrades.membersBehind();

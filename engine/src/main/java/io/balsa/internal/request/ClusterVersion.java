@@ -34,6 +34,7 @@ public final class ClusterVersion {
     private int founded;
 
     private long foundedTerm;
+    private int imitated;
 
     /** The lowest version of the members while all of them run, else 0, and since when. */
     private int running;
@@ -46,15 +47,13 @@ public final class ClusterVersion {
         this.context = context;
         this.raft = context.raft();
         this.service = service;
-        raft.members().beginLogWith(this::found);
-        raft.members().skipOutagesWhile(this::sessionsFollowTime);
     }
 
     /**
      * Only version 15 has steps of the clocks in its log, and no expiry by the leader. A leader that is replaying may not know its sessions,
      * and one that has applied nothing does not know the version of its log.
      */
-    private boolean sessionsFollowTime() {
+    public boolean sessionsFollowTime() {
         return inForce() == Features.LEADER_EXPIRY - 1
                 && !service.hasLeaderExpiry()
                 && (service.sessions() > 0 || (service.reachedIndex() > 0 && service.reachedTerm() != raft.term()));
@@ -70,8 +69,16 @@ public final class ClusterVersion {
         isHeldElsewhere = condition;
     }
 
-    /** A new cluster does not wait for a member that has never run. */
-    private int found() {
+    /** For tests and the simulator: a log that this node begins looks as if the release of that version had begun it. */
+    public void imitate(int version) {
+        imitated = version;
+    }
+
+    /** This node begins the log, with the returned version. A new cluster does not wait for a member that has never run. */
+    public int found() {
+        if (imitated != 0) {
+            return imitated;
+        }
         founded = Math.min(members.lowest(raft, OWN), catalogue == null ? OWN : catalogue.getAsInt());
         foundedTerm = raft.term();
         return founded;

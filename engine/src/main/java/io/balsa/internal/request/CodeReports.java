@@ -116,7 +116,7 @@ final class CodeReports {
                     id -> raft.membership().find(id) != null);
         }
         if (isSenderOutdated) {
-            raft.members().onOutdated(this::isOutdated);
+            raft.members().onConditionsChanged();
         }
         if (!isReply) {
             send(member, true);
@@ -137,11 +137,11 @@ final class CodeReports {
         }
         isOutdated = true;
         reports.clear();
-        raft.members().onOutdated(this::isOutdated);
+        raft.members().onConditionsChanged();
         return true;
     }
 
-    private boolean isOutdated(int member) {
+    boolean isOutdated(int member) {
         Report report = reportOf(member);
         return isSelf(member) ? isOutdated : report != null && report.isOutdated;
     }

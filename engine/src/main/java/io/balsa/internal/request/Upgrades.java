@@ -67,6 +67,10 @@ public final class Upgrades {
         entries.onReport();
     }
 
+    boolean isOutdated(int member) {
+        return reports != null && reports.isOutdated(member);
+    }
+
     CodeReports reports() {
         reports = reports == null ? new CodeReports(context, service, version.members, own) : reports;
         return reports;

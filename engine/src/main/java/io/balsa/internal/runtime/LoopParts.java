@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.api.NodeStatus;
 import io.balsa.core.Raft;
 import io.balsa.core.Setup;
+import io.balsa.core.Surroundings;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Sender;
@@ -179,7 +180,7 @@ final class LoopParts {
         return part;
     }
 
-    private static Raft newRaft(ReplicaAssembly setup, CoreEvents events, NameSource names) {
+    private Raft newRaft(ReplicaAssembly setup, CoreEvents events, NameSource names) {
         SnapshotHead restored = setup.restored();
         boolean backfills = restored != null
                 && NodeSnapshots.mayNeedBackfill(restored, setup.service.feed(), setup.identity.nodeId());
@@ -192,6 +193,7 @@ final class LoopParts {
                 setup.clocks.random(),
                 names,
                 events,
+                new CoreSurroundings(setup.groupHost),
                 restored,
                 backfills,
                 setup.pool));
@@ -279,5 +281,54 @@ final class LoopParts {
                 compaction,
                 Applier.READ_TOKEN);
         return add(new Repairer(setup, port));
+    }
+
+    /** Passes the core's questions to the components. The core is built first, and until the last is there no member is fenced or outdated. */
+    private final class CoreSurroundings implements Surroundings {
+        private final @Nullable Host host;
+
+        CoreSurroundings(@Nullable Host host) {
+            this.host = host;
+        }
+
+        @Override
+        public long wallMs() {
+            return clock.wallMs();
+        }
+
+        @Override
+        public long majorityTimeMs() {
+            return clock.nowMs();
+        }
+
+        @Override
+        public int firstVersion() {
+            return version.found();
+        }
+
+        @Override
+        public boolean sessionsFollowTime() {
+            return version.sessionsFollowTime();
+        }
+
+        @Override
+        public boolean isSilent(int member) {
+            return failureDetector.isSilent(member);
+        }
+
+        @Override
+        public boolean isFenced(int member) {
+            return router != null && applier.divergence.isFenced(member);
+        }
+
+        @Override
+        public boolean isOutdated(int member) {
+            return router != null && cluster.isOutdated(member);
+        }
+
+        @Override
+        public @Nullable Host host() {
+            return host;
+        }
     }
 }

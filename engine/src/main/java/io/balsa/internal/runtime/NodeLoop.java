@@ -546,7 +546,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
             parts.failureDetector.watchVoters(raft.repair().latest());
         }
         if (parts.failureDetector.hasChanged()) {
-            raft.members().onSilence(parts.failureDetector::isSilent);
+            raft.members().onConditionsChanged();
             raft.members()
                     .reportHeard(parts.failureDetector.answering(raft.envelope().nodeId()));
         }

@@ -8,6 +8,7 @@ import io.balsa.config.DivergenceConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
+import io.balsa.core.Surroundings;
 import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.membership.History;
@@ -49,6 +50,7 @@ public final class ReplicaAssembly {
     boolean sharesDisk;
 
     LoadLimit.@Nullable Host host;
+    Surroundings.@Nullable Host groupHost;
 
     @Nullable
     SnapshotSetup snapshots;
@@ -99,6 +101,12 @@ public final class ReplicaAssembly {
     public ReplicaAssembly admission(AdmissionConfig config, LoadLimit.@Nullable Host shared) {
         admission = config;
         host = shared;
+        return this;
+    }
+
+    /** The replica runs on a host, which answers the core's questions about the other hosts. */
+    public ReplicaAssembly onHost(Surroundings.Host answers) {
+        groupHost = answers;
         return this;
     }
 

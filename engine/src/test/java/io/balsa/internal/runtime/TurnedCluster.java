@@ -146,7 +146,7 @@ final class TurnedCluster {
             }
             this.loop = assembly.listener(listeners.apply(id)).assemble();
             if (firstVersion > 0) {
-                loop.raft().members().beginLogWith(() -> firstVersion);
+                loop.parts.version.imitate(firstVersion);
             }
             this.calls = loop.pendingCalls().forms();
             this.cluster = new ClusterCalls(calls);
@@ -225,7 +225,7 @@ final class TurnedCluster {
     /** Before the first turn: the log begins as if that wire version's release had written its first entry. */
     void beginLogWith(int version) {
         firstVersion = version;
-        nodes.values().forEach(node -> node.loop.raft().members().beginLogWith(() -> version));
+        nodes.values().forEach(node -> node.loop.parts.version.imitate(version));
     }
 
     /** All nodes start anew with empty directories, and then as {@link #beginLogWith}. */

@@ -9,7 +9,6 @@ import io.balsa.simulator.check.OperatorRecord;
 import io.balsa.simulator.frame.WireVersions;
 import io.balsa.spi.Recovered;
 import java.time.Duration;
-import java.util.Objects;
 import org.agrona.collections.IntHashSet;
 
 /**
@@ -66,7 +65,7 @@ final class Releases implements NodeObserver {
     @Override
     public void onStart(Node node, Recovered recovered) {
         if (isOld(node.id())) {
-            Objects.requireNonNull(node.raft()).members().beginLogWith(() -> firstVersion);
+            node.imitateVersion(firstVersion);
         }
     }
 }

@@ -11,7 +11,9 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.core.Condition;
 import io.balsa.core.Raft;
+import io.balsa.core.Surroundings;
 import io.balsa.internal.client.Completer;
 import io.balsa.internal.client.StoppedReplicas;
 import io.balsa.internal.eventloop.LoopControl;
@@ -263,6 +265,7 @@ public final class Replica extends RunQueue.Item {
         }
         try {
             assembly.listener(shard.setup.listeners().apply(spec.id()));
+            assembly.onHost(new OwnHost());
             loop = listeners == null ? assembly.assemble() : listeners.assemble(assembly);
         } catch (RuntimeException e) {
             endUnstarted(e);
@@ -270,7 +273,6 @@ public final class Replica extends RunQueue.Item {
         }
         long nowNs = shard.nowNs();
         sleep = new GroupSleep(loop, shard.hosts, shard.groupConfig, shard.hostConfig.sleepAfterNs(), nowNs);
-        loop.raft().members().rankWith(new HostConditions(spec.id(), shard.catalogue, shard.hosts, shard.disk.syncs));
         connect(sleep.hosted);
         sleep.hosted.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         placeAtNs = nowNs;
@@ -297,9 +299,7 @@ public final class Replica extends RunQueue.Item {
         if (isCatalogue()) {
             hosted.clusterVersion().holdWhile(shard.hosts::isUpgradeHeld);
         } else {
-            hosted.loop().raft().members().allowReturns(this::mayLeave);
             hosted.clusterVersion().follow(shard::clusterVersion);
-            hosted.loop().raft().members().foundWithBatchesIf(shard::allHostsStoreBatches);
         }
     }
 
@@ -308,15 +308,33 @@ public final class Replica extends RunQueue.Item {
         return isCatalogue() ? Runnable::run : shard.setup.completers();
     }
 
-    /**
-     * After a restart the catalogue begins at its snapshot, which may precede this replica's return. A replica that stopped for that would stay
-     * stopped until the catalogue has a majority, although its group may need it.
-     */
-    private boolean mayLeave() {
-        Place place = shard.catalogue.placeOf(spec.id(), shard.hosts.self());
-        return (place == Place.LEFT || place == Place.ELSEWHERE)
-                && shard.catalogueLoop() instanceof LoopView catalogue
-                && catalogue.raft().readiness().hasBeenReady();
+    private final class OwnHost implements Surroundings.Host {
+        @Override
+        public Condition.Hosts conditions() {
+            return new HostConditions(spec.id(), shard.catalogue, shard.hosts, shard.disk.syncs);
+        }
+
+        @Override
+        public boolean allowsReturns() {
+            return !isCatalogue();
+        }
+
+        /**
+         * After a restart the catalogue begins at its snapshot, which may precede this replica's return. A replica that stopped for that would stay
+         * stopped until the catalogue has a majority, although its group may need it.
+         */
+        @Override
+        public boolean mayLeave() {
+            Place place = shard.catalogue.placeOf(spec.id(), shard.hosts.self());
+            return (place == Place.LEFT || place == Place.ELSEWHERE)
+                    && shard.catalogueLoop() instanceof LoopView catalogue
+                    && catalogue.raft().readiness().hasBeenReady();
+        }
+
+        @Override
+        public boolean mayFoundWithBatches() {
+            return isCatalogue() || shard.allHostsStoreBatches();
+        }
     }
 
     private NodeIdentity identity() {
