@@ -58,7 +58,6 @@ final class Leader extends Role {
         space = new SpaceQuorum(state, progress);
         replicator = new Replicator(state, progress, reads, space);
         ranks = new Ranks(state, progress);
-        ranks.hosts = state.hosts;
         transfer = new Transfer(state, progress, ranks);
         pace = new ApplyPace(state, progress);
         succession = new Succession(state, progress, ranks, transfer, pace);

@@ -53,7 +53,7 @@ public final class Participation {
     }
 
     /** Once a turn, after the replies were sent. @param committedIndex the highest that this node has heard of */
-    void onApplied(long appliedIndex, long committedIndex) {
+    void onApplied(long committedIndex) {
         roles.follower.reachability.poll();
         long term = state.leaderId() == 0 ? 0 : state.term();
         if (term != leaderTerm) {
@@ -123,7 +123,7 @@ public final class Participation {
             return Obstacle.STREAM_STUCK;
         }
         // The replicas of a host do not probe each other while they sleep, or while the host is busy.
-        if (roles.leader.ranks.hosts == null && roles.follower.reachability.isCutOffFromVoter()) {
+        if (state.hosts == null && roles.follower.reachability.isCutOffFromVoter()) {
             return Obstacle.CUT_OFF;
         }
         return hasStored && state.readiness.hasCaughtUpWithLeader() ? Obstacle.NONE : Obstacle.NOT_CAUGHT_UP;

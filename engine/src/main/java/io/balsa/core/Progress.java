@@ -387,10 +387,6 @@ final class Progress {
         return ackedRound;
     }
 
-    long sentAtNs() {
-        return sentAtNs;
-    }
-
     long heardAtNs() {
         return heardAtNs;
     }

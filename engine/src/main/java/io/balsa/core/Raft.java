@@ -25,7 +25,6 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Plausible;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -288,17 +287,6 @@ public final class Raft implements RaftView {
         return state.log.timeStamp();
     }
 
-    /**
-     * Rule 33.
-     *
-     * @param wallMs     what this node's replies say of its wall clock
-     * @param majorityMs the time for an entry that opens a term and may reset the cluster time
-     */
-    public void useClocks(LongSupplier wallMs, LongSupplier majorityMs) {
-        state.majorityTimeMs = majorityMs;
-        state.outbox.reportClock(wallMs);
-    }
-
     /** As leader this node takes batches of at most so many bytes, once the cluster may write them. It takes none unless told. */
     public void limitBatches(int maxLength) {
         RaftConfig config = state.config;
@@ -446,7 +434,7 @@ public final class Raft implements RaftView {
         if (!wasReady && state.readiness.isReady() && role == roles.follower) {
             roles.follower.onReady();
         }
-        participation.onApplied(index, knownCommitIndex());
+        participation.onApplied(knownCommitIndex());
         if (state.log.tail().isElastic()) {
             // A member that is silent must not make the tail of every group grow to its limit.
             long heardSinceNs = state.nowNs() - state.config.electionTimeoutNs();

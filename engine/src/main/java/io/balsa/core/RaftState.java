@@ -18,7 +18,6 @@ import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,9 +106,6 @@ final class RaftState {
 
     /** See {@link Raft#limitBatches}. */
     int batchLimit;
-
-    /** See {@link Raft#useClocks}. */
-    LongSupplier majorityTimeMs = () -> 0;
 
     /** See {@link Members#reachAlso}. */
     List<Member> outsiders = List.of();

@@ -24,10 +24,11 @@ final class Ranks {
     private final ProgressTracker progress;
 
     /** Null on a node. */
-    Condition.@Nullable Hosts hosts;
+    final Condition.@Nullable Hosts hosts;
 
     Ranks(RaftState state, ProgressTracker progress) {
         this.state = state;
+        this.hosts = state.hosts;
         this.progress = progress;
     }
 

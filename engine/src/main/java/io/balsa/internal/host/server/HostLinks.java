@@ -19,6 +19,7 @@ import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReportedLimits;
 import io.balsa.internal.wire.ReportedTimeout;
+import io.balsa.spi.Backoff;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import java.util.ArrayList;
@@ -75,8 +76,7 @@ final class HostLinks implements Quiescence.Hosts {
     private long sentAtNs;
     private long heartbeats;
     private long syncNs;
-    private long announcedAtNs;
-    private long announceAfterNs;
+    private final Backoff announcements;
     private boolean isFit = true;
     private boolean isOpen = true;
     private boolean refusesReplicas;
@@ -161,6 +161,8 @@ final class HostLinks implements Quiescence.Hosts {
         this.config = setup.config().raft();
         this.reportedTimeout = ReportedTimeout.toByte(ReportedTimeout.toMs(config.electionTimeoutNs()));
         this.load = load;
+        this.announcements =
+                new Backoff(config.electionTimeoutNs(), MAX_ANNOUNCE_TIMEOUTS * config.electionTimeoutNs());
         String zoneName = setup.config().section(HostConfig.class).placement().zone();
         this.zone = zoneName.isEmpty()
                 ? 0
@@ -407,10 +409,9 @@ final class HostLinks implements Quiescence.Hosts {
         if (givenUp.isEmpty()) {
             return;
         }
-        boolean repeats = nowNs - announcedAtNs >= announceAfterNs;
+        boolean repeats = announcements.isDue(nowNs);
         if (repeats) {
-            announcedAtNs = nowNs;
-            announceAfterNs = Math.min(2 * announceAfterNs, MAX_ANNOUNCE_TIMEOUTS * config.electionTimeoutNs());
+            announcements.failed(nowNs);
         }
         for (int i = 0; i < peers.size(); i++) {
             Peer peer = peers.get(i);
@@ -531,8 +532,8 @@ final class HostLinks implements Quiescence.Hosts {
         if (givenUp.containsInt(groupId)) {
             return false;
         }
-        announcedAtNs = nowNs;
-        announceAfterNs = config.electionTimeoutNs();
+        announcements.reset();
+        announcements.failed(nowNs);
         return givenUp.addInt(groupId);
     }
 
