@@ -8,10 +8,12 @@ import io.balsa.api.Membership;
 import io.balsa.codec.GroupSleepEncoder;
 import io.balsa.codec.HostHeartbeatDecoder;
 import io.balsa.codec.HostHeartbeatEncoder;
+import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.HostConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.core.Quiescence;
 import io.balsa.core.SyncTime;
+import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.membership.Generations;
 import io.balsa.internal.peer.PortWatch;
 import io.balsa.internal.wire.Envelope;
@@ -86,6 +88,9 @@ final class HostLinks implements Quiescence.Hosts {
     /** Whether a newer history has stopped the catalogue, and with it every group (Rule 84). */
     boolean isReplaced;
 
+    /** That of the catalogue's replica, which names this directory and process. Heartbeats carry it too, but do not up to 0.8.0. */
+    int origin;
+
     interface Listener {
         /** A host went down, came up, restarted, or may lead again or no longer. This one, too. */
         void onHostChanged(int host);
@@ -101,6 +106,8 @@ final class HostLinks implements Quiescence.Hosts {
         final int id;
         final PortWatch port;
         long incarnation;
+        /** The last {@link HostLinks#origin} that it told. */
+        int origin;
         /** Of the last heartbeat. */
         long receivedAtNs;
         /** Of the last heartbeat that said that the other direction works too. */
@@ -321,7 +328,11 @@ final class HostLinks implements Quiescence.Hosts {
                 || Generations.startsOf(header.senderIncarnation()) < peer.incarnation) {
             return;
         }
-        peer.port.onHeard(peer.id, Generations.startsOf(header.senderIncarnation()));
+        if (header.groupId() == Catalogue.GROUP_ID && header.senderOrigin() != 0) {
+            peer.origin = header.senderOrigin();
+        }
+        peer.port.onHeard(
+                peer.id, Generations.addressOf(Generations.startsOf(header.senderIncarnation()), peer.origin));
         if (peer.isUp && peer.heardAtNs == peer.receivedAtNs) {
             peer.heardAtNs = nowNs;
         }
@@ -524,6 +535,9 @@ final class HostLinks implements Quiescence.Hosts {
     /** Puts this host's envelope before the block in that buffer, and sends both. */
     boolean send(int host, UnsafeBuffer message, int templateId, int blockLength) {
         envelope.write(message, host, templateId, blockLength);
+        if (templateId == HostHeartbeatEncoder.TEMPLATE_ID) {
+            message.putInt(MessageHeaderEncoder.reservedEncodingOffset(), origin, MessageHeaderEncoder.BYTE_ORDER);
+        }
         return transport.send(host, message, 0, Envelope.LENGTH + blockLength);
     }
 

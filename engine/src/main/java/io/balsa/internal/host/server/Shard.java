@@ -220,7 +220,10 @@ public final class Shard implements Loop {
             run(queue.next());
             work++;
         }
-        hosts.isReplaced |= catalogueReplica.loop() instanceof LoopView loop && loop.isReplaced();
+        if (catalogueReplica.loop() instanceof LoopView loop) {
+            hosts.isReplaced |= loop.isReplaced();
+            hosts.origin = loop.raft().envelope().own().origin();
+        }
         work += hosts.isReplaced ? runCatalogueAlone() : runGroups(nowNs);
         membershipReads.poll();
         // The followers write while this host does.
