@@ -1,5 +1,6 @@
 package io.balsa.internal.client.link;
 
+import io.balsa.spi.Backoff;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -54,7 +55,8 @@ final class SpareLinks {
             link.open();
             return;
         }
-        long longestNs = PAUSE_NS << Math.min(link.spareFailures, link.wasRefused ? DOUBLINGS_IF_REFUSED : DOUBLINGS);
+        long longestNs = Backoff.doubled(
+                PAUSE_NS, link.spareFailures, PAUSE_NS << (link.wasRefused ? DOUBLINGS_IF_REFUSED : DOUBLINGS));
         link.opensAtNs = times.nowNs + random.nextLong(longestNs / 4, longestNs);
         link.isScheduled = true;
     }

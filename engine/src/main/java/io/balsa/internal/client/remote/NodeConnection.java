@@ -9,6 +9,7 @@ import io.balsa.internal.client.link.CurrentLink;
 import io.balsa.internal.client.link.Link;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.wire.Features;
+import io.balsa.spi.Backoff;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -473,8 +474,8 @@ final class NodeConnection implements Sender.Listener {
 
     /** A group without a leader for longer than an election takes is asked no more often than one that has one. */
     private long retryNs() {
-        int doublings = Math.clamp(detours - FAST_DETOURS, 0, MOST_DOUBLINGS);
-        return Math.min(slowdown() * RETRY_NS << doublings, keepAliveNs);
+        long firstNs = slowdown() * RETRY_NS;
+        return Backoff.doubled(firstNs, detours - FAST_DETOURS, Math.min(firstNs << MOST_DOUBLINGS, keepAliveNs));
     }
 
     /** Each hello costs a node a turn, so those of many clients or groups would delay the election. A node announces a new leader unasked. */
@@ -529,8 +530,9 @@ final class NodeConnection implements Sender.Listener {
         boolean served = isOpen() && nowNs - sinceNs >= keepAliveNs;
         failures = served ? 0 : failures + 1;
         // The back-off begins once addresses fail again, so that it does not grow with their number.
-        int doublings = isRepeated || isOpen() ? Math.min(failures - 1, MOST_DOUBLINGS) : 0;
-        pausedUntilNs = served ? nowNs : nowNs + (FIRST_PAUSE_NS << doublings);
+        int doublings = isRepeated || isOpen() ? failures - 1 : 0;
+        pausedUntilNs =
+                served ? nowNs : nowNs + Backoff.doubled(FIRST_PAUSE_NS, doublings, FIRST_PAUSE_NS << MOST_DOUBLINGS);
         state = State.DOWN;
         return 1;
     }
