@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 public interface Effects {
     /**
      * Schedules one call of {@link StateMachine#onTimer} for when the cluster time reaches {@code atMs}. Timers fire in deadline order, and
-     * survive restarts, snapshots and leader changes. A deadline in the past counts as the next millisecond.
+     * survive restarts, snapshots and leader changes. A deadline in the past counts as the next millisecond. If the state machine does not
+     * override {@code onTimer}, the test kit fails, and a node logs a warning.
      *
      * @param timer an id chosen by the state machine; replaces a pending timer with the same id
      * @param atMs milliseconds since the epoch, by {@link Command#clusterTimeMs()}
@@ -29,6 +30,16 @@ public interface Effects {
      * @throws IllegalStateException as {@link #schedule}
      */
     boolean cancel(long timer);
+
+    /**
+     * The deadline of a pending timer, as a {@linkplain TimeReset reset of the cluster time} has left it. Queries may ask too, but not
+     * {@link StateMachine#restore}.
+     *
+     * @return milliseconds since the epoch; 0 if the timer is not pending, as during its own {@link StateMachine#onTimer}
+     */
+    default long deadlineMs(long timer) {
+        throw new UnsupportedOperationException(getClass().getName() + " reports no deadlines");
+    }
 
     /**
      * Sends a message to the {@link MessageListener} of the node or client that owns a {@linkplain Command#session() session}. Delivery is

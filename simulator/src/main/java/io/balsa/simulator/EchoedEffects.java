@@ -2,7 +2,9 @@ package io.balsa.simulator;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
+import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
+import io.balsa.internal.statemachine.LostTimers;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.TreeSet;
@@ -20,6 +22,8 @@ final class EchoedEffects {
     private final Deque<Boolean> answers = new ArrayDeque<>();
     /** The sessions that the first instance has evicted, and the second not yet. */
     private final TreeSet<Long> stillListed = new TreeSet<>();
+    /** The changes of timers that the first instance has made, and the second not yet. */
+    private final Deque<TimerChange> timerChanges = new ArrayDeque<>();
 
     // Hashes of all that each instance has done.
     private long ofFirst;
@@ -27,6 +31,8 @@ final class EchoedEffects {
 
     /** Of the input that is being applied; 0 between inputs. */
     long index;
+
+    private record TimerChange(long timer, long deadlineBeforeMs) {}
 
     EchoedEffects(Simulation simulation, Node node, Effects real, Transcript transcript, Consumer<String> onSchema) {
         this.onSchema = onSchema;
@@ -36,12 +42,18 @@ final class EchoedEffects {
         this.transcript = transcript;
     }
 
-    /** For the instance that is called first. */
-    Effects first() {
-        return new First();
+    /** For the instance that is called first. @param underTest that instance, if it must handle its timers */
+    Effects first(@Nullable StateMachine underTest) {
+        return new First(underTest);
     }
 
     private final class First extends WithSchema {
+        private final @Nullable StateMachine underTest;
+
+        First(@Nullable StateMachine underTest) {
+            this.underTest = underTest;
+        }
+
         @Override
         public void checkCommandsWith(Consumer<Command> check) {
             real.checkCommandsWith(check);
@@ -50,13 +62,26 @@ final class EchoedEffects {
         @Override
         public void schedule(long timer, long atMs) {
             ofFirst = fold(ofFirst, timer, atMs);
+            TimerChange change = new TimerChange(timer, real.deadlineMs(timer));
             real.schedule(timer, atMs);
+            timerChanges.add(change);
+            if (underTest != null && !LostTimers.isHandledBy(underTest)) {
+                throw new AssertionError(LostTimers.describe(underTest, timer));
+            }
+        }
+
+        @Override
+        public long deadlineMs(long timer) {
+            return real.deadlineMs(timer);
         }
 
         @Override
         public boolean cancel(long timer) {
             ofFirst = fold(ofFirst, timer, -1);
-            return told(real.cancel(timer));
+            TimerChange change = new TimerChange(timer, real.deadlineMs(timer));
+            boolean wasPending = real.cancel(timer);
+            timerChanges.add(change);
+            return told(wasPending);
         }
 
         @Override
@@ -112,11 +137,23 @@ final class EchoedEffects {
             @Override
             public void schedule(long timer, long atMs) {
                 ofSecond = fold(ofSecond, timer, atMs);
+                timerChanges.poll();
+            }
+
+            @Override
+            public long deadlineMs(long timer) {
+                for (TimerChange ahead : timerChanges) {
+                    if (ahead.timer() == timer) {
+                        return ahead.deadlineBeforeMs();
+                    }
+                }
+                return real.deadlineMs(timer);
             }
 
             @Override
             public boolean cancel(long timer) {
                 ofSecond = fold(ofSecond, timer, -1);
+                timerChanges.poll();
                 return !answers.isEmpty() && answers.remove();
             }
 

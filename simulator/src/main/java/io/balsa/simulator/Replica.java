@@ -124,7 +124,7 @@ final class Replica implements StateMachine {
     @Override
     public void attach(Effects effects) {
         echoed = new EchoedEffects(simulation, node, effects, transcript, text -> node.host().schema = text);
-        first.attach(echoed.first());
+        first.attach(echoed.first(isUnderTest ? first : null));
         second.attach(echoed.second());
         node.host().highestVersion = first.highestVersion();
         simulation.snapshotReleases.onStart(node);
@@ -317,7 +317,7 @@ final class Replica implements StateMachine {
     @Override
     public @Nullable StateSnapshot snapshot() {
         simulation.snapshotReleases.onSnapshot(
-                node, Objects.requireNonNull(echoed).first());
+                node, Objects.requireNonNull(echoed).first(null));
         requireState("a snapshot");
         StateSnapshot state = failingTheTest("take a snapshot", () -> Optional.ofNullable(first.snapshot()))
                 .orElse(null);

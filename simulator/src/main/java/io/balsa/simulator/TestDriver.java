@@ -128,6 +128,16 @@ public final class TestDriver<C, Q, R> {
     }
 
     /**
+     * Sets the cluster time back, as an operator does after a wrong clock. The timers are adjusted, and {@link StateMachine#onTimeReset} is called.
+     *
+     * @param keepDeadlines true: timers keep their absolute deadlines; false: they keep their remaining time
+     * @throws IllegalArgumentException unless the time is before {@link #now}
+     */
+    public void resetClusterTime(Instant to, boolean keepDeadlines) {
+        replica.resetClusterTime(to, keepDeadlines);
+    }
+
+    /**
      * Writes a snapshot, verifies it as a node does, and continues with a new instance that restores it. Sessions and timers remain.
      * While a new type of state is {@linkplain #holdUpgrade held}, a node takes no snapshot, so the new instance replays the log.
      *

@@ -77,6 +77,11 @@ final class ReadOnlyCheck implements Effects {
     }
 
     @Override
+    public long deadlineMs(long timer) {
+        return effects.deadlineMs(timer);
+    }
+
+    @Override
     public long nextSession(long after) {
         return effects.nextSession(after);
     }

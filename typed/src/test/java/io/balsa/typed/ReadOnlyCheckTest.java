@@ -135,6 +135,9 @@ class ReadOnlyCheckTest {
             return state.number;
         }
 
+        @Override
+        public void onTimer(long timer, long index, long clusterTimeMs) {}
+
         private void act(String method, Call call) {
             switch (call.method.equals(method) ? call.action : "read") {
                 case "table" -> state.rows.computeIfAbsent("key", _ -> 0L);

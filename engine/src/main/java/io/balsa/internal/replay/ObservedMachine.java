@@ -205,6 +205,11 @@ final class ObservedMachine implements StateMachine {
         }
 
         @Override
+        public long deadlineMs(long timer) {
+            return effects.deadlineMs(timer);
+        }
+
+        @Override
         public long nextSession(long after) {
             return effects.nextSession(after);
         }

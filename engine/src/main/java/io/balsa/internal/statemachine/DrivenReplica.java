@@ -28,6 +28,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,6 +61,9 @@ public final class DrivenReplica implements Outbox {
     private @Nullable Identity definedCaller;
     private @Nullable Throwable failure;
     private Instant now = Instant.parse("2000-01-01T00:00:00Z");
+    /** Of the last entry. It has the era of the cluster time. */
+    private long stamp;
+
     private long term;
 
     /** A client with one session. */
@@ -170,6 +174,23 @@ public final class DrivenReplica implements Outbox {
         now = end;
     }
 
+    public void resetClusterTime(Instant to, boolean keepDeadlines) {
+        requireRunning();
+        if (!to.isBefore(now.truncatedTo(ChronoUnit.MILLIS)) || to.isBefore(Instant.ofEpochMilli(1))) {
+            throw new IllegalArgumentException("cannot reset the cluster time to " + to
+                    + ": choose a time after the start of 1970 and before " + now + ", or call advance");
+        }
+        long reset = TimeStamps.reset(stamp, to.toEpochMilli(), keepDeadlines);
+        if (!TimeStamps.isPlausible(reset)) {
+            throw new IllegalStateException("the cluster time was reset as often as a cluster allows");
+        }
+        // The reset starts from the time of the last entry, and advance appends none unless a timer is due.
+        append(EntryType.NO_OP, NO_PAYLOAD);
+        stamp = reset;
+        now = to;
+        append(EntryType.NO_OP, NO_PAYLOAD);
+    }
+
     public void restart() {
         Snapshot taken = takeSnapshot();
         OfflineApplier restored = taken == null ? replay(release) : start(release, taken);
@@ -258,6 +279,7 @@ public final class DrivenReplica implements Outbox {
             inspector.enableTestChecks();
         }
         Service service = Service.of(stateMachine, sessions);
+        service.enableTestChecks();
         service.explainUpgradesWith(() -> service.version().isHeld() ? "the upgrade is held" : "");
         return new OfflineApplier(service, limits.maxResultLength());
     }
@@ -338,7 +360,8 @@ public final class DrivenReplica implements Outbox {
     private ResultBlock appendOne(EntryType type, DirectBuffer payload, long session, long sequence, int callerId) {
         requireRunning();
         UnsafeBuffer bytes = new UnsafeBuffer(new byte[EntryFrame.frameLength(payload.capacity())]);
-        writer.origin(session, sequence, now.toEpochMilli()).caller(callerId);
+        stamp = TimeStamps.advance(stamp, now.toEpochMilli());
+        writer.origin(session, sequence, stamp).caller(callerId);
         writer.write(bytes, 0, type, applier.index() + 1, term, payload);
         log.add(new EntryFrame().wrap(bytes, 0));
         try {

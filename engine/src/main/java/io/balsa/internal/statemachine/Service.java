@@ -288,6 +288,11 @@ public final class Service {
         return schemas.version;
     }
 
+    /** A mistake of the state machine that a node would log throws an {@link AssertionError} instead. */
+    void enableTestChecks() {
+        effects.isUnderTest = true;
+    }
+
     /** Sets the source of {@link Effects#upgradeObstacle}. */
     public void explainUpgradesWith(Supplier<String> obstacle) {
         effects.upgradeObstacle = obstacle;

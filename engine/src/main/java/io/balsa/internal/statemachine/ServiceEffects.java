@@ -23,12 +23,15 @@ final class ServiceEffects implements Effects {
     /** The client cannot receive messages yet, so they are kept for it. */
     boolean isOpeningSession;
 
+    boolean isUnderTest;
+
     private final Service service;
     private final SessionConfig config;
     private final SessionMessage message = new SessionMessage();
     private boolean isApplying;
     private long longMessages;
     private long earlyCalls;
+    private long lostTimers;
 
     ServiceEffects(Service service, SessionConfig config) {
         this.service = service;
@@ -82,6 +85,18 @@ final class ServiceEffects implements Effects {
     public void schedule(long timer, long atMs) {
         requireApplying();
         service.timers().schedule(timer, Math.max(atMs, service.nowMs() + 1));
+        if (!LostTimers.isHandledBy(service.stateMachine())) {
+            String problem = LostTimers.describe(service.stateMachine(), timer);
+            if (isUnderTest) {
+                throw new AssertionError(problem);
+            }
+            LOG.warn(problem, ++lostTimers);
+        }
+    }
+
+    @Override
+    public long deadlineMs(long timer) {
+        return service.timers().deadlineMs(timer);
     }
 
     @Override

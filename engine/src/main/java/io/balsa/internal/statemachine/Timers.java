@@ -62,6 +62,12 @@ final class Timers {
         nextAtMs = waiting.first().atMs();
     }
 
+    /** 0 if that timer does not wait. */
+    long deadlineMs(long id) {
+        Timer timer = byId == null ? null : byId.get(id);
+        return timer == null ? 0 : timer.atMs();
+    }
+
     boolean cancel(long id) {
         Timer timer = byId == null ? null : byId.remove(id);
         return timer != null && remove(timer);

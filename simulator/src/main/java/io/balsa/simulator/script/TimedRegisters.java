@@ -54,6 +54,11 @@ final class TimedRegisters implements StateMachine {
     }
 
     @Override
+    public void onTimer(long timer, long index, long clusterTimeMs) {
+        // A scenario only observes when its timers fire.
+    }
+
+    @Override
     public void apply(Command command, ResultWriter result) {
         DirectBuffer bytes = command.buffer();
         if (command.length() != LENGTH || bytes.getByte(command.offset()) != TIMER) {

@@ -295,6 +295,9 @@ class VersionInForceTest {
         }
 
         @Override
+        public void onTimer(long timer, long index, long clusterTimeMs) {}
+
+        @Override
         public void onVersionRaised(int from, int to, long index, long clusterTimeMs) {
             raises += " " + from + ">" + to;
             Objects.requireNonNull(effects).schedule(to, clusterTimeMs + 1);

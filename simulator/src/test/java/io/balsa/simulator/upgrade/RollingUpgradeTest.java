@@ -132,6 +132,9 @@ class RollingUpgradeTest {
                 super.apply(command, result);
                 effects.schedule(7, command.clusterTimeMs() + 86_400_000);
             }
+
+            @Override
+            public void onTimer(long timer, long index, long clusterTimeMs) {}
         });
         assertThatThrownBy(() -> upgrade.run(1)).hasMessageContainingAll("the releases differ", "schedules timer 7");
     }
