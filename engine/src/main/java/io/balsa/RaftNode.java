@@ -11,6 +11,7 @@ import io.balsa.config.AdmissionConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.config.DivergenceConfig;
+import io.balsa.config.FeedAccessConfig;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.DirectMemory;
@@ -303,6 +304,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
                             Clocks.ofSystem())
                     .listener(events)
                     .admission(config.section(AdmissionConfig.class), null)
+                    .feedAccess(config.section(FeedAccessConfig.class))
                     .divergenceChecks(config.section(DivergenceConfig.class), null)
                     .restoreFrom(
                             opened.snapshots(),

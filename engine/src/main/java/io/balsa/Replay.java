@@ -12,12 +12,15 @@ import io.balsa.internal.replay.FeedInput;
 import io.balsa.internal.replay.Groups;
 import io.balsa.internal.replay.Input;
 import io.balsa.internal.replay.Limits;
+import io.balsa.internal.replay.LiveReplay;
 import io.balsa.internal.replay.Observer;
 import io.balsa.internal.replay.Replayer;
 import io.balsa.internal.replay.StoredInput;
 import io.balsa.node.StateMachineException;
 import io.balsa.spi.LogSource;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -62,7 +65,8 @@ public final class Replay {
 
     /**
      * Of a running cluster or group, up to the end that its committed log has when {@link #run} is called. The replay starts at index 1 if a member
-     * still has that, and else from the newest snapshot. It moves the feed's position, and commits no cursor. The caller closes the feed.
+     * still has that, and else from the newest snapshot. It moves the feed's position, and commits no cursor. To go on beyond that end, call
+     * {@link #follow} in place of {@code run}. The caller closes the feed.
      *
      * @param feed as {@code tail} returned it, at any position
      */
@@ -164,6 +168,66 @@ public final class Replay {
                     replayer.commands(),
                     replayer.stateHash(),
                     replayer.hasReachedStop());
+        }
+    }
+
+    /**
+     * Follows the cluster without an end, under the feed's cursor. It resumes from the file. If there is none, it starts as {@link #run} does, and
+     * creates it. From then on, only close the feed: a commit would release log that the saved state still needs.
+     *
+     * @param stateMachine in its initial state, and not used by a node. It must take snapshots
+     * @param file where {@link Live#save} keeps the state, in a directory that exists. One replay uses it at a time
+     * @throws IOException if the file cannot be read or written, or is missing although the cursor has moved and the results since then can no
+     *     longer be computed
+     * @throws IllegalStateException if this is not the replay of a feed with a cursor, or a start or a stop is set
+     * @throws CommandFeed.FeedException if the feed fails
+     */
+    public Live follow(StateMachine stateMachine, Path file) throws IOException {
+        if (feed == null) {
+            throw new IllegalStateException("only a running cluster can be followed; pass client.tail(cursor) to of");
+        }
+        if (condition != null || !new Bounds(fromIndex, toIndex, toTimeMs).equals(Bounds.ALL)) {
+            throw new IllegalStateException(
+                    "follow starts at the saved state and has no end; leave out fromIndex, toIndex, toTime and until");
+        }
+        return new Live(new LiveReplay(feed, file, stateMachine, limits, observer));
+    }
+
+    /** A replay that {@linkplain #follow follows} a running cluster. It ends with its feed. Not thread safe. */
+    public static final class Live {
+        private final LiveReplay replay;
+
+        private Live(LiveReplay replay) {
+            this.replay = replay;
+        }
+
+        /**
+         * Applies the next committed entries, and calls the listener, on the calling thread. If the state machine or the listener throws, the
+         * replay can neither go on nor be saved: follow again with a new state machine.
+         *
+         * @param timeout how long to wait if there is no entry yet, as in {@link CommandFeed#poll}
+         * @return the number of commands applied. It can be 0 before the timeout, because some entries hold none
+         * @throws StateMachineException if the state machine throws, as it would on a replica
+         * @throws CommandFeed.FeedException as {@link CommandFeed#poll}, for example if the file is from another log. The state is unchanged
+         */
+        public int poll(Duration timeout) {
+            return replay.poll(timeout);
+        }
+
+        /**
+         * Writes the whole state to the file, atomically and durably, and then commits the cursor without waiting. Make the listener's output
+         * durable first. After a restart, the listener gets everything since the last save again, with the same indexes.
+         *
+         * @throws IOException if the state cannot be written. The file keeps a complete state, and the call may be repeated
+         * @throws IllegalStateException if the listener calls it
+         */
+        public void save() throws IOException {
+            replay.save();
+        }
+
+        /** The last index that the state reflects. */
+        public long index() {
+            return replay.index();
         }
     }
 

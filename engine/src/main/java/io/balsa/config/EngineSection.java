@@ -21,6 +21,7 @@ record EngineSection<T extends Record>(String path, Class<T> type, Function<Sect
             new EngineSection<>("balsa.sessions", SessionConfig.class, EngineSection::sessions),
             new EngineSection<>("balsa.divergence", DivergenceConfig.class, EngineSection::divergence),
             new EngineSection<>("balsa.security", SecurityConfig.class, SecurityConfig::read),
+            new EngineSection<>("balsa.security", FeedAccessConfig.class, FeedAccessConfig::read),
             new EngineSection<>("balsa.warm-up", WarmUpConfig.class, WarmUpConfig::read),
             new EngineSection<>("balsa.slow-commits", SlowCommitConfig.class, SlowCommitConfig::read),
             new EngineSection<>("balsa.admin", AdminConfig.class, AdminConfig::read),

@@ -133,49 +133,51 @@ final class EchoedEffects {
 
     /** For the other one. */
     Effects second() {
-        return new WithSchema() {
-            @Override
-            public void schedule(long timer, long atMs) {
-                ofSecond = fold(ofSecond, timer, atMs);
-                timerChanges.poll();
-            }
+        return new Second();
+    }
 
-            @Override
-            public long deadlineMs(long timer) {
-                for (TimerChange ahead : timerChanges) {
-                    if (ahead.timer() == timer) {
-                        return ahead.deadlineBeforeMs();
-                    }
+    private final class Second extends WithSchema {
+        @Override
+        public void schedule(long timer, long atMs) {
+            ofSecond = fold(ofSecond, timer, atMs);
+            timerChanges.poll();
+        }
+
+        @Override
+        public long deadlineMs(long timer) {
+            for (TimerChange ahead : timerChanges) {
+                if (ahead.timer() == timer) {
+                    return ahead.deadlineBeforeMs();
                 }
-                return real.deadlineMs(timer);
             }
+            return real.deadlineMs(timer);
+        }
 
-            @Override
-            public boolean cancel(long timer) {
-                ofSecond = fold(ofSecond, timer, -1);
-                timerChanges.poll();
-                return !answers.isEmpty() && answers.remove();
-            }
+        @Override
+        public boolean cancel(long timer) {
+            ofSecond = fold(ofSecond, timer, -1);
+            timerChanges.poll();
+            return !answers.isEmpty() && answers.remove();
+        }
 
-            @Override
-            public boolean send(long session, DirectBuffer message, int offset, int length) {
-                ofSecond = fold(ofSecond, session, Transcript.hashOf(message, offset, length));
-                return !answers.isEmpty() && answers.remove();
-            }
+        @Override
+        public boolean send(long session, DirectBuffer message, int offset, int length) {
+            ofSecond = fold(ofSecond, session, Transcript.hashOf(message, offset, length));
+            return !answers.isEmpty() && answers.remove();
+        }
 
-            @Override
-            public long nextSession(long after) {
-                long next = real.nextSession(after);
-                Long evicted = stillListed.higher(after);
-                return evicted != null && (next == 0 || evicted < next) ? evicted : next;
-            }
+        @Override
+        public long nextSession(long after) {
+            long next = real.nextSession(after);
+            Long evicted = stillListed.higher(after);
+            return evicted != null && (next == 0 || evicted < next) ? evicted : next;
+        }
 
-            @Override
-            public boolean endSession(long session) {
-                ofSecond = fold(ofSecond, session, -2);
-                return stillListed.remove(session);
-            }
-        };
+        @Override
+        public boolean endSession(long session) {
+            ofSecond = fold(ofSecond, session, -2);
+            return stillListed.remove(session);
+        }
     }
 
     /** Both instances have the same schema. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a running cluster for a replay, up to the end that its committed log had at the start. A member offers only its newest snapshot. */
 public final class FeedInput implements Input {
     private static final Duration POLL = Duration.ofMillis(50);
-    private static final Duration SNAPSHOT_PART_TIMEOUT = Duration.ofMinutes(1);
+    static final Duration SNAPSHOT_PART_TIMEOUT = Duration.ofMinutes(1);
 
     private final CommandFeed feed;
     private final LogFeed log;

@@ -190,6 +190,11 @@ public final class Replayer implements Closeable {
         }
     }
 
+    /** Drops what the service has recorded to serve a feed. A node does that as it compacts its log, but a replay has no log. */
+    void dropFeedRecord() {
+        service.feed().onPurged(index() + 1);
+    }
+
     /** As on a node, an interrupt that arrives while the state machine runs is put aside, because it would close files. This sets it again. */
     public void restoreInterrupt() {
         applier.interrupts.giveBack();

@@ -7,7 +7,9 @@ import io.balsa.codec.RequestKind;
 import io.balsa.core.Raft;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.security.CertificateName;
+import io.balsa.internal.wire.CursorRequest;
 import io.balsa.spi.Transport;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -23,6 +25,7 @@ public final class Authorizer {
     private final Transport transport;
     private IntPredicate isRemoved;
     private Role commandRole = Role.WRITE;
+    private Set<String> feedReaders = Set.of();
 
     // Made on demand, because a host has very many loops.
     private @Nullable Long2ObjectHashMap<Principal> byLink;
@@ -43,6 +46,11 @@ public final class Authorizer {
     public void useRules(Role forCommands, IntPredicate isRemovedHost) {
         commandRole = forCommands;
         isRemoved = isRemovedHost;
+    }
+
+    /** The clients of these names may read the feed and use cursors, whatever their role. Before the first turn. */
+    public void allowFeedTo(Set<String> names) {
+        feedReaders = names;
     }
 
     /**
@@ -107,7 +115,12 @@ public final class Authorizer {
         Role needed = switch (kind) {
             case QUERY, READ, PROBE -> Role.READ;
             case SUBMIT, SUBMIT_BATCH, ONCE, ONCE_BATCH, SESSION -> commandRole;
-            case CLUSTER -> ClusterCalls.asksForMembers(payload, offset, length) ? Role.READ : Role.OPERATE;
+            case CLUSTER -> {
+                if (CursorRequest.isOne(payload, offset, length)) {
+                    yield feedRole(client);
+                }
+                yield ClusterCalls.asksForMembers(payload, offset, length) ? Role.READ : Role.OPERATE;
+            }
             default -> Role.OPERATE;
         };
         return refusal(client, needed);
@@ -131,10 +144,15 @@ public final class Authorizer {
                 : "this needs a certificate with the role operate";
     }
 
-    /** The feed shows every caller's commands, and bypasses what the state machine allows in queries, so the role {@code read} is not enough. */
+    /** After {@link #authenticate}. */
     public boolean mayReadFeed(long link) {
         Principal client = principalOf(link);
-        return client == null || refusal(client, Role.OPERATE) == null;
+        return client == null || refusal(client, feedRole(client)) == null;
+    }
+
+    /** The feed shows every caller's commands, and bypasses what the state machine allows in queries, so the role {@code read} alone is not enough. */
+    private Role feedRole(Principal client) {
+        return feedReaders.contains(client.identity().name()) ? Role.READ : Role.OPERATE;
     }
 
     /** Whether that client may have a session, and so receive messages. */

@@ -113,8 +113,7 @@ final class LoopParts {
         int maxResult = setup.limits.maxResultLength();
         var machine = new GuardedStateMachine(service, maxResult, counters, pendingCalls.interrupts(), setup.pool);
         load = add(new LoadLimit(context, setup.admission, setup.host, this::appliedIndex));
-        var result = new ResultBuffer(maxResult, setup.pool);
-        queries = add(new Queries(context, machine, result, answers, load, this::appliedIndex));
+        queries = addQueries(setup, machine);
         grants = add(new ReadGrants(context));
         probes = new ProbeAnswers(context, queries, answers);
         proposals = add(new Proposals(context, service, pending, answers, queries, cluster, probes, version, stages));
@@ -127,6 +126,11 @@ final class LoopParts {
         feed = addFeed();
         repairer = addRepairer(loop, setup.transferWindows());
         router = new FrameRouter(this, new StatusAnswers(loop, context, events.refusals(), setup.snapshots));
+    }
+
+    private Queries addQueries(ReplicaAssembly setup, GuardedStateMachine machine) {
+        var result = new ResultBuffer(setup.limits.maxResultLength(), setup.pool);
+        return add(new Queries(context, machine, result, answers, load, this::appliedIndex));
     }
 
     private Applier addApplier(ReplicaAssembly setup, GuardedStateMachine machine) {
@@ -202,6 +206,7 @@ final class LoopParts {
     private LoopContext newContext(ReplicaAssembly setup) {
         Links links = new Links(raft, setup.transport);
         Authorizer authorizer = new Authorizer(raft, setup.transport);
+        authorizer.allowFeedTo(setup.feedAccess.readers());
         return new LoopContext(
                 raft,
                 setup.transport,

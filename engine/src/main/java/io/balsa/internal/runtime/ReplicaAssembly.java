@@ -5,6 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.config.AdmissionConfig;
 import io.balsa.config.DivergenceConfig;
+import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
@@ -47,6 +48,7 @@ public final class ReplicaAssembly {
     RaftListener listener = SILENT;
     BufferPool pool = BufferPool.NONE;
     AdmissionConfig admission = AdmissionConfig.DEFAULT;
+    FeedAccessConfig feedAccess = FeedAccessConfig.DEFAULT;
     boolean sharesDisk;
 
     LoadLimit.@Nullable Host host;
@@ -107,6 +109,12 @@ public final class ReplicaAssembly {
     /** The replica runs on a host, which answers the core's questions about the other hosts. */
     public ReplicaAssembly onHost(Surroundings.Host answers) {
         groupHost = answers;
+        return this;
+    }
+
+    /** Which clients may read the feed without the role {@code operate}. */
+    public ReplicaAssembly feedAccess(FeedAccessConfig config) {
+        feedAccess = config;
         return this;
     }
 

@@ -468,9 +468,10 @@ class ContinuousBackupTest {
     }
 
     @Test
-    void withTlsFollowingAndSnapshotsNeedTheRoleOperate() throws IOException {
+    void withTlsSnapshotsNeedTheRoleOperateAndFollowingThatOrAListedName() throws IOException {
         TestCertificates authority = new TestCertificates(folder, "parity");
-        try (EmbeddedCluster cluster = new EmbeddedCluster(kind, folder.resolve("old"), 1, "")) {
+        try (EmbeddedCluster cluster =
+                new EmbeddedCluster(kind, folder.resolve("old"), 1, "balsa.security.feed-readers = [listed]\n")) {
             Files.writeString(cluster.file(1), authority.member(1).hocon("require"), StandardOpenOption.APPEND);
             cluster.startAll();
             add(cluster, 3);
@@ -486,11 +487,16 @@ class ContinuousBackupTest {
                 assertThat(reader.awaitExit()).as("%s", reader).isOne();
                 assertThat(reader.output()).contains("role operate");
             }
+            try (RunningBackup running =
+                    new RunningBackup(backup, as(authority.client("listed", Role.READ), cluster))) {
+                running.awaitComplete();
+            }
+            add(cluster, 1);
             try (RunningBackup running = new RunningBackup(backup, as(authority.client("o", Role.OPERATE), cluster))) {
                 running.awaitComplete();
             }
         }
-        assertThat(restoredCount()).isEqualTo(3);
+        assertThat(restoredCount()).isEqualTo(4);
     }
 
     private static String as(TestCertificates.Issued client, EmbeddedCluster cluster) {

@@ -257,7 +257,7 @@ public final class FeedCalls {
             // That is how a leader answers a request that it does not know.
             case FAILED -> refusal(request, Verdict.EARLIER_RELEASE);
             case OPERATE_ROLE_NEEDED ->
-                new Refusal(failure(request) + "that needs a certificate with the role operate", false, null);
+                new Refusal(failure(request) + "that needs " + FeedFailures.NEEDED, false, null);
             case BUSY, NO_LEADER, NOT_LEADER, DEADLINE, SUPERSEDED, LEADER_LOST ->
                 new Refusal(failure(request) + "no leader has confirmed it (" + reason + "); try again", true, null);
             case DISK_FULL ->

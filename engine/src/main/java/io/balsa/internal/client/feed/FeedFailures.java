@@ -9,6 +9,9 @@ import java.io.IOException;
 
 /** Turns a member's refusal of a fetch into the exception for its reader. */
 final class FeedFailures {
+    static final String NEEDED =
+            "a certificate with the role operate, or with a name that the members list in balsa.security.feed-readers";
+
     private FeedFailures() {}
 
     /** The serving member does not know the mode. */
@@ -30,7 +33,7 @@ final class FeedFailures {
     static FeedException of(FeedFetch answer, FeedMode mode, long position) {
         return switch (answer.status) {
             case GAP -> gap(answer, mode, position);
-            case DENIED -> new FeedException("the feed needs a certificate with the role operate");
+            case DENIED -> new FeedException("the feed needs " + NEEDED);
             case OTHER_LOG -> new LogChangedException(FeedCalls.otherLog(position));
             case CURSOR_LOST ->
                 new CursorLostException(

@@ -422,6 +422,19 @@ final class FeedReader implements CommandFeed, LogFeed {
         requireUsable();
         abandonFetch();
         moveTo(index, 0);
+        fetchAfterSeek();
+    }
+
+    @Override
+    public void seek(Checkpoint at) {
+        requireUsable();
+        abandonFetch();
+        moveTo(at.index(), at.term());
+        beginAt(at);
+        fetchAfterSeek();
+    }
+
+    private void fetchAfterSeek() {
         FeedCursor named = cursor;
         if (mayFetch() && (named == null || named.isOpen())) {
             fetchCommands();
@@ -470,6 +483,11 @@ final class FeedReader implements CommandFeed, LogFeed {
                     "cannot commit index " + index + ": the feed's position is " + position());
         }
         return named.commit(index, checkpoint());
+    }
+
+    @Override
+    public long cursorIndex() {
+        return requireCursor().committed();
     }
 
     private FeedCursor requireCursor() {

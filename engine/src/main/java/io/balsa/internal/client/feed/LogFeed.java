@@ -35,6 +35,16 @@ public interface LogFeed {
     /** As {@link CommandFeed#restore}, for the whole snapshot. What the reader leaves unread is fetched and verified too. */
     SnapshotHead restoreWhole(ContentReader reader, Duration timeout) throws IOException;
 
+    /** As {@link CommandFeed#seek}, and the next poll compares the checkpoint with the cluster's log. */
+    void seek(CommandFeed.Checkpoint at);
+
+    /**
+     * Where the cursor is known to be; 0 until it has opened.
+     *
+     * @throws IllegalStateException if the feed has no cursor
+     */
+    long cursorIndex();
+
     /** Whether the last page came from a member that is in a dispute. One of a release before 0.4.0 does not say. */
     boolean isSourceDisputed();
 

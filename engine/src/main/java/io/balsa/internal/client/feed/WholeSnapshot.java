@@ -36,6 +36,13 @@ public final class WholeSnapshot {
         return new Encoder(head, content);
     }
 
+    /** As {@link #decode}, for a stream that does not come from a feed. */
+    public static SnapshotHead read(InputStream stream, LogFeed.ContentReader reader) throws IOException {
+        WholeSnapshot snapshot = new WholeSnapshot(reader);
+        snapshot.decode(stream);
+        return snapshot.head();
+    }
+
     /** Passes what {@link #encode} returned to the reader, and then reads the stream to its end. */
     void decode(InputStream stream) throws IOException {
         byte[] bytes = new Section(stream).readAllBytes();

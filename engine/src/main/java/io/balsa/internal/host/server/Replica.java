@@ -9,6 +9,7 @@ import io.balsa.api.StateMachine;
 import io.balsa.config.AdmissionConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.DivergenceConfig;
+import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.core.Condition;
@@ -236,6 +237,7 @@ public final class Replica extends RunQueue.Item {
                 .bufferPool(shard.pool)
                 .sharedDisk()
                 .admission(config.section(AdmissionConfig.class), isCatalogue() ? null : shard.load)
+                .feedAccess(config.section(FeedAccessConfig.class))
                 .clientBudget(shard.clientBudget)
                 .transferWindows(shard.transferWindows)
                 .sharedLatencies(shard.latencies)
