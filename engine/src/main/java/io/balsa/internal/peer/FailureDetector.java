@@ -54,7 +54,10 @@ public final class FailureDetector {
             Entry known = find(all.get(i).id());
             next[i] = known == null ? new Entry(all.get(i).id(), nowNs) : known;
         }
+        long heardBefore = answering(0);
         entries = next;
+        // A silent member that leaves no longer hides another with the same bit.
+        hasChanged |= (answering(0) & ~heardBefore) != 0;
     }
 
     /** Also tracks the voters of a configuration that the log has not reached, until the next one takes effect. */

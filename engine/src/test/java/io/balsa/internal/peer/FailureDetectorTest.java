@@ -67,6 +67,22 @@ class FailureDetectorTest {
     }
 
     @Test
+    void aSuccessorThatSharesTheBitOfADeadMemberIsReportedOnceThatHasLeft() {
+        Member one = new Member(1, "a:1", 1);
+        Member two = new Member(2, "b:1", 1);
+        Member successor = new Member(3 + Long.SIZE, "d:1", 1);
+        presence.onMembership(Membership.of(List.of(one, two, new Member(3, "c:1", 1), successor)));
+        presence.onHeard(2);
+        presence.onHeard(successor.id());
+        assertThat(presence.hasChanged()).isTrue();
+        assertThat(presence.answering(1)).isEqualTo(0b100);
+
+        presence.onMembership(Membership.of(List.of(one, two, successor)));
+        assertThat(presence.hasChanged()).isTrue();
+        assertThat(presence.answering(1)).isEqualTo(0b1100);
+    }
+
+    @Test
     void aNodeThatStoodStillBlamesNobody() {
         presence.onHeard(2);
         presence.onHeard(3);
