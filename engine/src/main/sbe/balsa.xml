@@ -11,6 +11,8 @@
       its longest entry while it waits at a longer one, and the ns in which it applies a command. The highest int32 means none.
       See `io.balsa.internal.wire.ReportedLimits`.
     - The block of `Requests` may hold an int32: the sender's round trip in microseconds. See `io.balsa.internal.wire.ReportedTrip`.
+    - The block of `HostHeartbeat` may hold an int64 after `holdsUpgrade`: the hosts that the sender cannot reach. Releases with version 18
+      read those bytes in any longer block, so a new field must follow them.
     - `entry` and the templates 30 to 39 carry no messageHeader: `entry` is framed by its own length, and the journal's
       records by the store that holds them.
 -->
