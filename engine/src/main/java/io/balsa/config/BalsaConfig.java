@@ -80,11 +80,22 @@ public final class BalsaConfig {
     /**
      * As {@link #load(Path)}, for a tool that reads the file of another program and lacks that program's {@link ConfigSection}s. An unknown section
      * directly under {@code balsa} is skipped, unless it looks like a misspelling of a known one. An unknown key in a known section is still an error.
+     * A key of Balsa outside {@code balsa} is not, because it may be that program's.
      *
      * @param skipped receives the path of each section that is skipped, such as {@code balsa.book}
      * @throws ConfigException with every error of the file and of the system properties
      */
     public static BalsaConfig loadSkippingUnknownSections(Path file, Consumer<String> skipped) {
+        return new BalsaConfig(
+                ConfigFile.file(file).withSystemProperties(Schema.CLASS_PATH), Schema.CLASS_PATH.ofTool(), skipped);
+    }
+
+    /**
+     * As {@link #loadSkippingUnknownSections}, but judges a key outside {@code balsa} as a node does.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public static BalsaConfig loadForCheck(Path file, Consumer<String> skipped) {
         return new BalsaConfig(
                 ConfigFile.file(file).withSystemProperties(Schema.CLASS_PATH), Schema.CLASS_PATH, skipped);
     }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds keys of Balsa that were written outside the section {@code balsa}. An application may keep its own keys there, so a key is an error
- * only if applications rarely use its name, and its section holds nothing else. With one of these two signs it is a warning.
+ * only if applications rarely use its name, and its section holds nothing else. With one of these two signs it is a warning. So it is
+ * for a tool, which cannot see whether the application has defaults for that section.
  */
 final class MisplacedKeys {
     private static final String PREFIX = Schema.ROOT + ".";
@@ -46,9 +47,10 @@ final class MisplacedKeys {
         String message = "is outside the section balsa, so Balsa does not read it; write " + meant
                 + ", or move it into balsa { … }. If it is your application's, give it a default in your"
                 + " reference.conf";
-        if ((isRare && isAlone) || (isComplete && errors.isRejected(meant)) || turnsTlsOn(meant, value)) {
+        boolean isLikely = (isRare && isAlone) || turnsTlsOn(meant, value);
+        if ((isLikely && !schema.isOfTool()) || (isComplete && errors.isRejected(meant))) {
             errors.add(value.origin(), path, message);
-        } else if (isRare || isAlone) {
+        } else if (isLikely || isRare || isAlone) {
             errors.warn(value.origin(), path, message);
         }
     }

@@ -21,6 +21,7 @@ import java.util.Set;
  * @param resolved   the defaults on their own
  * @param known      the keys that have a default
  * @param defaults   those of the whole class path
+ * @param isOfTool   whether the file is that of another program, which may have further defaults
  */
 record Schema(
         List<ConfigSection<?>> sections,
@@ -28,7 +29,8 @@ record Schema(
         Config unresolved,
         Config resolved,
         KnownKeys known,
-        Defaults defaults) {
+        Defaults defaults,
+        boolean isOfTool) {
     static final String ROOT = "balsa";
 
     static final Schema CLASS_PATH = of(Schema.class.getClassLoader());
@@ -54,7 +56,8 @@ record Schema(
                 unresolved,
                 resolved,
                 new KnownKeys(KnownKeys.of(resolved.root(), "")),
-                defaults);
+                defaults,
+                false);
     }
 
     /** A key whose substitution only a file can supply has the default null here, so that it is known. */
@@ -80,7 +83,11 @@ record Schema(
         List<ConfigSection<?>> kept = sections.stream()
                 .filter(section -> EngineSection.ALL.contains(section) || sectionPaths.contains(section.path()))
                 .toList();
-        return new Schema(kept, paths, unresolved, resolved, known, defaults);
+        return new Schema(kept, paths, unresolved, resolved, known, defaults, isOfTool);
+    }
+
+    Schema ofTool() {
+        return new Schema(sections, paths, unresolved, resolved, known, defaults, true);
     }
 
     /** The values that belong to a section. */

@@ -39,8 +39,7 @@ class IgnoredSettingsTest {
                 .startsWith("n.conf:4: ")
                 .contains("outside the section balsa", "write " + place);
         Path file = write("node.conf", Configs.MINIMAL + line);
-        assertThatThrownBy(() -> BalsaConfig.loadSkippingUnknownSections(file, _ -> {}))
-                .hasMessageContaining("write " + place);
+        assertThatThrownBy(() -> BalsaConfig.loadForCheck(file, _ -> {})).hasMessageContaining("write " + place);
         assertThatThrownBy(() -> Configs.with("").with(line)).hasMessageContaining("write " + place);
     }
 
@@ -59,6 +58,18 @@ class IgnoredSettingsTest {
             })
     void anApplicationsSectionsAndVariablesLoadInSilence(String line) {
         assertThat(warningsOf(line)).isEmpty();
+    }
+
+    /** The application may have defaults for the section, which only its own class path shows. */
+    @ParameterizedTest
+    @ValueSource(strings = {"limits.max-clients = 5", "warm-up.directory = pages", "security.mode = require"})
+    void aToolReadsAFileWithAKeyOutsideBalsa(String line) throws IOException {
+        Path file = write("node.conf", Configs.MINIMAL + line);
+
+        BalsaConfig config = BalsaConfig.loadSkippingUnknownSections(file, _ -> {});
+
+        assertThat(config.warnings()).singleElement().asString().contains("outside the section balsa");
+        assertThat(config.with("balsa.raft.election-timeout = 1s").warnings()).isEqualTo(config.warnings());
     }
 
     @Test

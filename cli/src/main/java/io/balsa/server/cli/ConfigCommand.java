@@ -76,7 +76,7 @@ final class ConfigCommand {
 
     /** @throws UserError with every error */
     private Verdict right(Path file) {
-        BalsaConfig config = load(file);
+        BalsaConfig config = NodeFile.check(file, this::warn);
         config.warnings().forEach(this::warn);
         config.section(SecurityConfig.class).warnings().forEach(this::warn);
         try {
@@ -104,7 +104,7 @@ final class ConfigCommand {
                             defaultValue = "table",
                             description = "table or json (default: ${DEFAULT-VALUE}).")
                     ClusterCall.Output output) {
-        List<Setting> settings = load(file).settings().stream()
+        List<Setting> settings = NodeFile.load(file, this::warn).settings().stream()
                 .filter(setting -> !set || !setting.isDefault())
                 .toList();
         if (output == ClusterCall.Output.JSON) {
@@ -127,10 +127,6 @@ final class ConfigCommand {
             }
             warn("an embedded node or a host accepts this, but balsa node does not: " + e.getMessage());
         }
-    }
-
-    private BalsaConfig load(Path file) {
-        return NodeFile.load(file, this::warn);
     }
 
     private void warn(String warning) {

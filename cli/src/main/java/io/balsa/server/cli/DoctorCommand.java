@@ -48,7 +48,7 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        BalsaConfig config = NodeFile.load(file);
+        BalsaConfig config = NodeFile.check(file, _ -> {});
         Supplier<ClientTransport> transports = transports(config);
         BalsaConfig checked = transports == null ? config : new DrillFile(config, tls).withoutOriginal();
         Doctor doctor = new Doctor(checked, connection(config), transports);

@@ -5,6 +5,7 @@ import io.balsa.config.ConfigException;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.JournalDump;
 import java.nio.file.Path;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** Reads a node's configuration for a command. */
@@ -18,8 +19,18 @@ public final class NodeFile {
 
     /** @param warnings receives a sentence for each section that is ignored */
     static BalsaConfig load(Path file, Consumer<String> warnings) {
+        return load(BalsaConfig::loadSkippingUnknownSections, file, warnings);
+    }
+
+    /** For a command that says whether a node can start with the file. */
+    static BalsaConfig check(Path file, Consumer<String> warnings) {
+        return load(BalsaConfig::loadForCheck, file, warnings);
+    }
+
+    private static BalsaConfig load(
+            BiFunction<Path, Consumer<String>, BalsaConfig> loader, Path file, Consumer<String> warnings) {
         try {
-            return BalsaConfig.loadSkippingUnknownSections(
+            return loader.apply(
                     file, path -> warnings.accept(file + ": " + path + " is not a section of Balsa, and is ignored"));
         } catch (ConfigException e) {
             throw new UserError(e.getMessage(), e);

@@ -61,6 +61,13 @@ class ConfigCommandTest {
         assertThat(out.toString()).contains("write balsa.security.mode", "write balsa.server.port");
     }
 
+    /** The application may have defaults for the section, which no command sees. */
+    @Test
+    void onlyTheCheckRefusesAKeyOutsideBalsa() throws IOException {
+        assertThat(run(RIGHT + "limits.max-clients = 5", "show")).isZero();
+        assertThat(run(RIGHT + "limits.max-clients = 5", "check")).isEqualTo(2);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"\"shop:write\"", "'shop'", "Shop", "shop.pem", "shop audit"})
     void aDeniedNameThatIsProbablyWrongIsReported(String name) throws IOException {
