@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -71,7 +72,17 @@ final class MisplacedKeys {
     private boolean isApplications(String path) {
         return schema.hasRoot(Schema.rootOf(path))
                 || input.texts().substitutions().stream().anyMatch(used -> KnownKeys.isWithin(path, used))
-                || schema.hasDefaultsFor(Schema.rootOf(path));
+                || schema.hasDefaultsFor(Schema.rootOf(path))
+                || refersTo(path, input.values())
+                || refersTo(path, schema.unresolved());
+    }
+
+    /** For values whose text was not scanned: defaults, and includes of a URL or the class path. {@code +=} refers to its own key. */
+    private static boolean refersTo(String path, Config values) {
+        return KnownKeys.leaves(values.root(), "").entrySet().stream()
+                .filter(leaf -> !leaf.getKey().equals(path))
+                .flatMap(leaf -> Defaults.substitutionsIn(leaf.getValue()).stream())
+                .anyMatch(used -> KnownKeys.isWithin(path, used));
     }
 
     private boolean hasOnlyKnownKeys(String section) {

@@ -100,6 +100,7 @@ public class EmbedderSectionsTest {
         ${app.scratch}            |                    | TMP/1
         ${only.in.file}           | only.in.file = x   | x
         ${?only.in.file}          | book.title = y     | y
+        ${?limits.max-clients}x   | limits.max-clients = 5 | 5x
         """)
     void defaultsResolveAsInTypesafeConfig(String value, @Nullable String line, String expected) throws Exception {
         List<Setting> settings = withDefaults("book.title = " + value, line == null ? "" : line);

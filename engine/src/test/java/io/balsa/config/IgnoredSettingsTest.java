@@ -73,6 +73,15 @@ class IgnoredSettingsTest {
     }
 
     @Test
+    void aVariableStaysOneWhenAUrlUsesIt() throws IOException {
+        Path use = write("use.conf", "balsa.raft.election-timeout = ${raft.election-timeout}");
+
+        BalsaConfig config = Configs.with("raft.election-timeout = 9s\ninclude url(\"" + use.toUri() + "\")");
+
+        assertThat(config.raft().electionTimeoutNs()).isEqualTo(9_000_000_000L);
+    }
+
+    @Test
     void aVariableStaysOneWhenItIsIncludedOrItsUseIsOverridden() throws IOException {
         write("use.conf", "balsa.raft.election-timeout = ${raft.election-timeout}");
         Path file = write("node.conf", Configs.MINIMAL + "raft.election-timeout = 9s\ninclude \"use.conf\"");
