@@ -24,7 +24,7 @@ public final class Generations {
 
     /** As whom a frame addresses that life of the process with that origin. */
     public static long addressOf(long life, int origin) {
-        return new Incarnation(life, origin).address();
+        return Incarnation.addressOf(life, origin);
     }
 
     /** The life of a directory of that generation which was started so often. */

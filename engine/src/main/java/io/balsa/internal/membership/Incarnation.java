@@ -33,6 +33,11 @@ record Incarnation(long number, int origin) {
 
     /** Number and origin in one, always negative: nobody takes it for a number alone. */
     long address() {
+        return addressOf(number, origin);
+    }
+
+    /** As {@link #address}, without an object, because each received frame needs it. */
+    static long addressOf(long number, int origin) {
         return origin == 0 ? number : Long.MIN_VALUE | (origin & 0xffffffffL) << ORIGIN_SHIFT | number & NUMBER_MASK;
     }
 
