@@ -34,10 +34,8 @@ public final class StatusProbe implements AutoCloseable {
     public static final String EARLIER_RELEASE = "earlier_release";
 
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** There is no other node to turn to, so the link is used so often: to connect, and again for the reply. A dead node costs all of them. */
-    private static final int TRIES = 4;
-    /** The link's answer timeout. The node's election timeout is not known. */
-    private static final long ANSWER_NS = Times.DEFAULT.connectNs();
+    /** The settings of the link. They are longer than a client's, because there is no other node to turn to. */
+    private static final Times TIMES = new Times(2000 * MS, Times.DEFAULT.keepAliveNs(), 2000 * MS);
     /** After this long without a question, the node may have dropped the link. */
     private static final long IDLE_NS = 1500 * MS;
     /** An earlier release ignores the request and answers a hello. It comes late, because a wrong cluster name in it is logged. */
@@ -65,12 +63,11 @@ public final class StatusProbe implements AutoCloseable {
 
     private long nonce;
     private long askedAtNs = System.nanoTime();
-    private boolean wasSilent;
     private boolean isEarlierRelease;
 
     /** @param expected the cluster and group, as far as they are known; the name may be empty */
     public StatusProbe(ClientTransport transport, String address, NodeIdentity expected) {
-        links = new ClientLinks(LinkSource.of(() -> transport), Times.DEFAULT.ofLinks(0), this::onFrame);
+        links = new ClientLinks(LinkSource.of(() -> transport), TIMES.ofLinks(0), this::onFrame);
         link = links.acquire(address);
         this.envelope = new Envelope(expected, 0);
         envelope.write(hello, 0, ClientHelloEncoder.TEMPLATE_ID, HELLO_BLOCK_LENGTH);
@@ -108,10 +105,14 @@ public final class StatusProbe implements AutoCloseable {
         answer = new CompletableFuture<>();
         var call = StatusCall.values(new UnsafeBuffer(request, 0, length), nonce, answer);
         pending = call;
-        // For an address that was silent a moment ago, the link goes on connecting where it left off.
-        NodeInfo info = await(call, wasSilent && !isIdle ? 1 : TRIES);
+        long generation = link.generation();
+        boolean wasUp = link.transport().isConnected();
+        NodeInfo info = await(call, !isIdle && link.state() == Link.State.DOWN);
+        if (info == null && wasUp && link.generation() != generation) {
+            // The node has restarted since the last question.
+            info = await(call, false);
+        }
         askedAtNs = System.nanoTime();
-        wasSilent = info == null;
         if (info == null) {
             Reason refusal = link.transport().refusal();
             return refusal == null
@@ -124,19 +125,17 @@ public final class StatusProbe implements AutoCloseable {
                 : new Inquiry(Outcome.REFUSED, null, explain(Reason.REMOVED_MEMBER));
     }
 
-    private @Nullable NodeInfo await(StatusCall<?> call, int tries) {
-        boolean wasConnected = link.transport().isConnected();
+    /** @param wasDown a moment ago. The link goes on connecting where it left off, so it is not waited for once it is slow */
+    private @Nullable NodeInfo await(StatusCall<?> call, boolean wasDown) {
         long helloAtNs = isEarlierRelease ? 0 : HELLO_AFTER_NS;
-        long waitedNs = 0;
         Link.Use use = link.use();
-        for (int left = tries; !answer.isDone() && left > 0; waitedNs += step()) {
-            if (use.update(ANSWER_NS, ANSWER_NS) == Link.State.DOWN) {
-                left--;
-                use = link.use();
-            } else if (use.isConnected() && !wasConnected) {
-                wasConnected = true;
-                left = TRIES;
-                helloAtNs += waitedNs;
+        for (long waitedNs = 0; !answer.isDone(); waitedNs += step()) {
+            Link.State state = use.update(TIMES.answerNs(), TIMES.answerNs());
+            if (state == Link.State.DOWN || (wasDown && state == Link.State.SLOW)) {
+                break;
+            }
+            if (!use.isConnected() && !isEarlierRelease) {
+                helloAtNs = waitedNs + HELLO_AFTER_NS;
             }
             if (call.send(link, waitedNs) && waitedNs >= helloAtNs) {
                 link.transport().send(hello, 0, hello.capacity());
@@ -148,7 +147,7 @@ public final class StatusProbe implements AutoCloseable {
     /** @return the time that counts as waiting */
     private long step() {
         long beganNs = System.nanoTime();
-        int work = links.flush() + links.poll(listenedNs, ANSWER_NS, FRAMES_PER_POLL);
+        int work = links.flush() + links.poll(listenedNs, TIMES.answerNs(), FRAMES_PER_POLL);
         if (work == 0 && !links.await(MS)) {
             LockSupport.parkNanos(MS / 4);
         }

@@ -71,9 +71,9 @@ public final class Link implements ClientTransport.FrameHandler {
     /** Since the node last advanced the handshake of this attempt. */
     private long stalledNs;
 
-    private int backoff = 1;
-    /** Doubles each time the link is opened again for its silence. The node stays down until a frame arrives. */
-    private int silenceBackoff = 1;
+    private int failedAttempts;
+    /** How often the link was opened again for its silence. The node stays down until a frame arrives. */
+    private int silentRestarts;
 
     private boolean isPortClosed;
     private long trustsHintsAtNs;
@@ -98,7 +98,8 @@ public final class Link implements ClientTransport.FrameHandler {
         this.source = source;
         this.times = times;
         this.receiver = receiver;
-        silence = new Silence(times);
+        // With one transport, the search leaves a slow node before it answers, and the next one is as slow.
+        silence = source.isExclusive() ? times.sharedSilence() : new Silence(times);
         neededUntilNs = times.nowNs;
         trustsHintsAtNs = times.nowNs;
         probedAtNs = times.nowNs;
@@ -118,7 +119,7 @@ public final class Link implements ClientTransport.FrameHandler {
     }
 
     void keepConnecting() {
-        neededUntilNs = times.nowNs + (HANDSHAKE_FACTOR + backoff) * times.connectNs;
+        neededUntilNs = times.nowNs + HANDSHAKE_FACTOR * times.connectNs + attemptLimitNs(false);
     }
 
     /** Does nothing more than update its role if it is open. */
@@ -198,16 +199,19 @@ public final class Link implements ClientTransport.FrameHandler {
             if (spentNs - times.firstAnswerNs >= times.connectNs || transport.refusal() == Reason.TOO_MANY_CLIENTS) {
                 failAsSpare();
             }
-        } else if (spentNs / (isAnswered ? Math.min(backoff, 2) : backoff) >= times.connectNs
-                && !source.isExclusive()) {
-            backoff = Math.min(2 * backoff, LinkTimes.MAX_BACKOFF);
+        } else if (spentNs >= attemptLimitNs(isAnswered) && !source.isExclusive()) {
+            failedAttempts++;
             reconnect();
         }
     }
 
+    private long attemptLimitNs(boolean isAnswered) {
+        return LinkTimes.doubled(times.connectNs, isAnswered ? Math.min(failedAttempts, 1) : failedAttempts);
+    }
+
     private void failAsSpare() {
         spareFailures++;
-        silenceBackoff = 1;
+        silentRestarts = 0;
         wasRefused = transport.refusal() != null;
         close();
     }
@@ -228,13 +232,14 @@ public final class Link implements ClientTransport.FrameHandler {
 
     private void onConnected() {
         isUp = true;
-        backoff = 1;
+        failedAttempts = 0;
+        times.slowHandshakes = attemptNs < HANDSHAKE_FACTOR * times.connectNs ? 0 : times.slowHandshakes;
         spareFailures = 0;
         wasRefused = false;
         // Connecting takes at least one round trip. A spare may also have waited for other clients, long before its
         // first frame.
         silence.onConnected(isSpare ? Math.min(attemptNs, times.firstAnswerNs) : attemptNs);
-        isDown = silenceBackoff > 1;
+        isDown = silentRestarts > 0;
     }
 
     private void watchNode() {
@@ -251,8 +256,9 @@ public final class Link implements ClientTransport.FrameHandler {
         if (isPortClosed || silence.hasTimedOut()) {
             isDown = true;
             // A damaged datagram can block a stream for good, while the transport's heartbeats keep it open.
-            if (silence.ns() / SILENT_TIMEOUTS / silenceBackoff >= times.answerNs && !source.isExclusive()) {
-                silenceBackoff = Math.min(2 * silenceBackoff, LinkTimes.MAX_BACKOFF);
+            if (silence.ns() / SILENT_TIMEOUTS >= LinkTimes.doubled(times.answerNs, silentRestarts)
+                    && !source.isExclusive()) {
+                silentRestarts++;
                 restart();
             }
         }
@@ -322,7 +328,7 @@ public final class Link implements ClientTransport.FrameHandler {
         isOutageLogged = false;
         isDown = false;
         isPortClosed = false;
-        silenceBackoff = 1;
+        silentRestarts = 0;
     }
 
     /** Rises while a slow frame is in transit (Rule 31). Other traffic does not count: it would hide a replica that has hung. */
@@ -469,7 +475,7 @@ public final class Link implements ClientTransport.FrameHandler {
 
         private long leftToConnectNs(long limitNs) {
             long handshakeNs = HANDSHAKE_FACTOR * times.connectNs;
-            long longerNs = source.isExclusive() ? Math.min(backoff * handshakeNs, limitNs) : 0;
+            long longerNs = Math.min(LinkTimes.doubled(handshakeNs, times.slowHandshakes), limitNs);
             return (transport.isHandshaking() ? Math.max(handshakeNs, longerNs) : times.connectNs) - waitedNs();
         }
 
@@ -482,7 +488,7 @@ public final class Link implements ClientTransport.FrameHandler {
         private void onTimeout() {
             if (source.isExclusive() && transport.isHandshaking()) {
                 // The attempt ends with its use, so the next one needs more time.
-                backoff = Math.min(2 * backoff, LinkTimes.MAX_BACKOFF);
+                times.slowHandshakes++;
             } else if (timesHeard == timesHeardBefore && silence.isOwed() && waitedNs() >= silence.timeoutNs()) {
                 timeOut();
             }

@@ -1,5 +1,7 @@
 package io.balsa.internal.client.link;
 
+import io.balsa.spi.Backoff;
+
 /**
  * Measures how long the node of one link has owed an answer.
  *
@@ -60,7 +62,7 @@ final class Silence {
 
     private void onAlive() {
         if (missedNs > 0) {
-            slowNs = Math.min(2 * missedNs, LinkTimes.MAX_BACKOFF * times.answerNs);
+            slowNs = Backoff.doubled(missedNs, 1, LinkTimes.MAX_BACKOFF * times.answerNs);
             slowAtNs = times.nowNs;
             missedNs = 0;
         }
