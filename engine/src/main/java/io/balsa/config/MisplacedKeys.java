@@ -1,6 +1,8 @@
 package io.balsa.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -48,7 +50,7 @@ final class MisplacedKeys {
         String message = "is outside the section balsa, so Balsa does not read it; write " + meant
                 + ", or move it into balsa { … }. If it is your application's, give it a default in your"
                 + " reference.conf";
-        boolean isLikely = (isRare && isAlone) || turnsTlsOn(meant, value);
+        boolean isLikely = (isRare && isAlone) || (meant.equals(TLS_MODE) && turnsTlsOn(path));
         if ((isLikely && !schema.isOfTool()) || (isComplete && errors.isRejected(meant))) {
             errors.add(value.origin(), path, message);
         } else if (isLikely || isRare || isAlone) {
@@ -92,8 +94,16 @@ final class MisplacedKeys {
     }
 
     /** Ignoring this would leave the ports open, so the rest of its section does not matter. */
-    private static boolean turnsTlsOn(String meant, ConfigValue value) {
-        return meant.equals(TLS_MODE)
+    private boolean turnsTlsOn(String path) {
+        ConfigValue value;
+        try {
+            Config resolved =
+                    input.values().resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+            value = KnownKeys.leaves(resolved.root(), "").get(path);
+        } catch (ConfigException unresolvable) {
+            value = written.get(path);
+        }
+        return value != null
                 && Defaults.isResolved(value)
                 && TLS_ON.matcher(String.valueOf(value.unwrapped())).matches();
     }

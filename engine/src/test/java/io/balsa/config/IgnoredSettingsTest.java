@@ -24,6 +24,8 @@ class IgnoredSettingsTest {
         security { mode = require }                          | balsa.security.mode
         security { mode = Prefer, realm = shop }             | balsa.security.mode
         mode = require                                       | balsa.security.mode
+        tls = require, security.mode = ${tls}                | balsa.security.mode
+        security { mode = require, mode = ${?NO_SUCH_MODE} } | balsa.security.mode
         raft.election-timeout = 9s                           | balsa.raft.election-timeout
         "raft.election-timeout" = 9s                         | balsa.raft.election-timeout
         raft { election-timeout = 9s, hartbeat-interval = 1s } | balsa.raft.election-timeout
@@ -50,6 +52,7 @@ class IgnoredSettingsTest {
                 "security { mode = oauth, issuer = x }",
                 "port = 8080, name = shop, timeout = 5s, directory = /a//b",
                 "host = \"10.0.0.1\"",
+                "login = oauth, security { mode = ${login}, issuer = x }",
                 "node.id = 2, balsa.node.id = ${node.id}",
                 "raft.election-timeout = 9s, balsa.raft.election-timeout = ${raft.election-timeout}",
                 "raft.election-timeout = 9s, balsa.raft = ${raft}",
