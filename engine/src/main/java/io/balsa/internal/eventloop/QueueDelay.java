@@ -91,7 +91,8 @@ public final class QueueDelay {
      * @param mostUnits that were in flight during the round
      */
     public void countFollowing(long mostUnits, long nowNs) {
-        if (isTimedSmall && hasBase && isLong(nowNs - timedAtNs) && mostUnits > HOPED_FACTOR * timedUnits) {
+        boolean mayExplain = isLong(baseNs + (long) ((mostUnits - timedUnits) * hopedUnitNs));
+        if (isTimedSmall && hasBase && mayExplain && isLong(nowNs - timedAtNs)) {
             isTimedSmall = false;
             timedUnits = mostUnits;
         }
