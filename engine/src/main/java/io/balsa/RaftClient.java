@@ -60,8 +60,8 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
 
     /**
      * Runs one iteration of the event loop of a {@linkplain Builder#polled polled} client: receives replies, calls outcome handlers, and
-     * sends submitted calls. Call it repeatedly, always on the same thread. The node takes a client for dead if it is not polled within the
-     * {@link Builder#linkTimeouts}.
+     * sends submitted calls. Call it repeatedly, always on the same thread, and at least once a second. A node takes a client for dead if its
+     * link is silent for {@code balsa.transport.links.liveness-timeout} (2 s by default).
      *
      * @return the amount of work done; 0 if there was none, and after {@link #close}
      * @throws IllegalStateException if the client has its own thread, or this is called on another thread than before or inside a handler
