@@ -39,6 +39,9 @@ public final class QueueDelay {
     /** The cost that is assumed without a sign of a queue. It limits only a burst far above anything that has passed before. */
     private double hopedUnitNs;
 
+    /** What a unit seemed to add to the last round, if that was on its way to being long. It tempers the hope for the next. */
+    private double addedUnitNs;
+
     /**
      * @param delayNs the wait beyond the base from which there is a queue
      * @param hopedUnitNs the highest cost that is assumed without a sign of a queue
@@ -120,6 +123,7 @@ public final class QueueDelay {
         unitNs = Math.min(sampleNs, longNs == 0 || isLong(tookNs) ? lastUnitNs : unitNs);
         lastUnitNs = sampleNs;
         hopedUnitNs = Math.min(hopedUnitNs, sampleNs / HOPED_FACTOR);
+        addedUnitNs = Math.min((double) (tookNs - 2 * baseNs) / timedUnits, HOPED_FACTOR * hopedUnitNs);
     }
 
     /** A round may first wait for the one before it, as for a sync. */
@@ -159,6 +163,7 @@ public final class QueueDelay {
 
     /** As {@link #predictNs}, beyond a round without a queue. */
     public long excessNs(long units, long nowNs) {
-        return Math.max(0, Math.max(predictNs(units, nowNs), (long) (units * hopedUnitNs)) - 2 * baseNs);
+        long assumedNs = (long) (units * Math.max(hopedUnitNs, addedUnitNs));
+        return Math.max(0, Math.max(predictNs(units, nowNs), assumedNs) - 2 * baseNs);
     }
 }
