@@ -186,7 +186,7 @@ class WhoLeadsTest {
     @EnumSource(names = {"THREE_NODES", "THREE_HOSTS"})
     void theLeadMovesEverMoreRarelyWhenAllMembersAreSlowerAsLeaders(Cluster cluster) {
         ConstantConditions conditions = start(cluster);
-        simulation.nodes().forEach(node -> conditions.slowAsLeader(node, 60 * MS, 120 * MS));
+        simulation.nodes().forEach(node -> conditions.slowAsLeader(node, 30 * MS, 120 * MS));
 
         Report report = conditions.hold(600 * SECOND, 100 * MS);
 
