@@ -67,7 +67,7 @@ public final class StatusProbe implements AutoCloseable {
 
     /** @param expected the cluster and group, as far as they are known; the name may be empty */
     public StatusProbe(ClientTransport transport, String address, NodeIdentity expected) {
-        links = new ClientLinks(LinkSource.of(() -> transport), TIMES.ofLinks(0), this::onFrame);
+        links = new ClientLinks(LinkSource.of(() -> transport), Times.DEFAULT.ofLinks(0), this::onFrame);
         link = links.acquire(address);
         this.envelope = new Envelope(expected, 0);
         envelope.write(hello, 0, ClientHelloEncoder.TEMPLATE_ID, HELLO_BLOCK_LENGTH);
@@ -128,7 +128,7 @@ public final class StatusProbe implements AutoCloseable {
     /** @param wasDown a moment ago. The link goes on connecting where it left off, so it is not waited for once it is slow */
     private @Nullable NodeInfo await(StatusCall<?> call, boolean wasDown) {
         long helloAtNs = isEarlierRelease ? 0 : HELLO_AFTER_NS;
-        Link.Use use = link.use();
+        Link.Use use = link.use(TIMES.connectNs());
         for (long waitedNs = 0; !answer.isDone(); waitedNs += step()) {
             Link.State state = use.update(TIMES.answerNs(), TIMES.answerNs());
             if (state == Link.State.DOWN || (wasDown && state == Link.State.SLOW)) {

@@ -358,7 +358,12 @@ public final class Link implements ClientTransport.FrameHandler {
 
     /** Begins a wait for the node's answers. It gets the full timeouts, even if the link is down. */
     public Use use() {
-        return new Use();
+        return use(times.connectNs);
+    }
+
+    /** For a user that has no other node to turn to. Its connect timeout may span several attempts, each at another address of a name. */
+    public Use use(long connectNs) {
+        return new Use(connectNs);
     }
 
     /** True once in each outage. */
@@ -412,6 +417,7 @@ public final class Link implements ClientTransport.FrameHandler {
     public final class Use {
         private static final long NOT_UP = -1;
 
+        private final long connectNs;
         private State state = State.CONNECTING;
         /** The link's generation when it was first found up. */
         private long connection = NOT_UP;
@@ -428,7 +434,9 @@ public final class Link implements ClientTransport.FrameHandler {
 
         private long leftNs;
 
-        private Use() {}
+        private Use(long connectNs) {
+            this.connectNs = connectNs;
+        }
 
         /**
          * Once in each turn, after the frames. Time in which the user got no turns is no silence of the node.
@@ -466,7 +474,7 @@ public final class Link implements ClientTransport.FrameHandler {
             }
             boolean isSlow = isAnswered
                     ? silence.isOverdue()
-                    : waitedNs() >= times.connectNs / SLOW_DIVISOR && !transport.isHandshaking();
+                    : waitedNs() >= connectNs / SLOW_DIVISOR && !transport.isHandshaking();
             if (isSlow) {
                 return State.SLOW;
             }
@@ -474,9 +482,9 @@ public final class Link implements ClientTransport.FrameHandler {
         }
 
         private long leftToConnectNs(long limitNs) {
-            long handshakeNs = HANDSHAKE_FACTOR * times.connectNs;
+            long handshakeNs = HANDSHAKE_FACTOR * connectNs;
             long longerNs = Math.min(LinkTimes.doubled(handshakeNs, times.slowHandshakes), limitNs);
-            return (transport.isHandshaking() ? Math.max(handshakeNs, longerNs) : times.connectNs) - waitedNs();
+            return (transport.isHandshaking() ? Math.max(handshakeNs, longerNs) : connectNs) - waitedNs();
         }
 
         private long leftToAnswerNs(long answerNs, long limitNs) {
