@@ -66,7 +66,9 @@ public final class ClientLinks implements Arrivals {
     private Link findOrAdd(String address) {
         Link link = find(address);
         if (link == null) {
-            link = new Link(address, source, times, receiver);
+            // With one transport, the search leaves a slow node before it answers, and the next one is as slow.
+            Silence silence = source.isExclusive() && !links.isEmpty() ? links.getFirst().silence : new Silence(times);
+            link = new Link(address, source, times, silence, receiver);
             links.add(link);
         }
         return link;

@@ -93,13 +93,12 @@ public final class Link implements ClientTransport.FrameHandler {
         default void onProgress(Link link) {}
     }
 
-    Link(String address, LinkSource source, LinkTimes times, Receiver receiver) {
+    Link(String address, LinkSource source, LinkTimes times, Silence silence, Receiver receiver) {
         this.address = address;
         this.source = source;
         this.times = times;
         this.receiver = receiver;
-        // With one transport, the search leaves a slow node before it answers, and the next one is as slow.
-        silence = source.isExclusive() ? times.sharedSilence() : new Silence(times);
+        this.silence = silence;
         neededUntilNs = times.nowNs;
         trustsHintsAtNs = times.nowNs;
         probedAtNs = times.nowNs;

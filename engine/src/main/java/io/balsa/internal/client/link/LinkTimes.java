@@ -1,7 +1,6 @@
 package io.balsa.internal.client.link;
 
 import io.balsa.spi.Backoff;
-import org.jspecify.annotations.Nullable;
 
 /** The time of a client's turn, and the timeouts that its links share. Loop thread. */
 public final class LinkTimes {
@@ -23,8 +22,6 @@ public final class LinkTimes {
     /** That have timed out on a client's only transport, since one took the usual time. */
     int slowHandshakes;
 
-    private @Nullable Silence sharedSilence;
-
     public LinkTimes(long connectNs, long keepAliveNs, long nowNs) {
         this.connectNs = connectNs;
         this.keepAliveNs = keepAliveNs;
@@ -34,12 +31,6 @@ public final class LinkTimes {
     /** A timeout after so many failures. */
     static long doubled(long ns, int failures) {
         return Backoff.doubled(ns, Math.min(failures, MOST_DOUBLINGS), Long.MAX_VALUE);
-    }
-
-    /** For links of which only one is open at a time. */
-    Silence sharedSilence() {
-        sharedSilence = sharedSilence == null ? new Silence(this) : sharedSilence;
-        return sharedSilence;
     }
 
     void advance(long toNs, long answerTimeoutNs) {
