@@ -30,7 +30,7 @@ final class Caller implements Runnable {
     private static final int MAX_PADDING = 8000;
 
     /** Short, so that faults cause unknown outcomes. */
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
     private final Supplier<RaftClient.Builder> settings;
     private final OutcomeChecker checker;

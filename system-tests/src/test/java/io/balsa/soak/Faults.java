@@ -1,5 +1,7 @@
 package io.balsa.soak;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.balsa.harness.Program;
 import io.balsa.server.ethernet.Ethernet;
 import io.balsa.soak.Deployment.Member;
@@ -29,7 +31,8 @@ final class Faults {
         MEMBER_INTERFACE,
         CLIENT_INTERFACE,
         REPLACEMENT,
-        RENEWAL;
+        RENEWAL,
+        OVERLOAD;
 
         /** Whether it ends a process whose growth is to be measured. */
         boolean hidesLeaks() {
@@ -71,6 +74,7 @@ final class Faults {
                 replace(victim(isDead ? "killing and replacing" : "replacing", mortal), isDead);
             }
             case RENEWAL -> renewCertificates();
+            case OVERLOAD -> overload();
         }
     }
 
@@ -161,6 +165,31 @@ final class Faults {
             old.process().awaitEnd("removed");
         }
         deployment.onReplaced(old, successor);
+    }
+
+    private void overload() {
+        Member leader = any(deployment.members);
+        Waits.until(leader + " to lead", () -> leader.process().ask("lead").equals("true"));
+        deployment.awaitServed();
+        log.accept("overloading the cluster, which " + leader + " leads");
+        String term = leader.process().ask("term");
+        long commands = refused(leader, "commands");
+        long reads = refused(leader, "reads");
+        deployment.clients.ask("overload");
+        Waits.pause(Overload.MIN_DURATION);
+        deployment.awaitServed();
+        log.accept("  " + deployment.clients.ask("relieve"));
+        assertThat(leader.process().ask("term"))
+                .as("the term after the overload")
+                .isEqualTo(term);
+        assertThat(refused(leader, "commands"))
+                .as("commands that the leader refused")
+                .isGreaterThan(commands);
+        assertThat(refused(leader, "reads")).as("reads that the leader refused").isGreaterThan(reads);
+    }
+
+    private static long refused(Member member, String kind) {
+        return Long.parseLong(member.process().ask("refused " + kind));
     }
 
     private void renewCertificates() throws IOException {

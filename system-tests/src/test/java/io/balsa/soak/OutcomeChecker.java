@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Reason;
 import io.balsa.server.chaos.ListHistory;
 import io.balsa.soak.SoakService.Append;
+import io.balsa.soak.SoakService.Echo;
 import io.balsa.soak.SoakService.Elements;
 import io.balsa.soak.SoakService.Reply;
+import io.balsa.soak.SoakService.SlowCommand;
+import io.balsa.soak.SoakService.SlowRead;
 import io.balsa.soak.SoakService.Summary;
 import io.balsa.typed.TypedOutcome;
 import java.util.ArrayList;
@@ -14,7 +17,9 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Judges the final outcome of every call, and derives from the acknowledged ones what the state must be. Thread-safe. */
 final class OutcomeChecker {
@@ -31,6 +36,10 @@ final class OutcomeChecker {
     private long failures;
     private long unknowns;
     private int version;
+    private long slowCommands;
+
+    /** Null except during an overload. */
+    private @Nullable OverloadCounts overload;
 
     /** A call that has begun. The result of an append is its list, so it counts as a read too. */
     record Call(ListHistory list, ListHistory.Read read) {
@@ -48,7 +57,8 @@ final class OutcomeChecker {
 
     /** @return whether it was applied */
     synchronized boolean endAppend(Call call, Append append, TypedOutcome<Reply> outcome) {
-        if (outcome instanceof TypedOutcome.NotAppended<Reply> && isOutage(outcome)) {
+        countOrdinary(outcome);
+        if (outcome instanceof TypedOutcome.NotAppended<Reply> && isExcused(outcome)) {
             call.list().onRefused(append.element());
             failures++;
             return false;
@@ -64,13 +74,72 @@ final class OutcomeChecker {
 
     /** @return whether it was answered */
     synchronized boolean endRead(Call call, TypedOutcome<Reply> outcome) {
-        if (isOutage(outcome)) {
+        countOrdinary(outcome);
+        if (isExcused(outcome)) {
             failures++;
             return false;
         }
         check(call, outcome);
         reads++;
         return true;
+    }
+
+    private void countOrdinary(TypedOutcome<Reply> outcome) {
+        if (overload != null) {
+            overload.ordinary.add(outcome);
+        }
+    }
+
+    synchronized void beginOverload() {
+        overload = new OverloadCounts();
+    }
+
+    /** Judges the calls since {@link #beginOverload}, and returns their counts. No call may be in flight. */
+    synchronized String endOverload() {
+        OverloadCounts counts = Objects.requireNonNull(overload);
+        overload = null;
+        counts.check();
+        return counts.toString();
+    }
+
+    /** Of a slow command, before it is resolved. */
+    synchronized void onFirstOutcome(TypedOutcome<Reply> outcome) {
+        if (overload != null) {
+            overload.commands.add(outcome);
+        }
+    }
+
+    /** @return whether it was applied */
+    synchronized boolean endSlowCommand(SlowCommand command, TypedOutcome<Reply> outcome) {
+        if (outcome instanceof TypedOutcome.NotAppended<Reply> && isExcused(outcome)) {
+            return false;
+        }
+        checkEcho(command.id(), outcome);
+        slowCommands += command.fingerprint();
+        return true;
+    }
+
+    /** @return whether it was answered */
+    synchronized boolean endSlowRead(SlowRead read, TypedOutcome<Reply> outcome) {
+        if (overload != null) {
+            overload.reads.add(outcome);
+        }
+        if (isExcused(outcome)) {
+            return false;
+        }
+        checkEcho(read.id(), outcome);
+        return true;
+    }
+
+    private static void checkEcho(long id, TypedOutcome<Reply> outcome) {
+        if (!(outcome instanceof TypedOutcome.Applied<Reply> applied
+                && applied.result().equals(new Echo(id)))) {
+            throw new AssertionError("slow call " + id + " ended as " + outcome);
+        }
+    }
+
+    private boolean isExcused(TypedOutcome<Reply> outcome) {
+        return isOutage(outcome) || (overload != null && OverloadCounts.isBusy(outcome));
     }
 
     /** The caller goes on to ask what became of this command. */
@@ -109,7 +178,7 @@ final class OutcomeChecker {
     }
 
     synchronized Summary expected() {
-        return Summary.of(appends, counters);
+        return Summary.of(appends, counters, slowCommands);
     }
 
     synchronized boolean hasCounters(Map<Integer, Integer> rows) {

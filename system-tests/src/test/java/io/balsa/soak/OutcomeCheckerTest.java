@@ -7,9 +7,12 @@ import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.simulator.TestDriver;
 import io.balsa.soak.SoakService.Append;
+import io.balsa.soak.SoakService.Echo;
 import io.balsa.soak.SoakService.Elements;
 import io.balsa.soak.SoakService.ReadSummary;
 import io.balsa.soak.SoakService.Reply;
+import io.balsa.soak.SoakService.SlowCommand;
+import io.balsa.soak.SoakService.SlowRead;
 import io.balsa.soak.SoakService.Summary;
 import io.balsa.typed.Table;
 import io.balsa.typed.TypedOutcome;
@@ -20,6 +23,9 @@ import org.junit.jupiter.api.Test;
 
 class OutcomeCheckerTest {
     private static final int COUNTER = 7;
+
+    private static final TypedOutcome<Reply> BUSY = new TypedOutcome.NotAppended<>(Reason.BUSY);
+    private static final TypedOutcome<Reply> ECHO = new TypedOutcome.Applied<>(1, new Echo(1));
 
     private final OutcomeChecker checker = new OutcomeChecker();
 
@@ -40,11 +46,11 @@ class OutcomeCheckerTest {
         assertThat(checker.retireLists()).hasSize(1);
 
         Map<Integer, Integer> counters = SoakService.initialCounters(new Table<>());
-        assertThat(checker.expected()).isNotEqualTo(Summary.of(1, counters));
+        assertThat(checker.expected()).isNotEqualTo(Summary.of(1, counters, 0));
         assertThat(checker.hasCounters(counters)).isFalse();
 
         counters.remove(COUNTER); // it has wrapped around
-        assertThat(checker.expected()).isEqualTo(Summary.of(1, counters));
+        assertThat(checker.expected()).isEqualTo(Summary.of(1, counters, 0));
         assertThat(checker.hasCounters(counters)).isTrue();
     }
 
@@ -91,6 +97,58 @@ class OutcomeCheckerTest {
         assertThatThrownBy(() -> append(full)).hasMessageContaining("TOO_MANY_CLIENTS");
         assertThatThrownBy(() -> checker.endRead(checker.begin(), full)).hasMessageContaining("TOO_MANY_CLIENTS");
         assertThatThrownBy(() -> append(new TypedOutcome.Rejected<>(1, "no"))).hasMessageContaining("Rejected");
+    }
+
+    private void overload(List<TypedOutcome<Reply>> outcomes) {
+        checker.beginOverload();
+        for (TypedOutcome<Reply> outcome : outcomes) {
+            checker.onFirstOutcome(outcome);
+            checker.endSlowRead(new SlowRead(1), outcome);
+        }
+    }
+
+    @Test
+    void onlyAnOverloadExcusesBusy() {
+        overload(List.of(ECHO, BUSY, BUSY));
+        assertThat(checker.endSlowCommand(new SlowCommand(1), BUSY)).isFalse();
+        assertThat(checker.endOverload()).contains("commands: 1 answered, 2 busy");
+
+        assertThatThrownBy(() -> append(BUSY)).hasMessageContaining("BUSY");
+        assertThatThrownBy(() -> checker.endSlowCommand(new SlowCommand(1), BUSY))
+                .hasMessageContaining("BUSY");
+        assertThatThrownBy(() -> checker.endSlowRead(new SlowRead(1), BUSY)).hasMessageContaining("BUSY");
+    }
+
+    @Test
+    void anOverloadMustRefuseAndAnswerAndServeOrdinaryClients() {
+        overload(List.of(ECHO, ECHO));
+        assertThatThrownBy(checker::endOverload).hasMessageContaining("refusals that show an overload");
+
+        overload(List.of(BUSY, BUSY));
+        assertThatThrownBy(checker::endOverload).hasMessageContaining("answers under overload");
+
+        overload(List.of(ECHO, BUSY, BUSY));
+        append(applied(1));
+        append(BUSY);
+        assertThatThrownBy(checker::endOverload).hasMessageContaining("failures of ordinary clients");
+    }
+
+    @Test
+    void aSlowCommandThatIsLostRepeatedOrRefusedIsFoundInTheState() {
+        checker.endSlowCommand(new SlowCommand(1), ECHO);
+        checker.endSlowCommand(new SlowCommand(2), new TypedOutcome.NotAppended<>(Reason.DEADLINE));
+
+        assertThat(stateAfter(1)).isEqualTo(checker.expected());
+        assertThat(List.of(stateAfter(), stateAfter(1, 1), stateAfter(1, 2), stateAfter(2)))
+                .doesNotContain(checker.expected());
+    }
+
+    private static Reply stateAfter(long... slowCommands) {
+        var service = TestDriver.of(SoakService.PROTOCOL, () -> new SoakService(0, 0));
+        for (long id : slowCommands) {
+            service.submit(new SlowCommand(id));
+        }
+        return service.query(new ReadSummary());
     }
 
     @Test

@@ -37,6 +37,7 @@ final class SoakClients {
     private final TableCopy<Integer, Integer> copy = new TableCopy<>(
             SoakService.PROTOCOL, new Subscribe(), ReadPage::new, reply -> ((Page) reply).page(), SoakClients::merge);
     private final RaftClient subscriber;
+    private final Overload overload;
     private volatile Map<Integer, Integer> copied = Map.of();
     private String addresses;
     private int opened;
@@ -46,6 +47,7 @@ final class SoakClients {
         transport = AeronConfig.of(tls);
         subscriber =
                 settings().sessionTimeout(Waits.LIMIT).messages(copy.listener()).start();
+        overload = new Overload(this::settings, checker);
     }
 
     public static void main(String[] args) {
@@ -55,6 +57,8 @@ final class SoakClients {
             case "add" -> clients.add();
             case "addresses" -> clients.setAddresses(words[1]);
             case "served" -> clients.awaitServed();
+            case "overload" -> clients.startOverload();
+            case "relieve" -> clients.endOverload();
             case "pause" -> clients.pause();
             case "check" -> clients.checkListsAndCopy();
             case "resume" -> clients.resume();
@@ -123,6 +127,21 @@ final class SoakClients {
         callers.forEach(Caller::wakeUp);
         Waits.until("every client to be served", () -> callers.stream().allMatch(each -> each.isServedSince(startNs)));
         return Waits.since(startNs).toSeconds();
+    }
+
+    private boolean startOverload() {
+        overload.start();
+        return true;
+    }
+
+    /** Returns how the calls have ended. */
+    private String endOverload() {
+        overload.stop();
+        pause();
+        String counts = checker.endOverload();
+        resume();
+        overload.checkRecovery();
+        return counts;
     }
 
     /** Waits until every call has its final outcome, and returns the state that follows from them. */

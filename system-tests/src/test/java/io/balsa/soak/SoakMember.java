@@ -44,6 +44,12 @@ final class SoakMember {
                                 .isDone();
             case "leader" -> status.leaderId();
             case "term" -> status.term();
+            case "refused" ->
+                node.metrics().values().stream()
+                        .filter(metric -> metric.name().equals("balsa.admission.refused")
+                                && metric.tags().containsValue(words[1]))
+                        .mapToLong(metric -> (long) metric.value())
+                        .sum();
             case "has" -> status.membership().find(Integer.parseInt(words[1])) != null;
             case "divergence" -> status.divergence().state();
             default -> throw new IllegalArgumentException(words[0]);

@@ -5,9 +5,11 @@ import io.balsa.typed.Protocol;
 import io.balsa.typed.Table;
 import io.balsa.typed.TablePage;
 import io.balsa.typed.TypedStateMachine;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,6 +24,9 @@ final class SoakService
 
     /** Enough for a table that is stored in pages. */
     static final int COUNTERS = 8000;
+
+    /** What a slow command or read takes. It waits, so that an overload costs little processor time. */
+    static final Duration SLOW_CALL = Duration.ofMillis(5);
 
     /** A counter wraps around here, and has no row while it is 0. */
     private static final int MODULUS = 8;
@@ -39,6 +44,13 @@ final class SoakService
 
     record Subscribe() implements Request {}
 
+    record SlowCommand(long id) implements Request {
+        /** The state has the sum of these, which differs if any command is missing, repeated or extra. */
+        long fingerprint() {
+            return new SplittableRandom(id).nextLong();
+        }
+    }
+
     sealed interface Query {}
 
     record ReadList(int list) implements Query {}
@@ -47,23 +59,27 @@ final class SoakService
 
     record ReadSummary() implements Query {}
 
+    record SlowRead(long id) implements Query {}
+
     sealed interface Reply {}
 
     record Elements(List<Integer> elements, int version) implements Reply {}
 
     record Done() implements Reply {}
 
+    record Echo(long id) implements Reply {}
+
     record Page(TablePage<Integer, Integer> page) implements Reply {}
 
     record Changed(int counter, int value) implements Reply {}
 
-    record Summary(long appends, long checksum) implements Reply {
-        static Summary of(long appends, Map<Integer, Integer> counters) {
+    record Summary(long appends, long checksum, long slowCommands) implements Reply {
+        static Summary of(long appends, Map<Integer, Integer> counters, long slowCommands) {
             long checksum = 0;
             for (int counter = 0; counter < COUNTERS; counter++) {
                 checksum = 31 * checksum + counters.getOrDefault(counter, 0);
             }
-            return new Summary(appends, checksum);
+            return new Summary(appends, checksum, slowCommands);
         }
     }
 
@@ -71,11 +87,12 @@ final class SoakService
             Table<Integer, List<Integer>> lists,
             Table<Integer, Integer> counters,
             TreeSet<Long> subscribers,
-            long appends) {}
+            long appends,
+            long slowCommands) {}
 
     /** @param lostCommand the number of an append that every replica acknowledges and drops; 0 for none */
     SoakService(int release, long lostCommand) {
-        super(PROTOCOL, State.class, new State(new Table<>(), initialCounters(new Table<>()), new TreeSet<>(), 0));
+        super(PROTOCOL, State.class, new State(new Table<>(), initialCounters(new Table<>()), new TreeSet<>(), 0, 0));
         this.release = release;
         this.lostCommand = lostCommand;
     }
@@ -107,6 +124,11 @@ final class SoakService
             case Append append -> {
                 return append(append);
             }
+            case SlowCommand command -> {
+                long sum = state.slowCommands() + command.fingerprint();
+                state = new State(state.lists(), state.counters(), state.subscribers(), state.appends(), sum);
+                return slowly(command.id());
+            }
             case Forget(int below) -> state.lists().headMap(below).clear();
             case Subscribe() -> state.subscribers().add(entry.session());
         }
@@ -117,13 +139,19 @@ final class SoakService
         int version = effects().versionInForce();
         List<Integer> elements = Stream.concat(list(append.list()).stream(), Stream.of(append.element()))
                 .toList();
-        state = new State(state.lists(), state.counters(), state.subscribers(), state.appends() + 1);
+        state = new State(
+                state.lists(), state.counters(), state.subscribers(), state.appends() + 1, state.slowCommands());
         if (state.appends() != lostCommand) {
             state.lists().put(append.list(), elements);
             Changed changed = new Changed(append.counter(), advance(state.counters(), append.counter(), version));
             state.subscribers().removeIf(session -> !send(session, changed));
         }
         return new Elements(elements, version);
+    }
+
+    private static Echo slowly(long id) {
+        Waits.pause(SLOW_CALL);
+        return new Echo(id);
     }
 
     private List<Integer> list(int number) {
@@ -135,7 +163,8 @@ final class SoakService
         return switch (query) {
             case ReadList(int number) -> new Elements(list(number), effects().versionInForce());
             case ReadPage(var after) -> new Page(TablePage.of(state.counters(), after, PAGE_ROWS));
-            case ReadSummary() -> Summary.of(state.appends(), state.counters());
+            case ReadSummary() -> Summary.of(state.appends(), state.counters(), state.slowCommands());
+            case SlowRead(long id) -> slowly(id);
         };
     }
 }
