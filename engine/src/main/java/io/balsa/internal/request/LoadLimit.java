@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * {@link QueueLimit} decides. Commands and reads have a queue each, and the turns divide the time between them. Loop thread.
  */
 public final class LoadLimit implements LoopPart {
+    /** After one very slow command, a flood of frames must not hold up the turn as well. */
+    private static final int MOST_EXTRA_POLLS = 32;
+
     public final WorkCost commandCost;
     public final WorkCost readCost;
 
@@ -35,6 +38,7 @@ public final class LoadLimit implements LoopPart {
     private long pacedUntilNs;
 
     private boolean isPaced;
+    private long busyAtPollNs;
     private long refusedCommands;
     private long refusedReads;
 
@@ -75,6 +79,16 @@ public final class LoadLimit implements LoopPart {
     public long beginSlice(WorkCost cost) {
         long sliceNs = cost.begin();
         return host != null && host.isBusy() ? WorkCost.SHORTEST_SLICE_NS : sliceNs;
+    }
+
+    /**
+     * Once a turn. How often the loop may poll its links: once, and once more for each slice's worth of time in the state machine since the last
+     * turn. With one poll, a turn would read only as many single calls as it applies. The others would queue in the links, where nothing refuses them.
+     */
+    public int takePolls() {
+        long slices = (busyNs() - busyAtPollNs) / WorkCost.SHORTEST_SLICE_NS;
+        busyAtPollNs = busyNs();
+        return 1 + Math.clamp(slices, 0, MOST_EXTRA_POLLS);
     }
 
     private boolean isHostOverloaded() {

@@ -145,7 +145,12 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
             // Its host knows already, and a request for a vote may be among the frames.
             watchLeaderPort(nowNs);
         }
-        upkeep += transport.poll(parts.router, limits.framesPerTurn());
+        int polls = parts.load.takePolls();
+        int polled;
+        do {
+            polled = transport.poll(parts.router, limits.framesPerTurn());
+            upkeep += polled;
+        } while (polled > 0 && --polls > 0);
         watchLeaderPort(nowNs);
         raft.onTick(nowNs);
     }

@@ -38,7 +38,7 @@ final class ClientTable {
     private final UnreachableClients unreachable;
     private final ClientHeap heap;
     private Credentials.View view;
-    private int firstToPoll;
+    private int lastPolled;
     private int lastSwept;
     private long sweptAtNs;
     private long closingSinceNs;
@@ -119,21 +119,27 @@ final class ClientTable {
         }
     }
 
-    /** Round robin, so that a busy client cannot starve the others. @return the number of frames */
+    /** Links with frames get equal shares of the limit, in turn, so that a call never waits for the backlogs of other clients. @return the number of frames */
     int poll(TransportHandler handler, int limit) {
         for (int i = 0; i < gone.size(); i++) {
             handler.onClientGone(gone.get(i).id);
         }
         gone.clear();
         int frames = 0;
-        // The handler may remove links.
-        for (int i = 0; i < awake.size() && frames < limit; i++) {
-            ClientLink link = awake.get((firstToPoll + i) % awake.size());
-            frames += link.pollIfReadable(limit - frames);
-            countSpare(link);
-            visits++;
+        for (int sharing = awake.size(); sharing > 0 && frames < limit; ) {
+            int share = Math.max(1, (limit - frames) / sharing);
+            sharing = 0;
+            // The handler may remove links.
+            for (int i = 0; i < awake.size() && frames < limit; i++) {
+                lastPolled = lastPolled + 1 < awake.size() ? lastPolled + 1 : 0;
+                ClientLink link = awake.get(lastPolled);
+                int delivered = link.pollIfReadable(Math.min(share, limit - frames));
+                frames += delivered;
+                sharing += delivered == share ? 1 : 0;
+                countSpare(link);
+                visits++;
+            }
         }
-        firstToPoll = firstToPoll + 1 < awake.size() ? firstToPoll + 1 : 0;
         return frames;
     }
 
