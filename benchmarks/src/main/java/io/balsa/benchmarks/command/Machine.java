@@ -39,18 +39,23 @@ public final class Machine {
     public static String words() {
         Map<String, String> facts = describe();
         OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        return "The machine has %d processors (%s) and %d GiB of memory, and keeps the journals on %s. It ran %s %s and JDK %s, on %s."
+        return "The machine has %s and %d GiB of memory, and keeps the journals on %s. It ran %s %s and JDK %s, on %s."
                 .formatted(
-                        Runtime.getRuntime().availableProcessors(),
-                        first("/proc/cpuinfo", "model name")
-                                .replaceAll("\\((R|TM)\\)| Processor", "")
-                                .replace(" @ ", " at "),
+                        processors(),
                         Math.ceilDiv(system.getTotalMemorySize(), 1L << 30),
                         disk().replaceFirst(" .*", ""),
                         System.getProperty("os.name"),
                         System.getProperty("os.version").replaceFirst("-.*", ""),
                         System.getProperty("java.version"),
                         facts.get("date"));
+    }
+
+    /** Their number and model, for a sentence. */
+    public static String processors() {
+        String model = first("/proc/cpuinfo", "model name")
+                .replaceAll("\\((R|TM)\\)| Processor", "")
+                .replace(" @ ", " at ");
+        return Runtime.getRuntime().availableProcessors() + " processors (" + model + ")";
     }
 
     /** Tells on which machine what follows is measured. {@code needsDisk}: whether some of that waits for a disk. */

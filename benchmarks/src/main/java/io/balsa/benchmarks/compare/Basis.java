@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.compare;
 
+import io.balsa.benchmarks.command.Machine;
 import io.balsa.benchmarks.peer.Network;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,8 @@ record Basis(String text) {
                         .map(flags -> " " + flags)
                         .orElse("") + ", JDK "
                 + Runtime.version() + ", " + System.getProperty("os.name") + " " + System.getProperty("os.version")
-                + (options.isQuick() ? ", quick" : "") + (options.isFigures() ? ", figures" : "")
+                + (options.isQuick() ? ", quick" : "")
+                + (options.isFigures() ? ", figures on " + Machine.processors() : "")
                 + (options.isRough() ? ", rough" : "")
                 + (options.network() == Network.LOOPBACK
                         ? ""

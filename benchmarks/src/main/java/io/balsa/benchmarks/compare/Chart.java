@@ -30,6 +30,7 @@ final class Chart {
     private final String yTitle;
     private final List<Series> series = new ArrayList<>();
     private final List<Tick> xTicks = new ArrayList<>();
+    private boolean isLinear;
 
     Chart(String title, String xTitle, String yTitle) {
         this.title = title;
@@ -38,15 +39,29 @@ final class Chart {
     }
 
     /** Points of a line, in the units of the axes. */
-    record Series(String name, List<double[]> points) {}
+    record Series(String name, List<double[]> points, int colour, boolean isDashed) {}
 
     /** A mark on the x axis. */
     record Tick(double at, String label) {}
 
     void add(String name, List<double[]> points) {
         if (!points.isEmpty()) {
-            series.add(new Series(name, points));
+            series.add(new Series(
+                    name, points, series.isEmpty() ? 0 : series.getLast().colour() + 1, false));
         }
+    }
+
+    /** A dashed line in the colour of the line before it. */
+    void addDashed(String name, List<double[]> points) {
+        if (!points.isEmpty()) {
+            series.add(new Series(
+                    name, points, series.isEmpty() ? 0 : series.getLast().colour(), true));
+        }
+    }
+
+    /** Makes the y axis linear from 0, instead of logarithmic. */
+    void linear() {
+        isLinear = true;
     }
 
     void tick(double at, String label) {
@@ -57,14 +72,18 @@ final class Chart {
         return series.isEmpty();
     }
 
-    /** Where the axes begin and end. */
-    private record Axes(double xLeast, double xMost, double yLeast, double yMost) {
+    /** Where the axes begin and end. {@code yStep} lies between the lines of a linear y axis, and is 0 for a logarithmic one. */
+    private record Axes(double xLeast, double xMost, double yLeast, double yMost, double yStep) {
+        double lineAbove(double y) {
+            return yStep > 0 ? y + yStep : y * 10;
+        }
+
         double across(double x) {
             return LEFT + (x - xLeast) / (xMost - xLeast) * (WIDTH - LEFT - RIGHT);
         }
 
         double height(double y) {
-            double share = Math.log(Math.max(y, yLeast) / yLeast) / Math.log(yMost / yLeast);
+            double share = yStep > 0 ? y / yMost : Math.log(Math.max(y, yLeast) / yLeast) / Math.log(yMost / yLeast);
             return HEIGHT - BOTTOM - share * (HEIGHT - TOP - BOTTOM);
         }
     }
@@ -78,15 +97,28 @@ final class Chart {
         double yLeast = Math.pow(10, Math.floor(Math.log10(y.getMin())));
         double yMost = Math.pow(10, Math.floor(Math.log10(y.getMax())) + 1);
         double xMost = x.getMax() > x.getMin() ? x.getMax() : x.getMin() + 1;
-        return new Axes(x.getMin(), xMost, yLeast, yMost);
+        if (isLinear) {
+            double step = yMost / 10;
+            return new Axes(x.getMin(), xMost, 0, step * (Math.floor(y.getMax() / step) + 1), step);
+        }
+        return new Axes(x.getMin(), xMost, yLeast, yMost, 0);
     }
 
-    /** The content of a file, with a logarithmic y axis. */
+    /** The content of a file. */
     String svg() {
+        return String.format(Locale.ROOT, HEAD, WIDTH, HEIGHT) + drawing() + "</svg>\n";
+    }
+
+    /** The content of a file with both charts. */
+    String svgAbove(Chart lower) {
+        return String.format(Locale.ROOT, HEAD, WIDTH, 2 * HEIGHT) + drawing() + "<g transform=\"translate(0 " + HEIGHT
+                + ")\">" + lower.drawing() + "</g></svg>\n";
+    }
+
+    private String drawing() {
         Axes axes = axes();
         StringBuilder svg = new StringBuilder();
-        svg.append(String.format(Locale.ROOT, HEAD, WIDTH, HEIGHT));
-        for (double y = axes.yLeast(); y <= axes.yMost() * 1.001; y *= 10) {
+        for (double y = axes.yLeast(); y <= axes.yMost() * 1.001; y = axes.lineAbove(y)) {
             horizontal(svg, y, axes.height(y));
         }
         for (Tick tick : xTicks) {
@@ -98,7 +130,7 @@ final class Chart {
         text(svg, LEFT + (WIDTH - LEFT - RIGHT) / 2.0, HEIGHT - 8, "middle", xTitle);
         text(svg, LEFT, TOP - 8, "start", yTitle);
         svg.append("<text class=\"title\" x=\"%d\" y=\"18\">%s</text>".formatted(LEFT, escaped(title)));
-        return svg.append("</svg>\n").toString();
+        return svg.toString();
     }
 
     private static String escaped(String text) {
@@ -117,7 +149,9 @@ final class Chart {
     }
 
     private static String label(double value) {
-        return value >= 1 ? String.format(Locale.ROOT, "%,.0f", value) : String.format(Locale.ROOT, "%.2f", value);
+        return value >= 1 || value == 0
+                ? String.format(Locale.ROOT, "%,.0f", value)
+                : String.format(Locale.ROOT, "%.2f", value);
     }
 
     private static void vertical(StringBuilder svg, String label, double x) {
@@ -133,7 +167,8 @@ final class Chart {
 
     private void line(StringBuilder svg, int at, Axes axes) {
         Series one = series.get(at);
-        String colour = COLOURS[at % COLOURS.length];
+        String stroke = "stroke=\"" + COLOURS[one.colour() % COLOURS.length]
+                + (one.isDashed() ? "\" stroke-dasharray=\"4 4\"" : "\"");
         StringBuilder points = new StringBuilder();
         for (double[] point : one.points()) {
             if (point[0] >= axes.xLeast() && point[0] <= axes.xMost()) {
@@ -141,13 +176,13 @@ final class Chart {
             }
         }
         // A point alone is no line: round ends make it a dot.
-        svg.append("<polyline fill=\"none\" stroke-width=\"2\" stroke-linecap=\"round\" stroke=\"" + colour
-                + "\" points=\"" + points + (one.points().size() == 1 ? points : "") + "\"/>");
+        svg.append("<polyline fill=\"none\" stroke-width=\"2\" stroke-linecap=\"round\" " + stroke + " points=\""
+                + points + (one.points().size() == 1 ? points : "") + "\"/>");
         double y = TOP + 14 + at * 20;
         svg.append(String.format(
                 Locale.ROOT,
-                "<line stroke-width=\"3\" stroke=\"%s\" x1=\"%d\" y1=\"%.1f\" x2=\"%d\" y2=\"%.1f\"/>",
-                colour,
+                "<line stroke-width=\"3\" %s x1=\"%d\" y1=\"%.1f\" x2=\"%d\" y2=\"%.1f\"/>",
+                stroke,
                 WIDTH - RIGHT + 10,
                 y - 4,
                 WIDTH - RIGHT + 30,

@@ -45,7 +45,7 @@ public final class CompareCommand extends MeasureCommand {
         figures.begin(options.warmupS(), options.seconds(), options.isRough(), options.network());
         int failed = new Comparison(options, out).run();
         out.println(figures.report());
-        out.println("results, tables and plot: " + options.directory().toAbsolutePath());
+        out.println("results, tables and plots: " + options.directory().toAbsolutePath());
         return failed;
     }
 

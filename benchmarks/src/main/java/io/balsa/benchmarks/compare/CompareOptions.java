@@ -44,12 +44,12 @@ final class CompareOptions extends MeasureOptions {
     @Option(
             names = "--figures",
             description =
-                    "Measures the figures of docs/performance.md into target/figures, in up to three hours. It has its"
-                            + " own rows, in two sections that --rows can name. main has ledger, default, ledger-uuid,"
-                            + " rolling-restart and hosts. deployment has failover, failover-timeout, crowd-transfer,"
-                            + " crowd-close, crowd-kill, reads, plain, tls and page-cache. On request there are cold,"
-                            + " typed, idle-clients and many-groups. The same command again repeats the runs that were"
-                            + " still compiling.")
+                    "Measures the figures of docs/performance.md into target/figures, in one to three hours. It has its"
+                            + " own rows: ledger, tls, default, ledger-uuid, page-cache, overload, overload-reads,"
+                            + " overload-crowd, failover, failover-timeout, crowd-transfer, crowd-close, crowd-kill,"
+                            + " reads, rolling-restart and hosts. On request there are cold, typed, idle-clients and"
+                            + " many-groups. --rows also takes the selections main, deployment and plain. The same"
+                            + " command again repeats the runs that were still compiling.")
     private boolean figures;
 
     @Option(
@@ -57,8 +57,8 @@ final class CompareOptions extends MeasureOptions {
             paramLabel = "CHECKOUT",
             description =
                     "With --figures: measures nothing, and writes the saved results into the README and the manual of"
-                        + " that checkout. A section without results stays. It refuses runs that were still compiling"
-                        + " (default: none).")
+                            + " that checkout. It empties the tables without results, and refuses runs that were still"
+                            + " compiling (default: none).")
     private @Nullable Path checkout;
 
     @Option(
@@ -361,10 +361,10 @@ final class CompareOptions extends MeasureOptions {
 
     private List<Row> selectedRows() {
         List<Row> known = figures ? FigureRow.all(rough) : Matrix.rows(quick);
-        Stream<String> sections =
-                figures ? Stream.of(FigureRow.Section.values()).map(FigureRow.Section::id) : Stream.empty();
+        Stream<String> selections =
+                figures ? FigureRow.SELECTIONS.keySet().stream().sorted() : Stream.empty();
         List<String> names =
-                Stream.concat(known.stream().map(Row::id), sections).toList();
+                Stream.concat(known.stream().map(Row::id), selections).toList();
         for (String id : rows) {
             if (!names.contains(id)) {
                 throw new IllegalArgumentException(

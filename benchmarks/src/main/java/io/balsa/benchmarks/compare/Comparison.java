@@ -15,7 +15,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -40,13 +39,12 @@ final class Comparison {
     List<Job> jobs() {
         List<Job> jobs = new ArrayList<>();
         for (int repetition = 1; repetition <= options.repetitions(); repetition++) {
-            for (Row row : options.rows()) {
+            for (Row row : FigureRow.inTurn(options.rows(), repetition)) {
                 if (repetition <= row.repetitions(options.repetitions())) {
                     addJobs(jobs, row, repetition);
                 }
             }
         }
-        jobs.sort(Comparator.comparing(job -> job.row() instanceof FigureRow figure && figure.runsLast()));
         return jobs;
     }
 
@@ -115,13 +113,13 @@ final class Comparison {
         return failed;
     }
 
-    /** Those without a report, and figures that were still compiling, which cannot be published. */
+    /** Those without a report, and figures that {@linkplain FigureRuns#needsRepeating need repeating}. */
     List<Job> due(List<Job> jobs) throws IOException {
         List<Job> due = new ArrayList<>();
         for (Job job : jobs) {
             Path report = job.report(options.directory());
             if (!Files.exists(report)
-                    || (job.row() instanceof FigureRow figure && FigureRuns.wasCompiling(figure.part(), report))) {
+                    || (job.row() instanceof FigureRow figure && FigureRuns.needsRepeating(figure.part(), report))) {
                 due.add(job);
             }
         }

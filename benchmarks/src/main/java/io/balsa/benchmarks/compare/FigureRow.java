@@ -4,9 +4,14 @@ import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.load.Plateau;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.process.ProcessCluster;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +35,12 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     private static final String SHORT_AERON_TIMEOUTS = "aeron.cluster.leader.heartbeat.timeout=500ms"
             + " aeron.cluster.leader.heartbeat.interval=50ms aeron.cluster.election.timeout=500ms";
 
+    /** Aeron Cluster needs minutes to work off an overload, so the next rate gets a new cluster after ten seconds. */
+    private static final String SWEEP = "load --processes --sweep --cost 200 --cost-kind wait --recovery 10";
+
+    /** In multiples of {@code --seconds}. By default, only the first half of that time then passes before a queue outlasts the timeout. */
+    private static final int SWEEP_LENGTH = 4;
+
     private static final int COLD_S = 10;
     private static final int SUSTAINED_S = 60;
     private static final int CHANGES = 7;
@@ -37,46 +48,56 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     /** The published rows that are not measured in pairs have so many times fewer repetitions. */
     private static final int FEWER_REPETITIONS = 5;
 
-    /** Rows that are published together, under one description of the machine and the version. */
-    enum Section {
-        MAIN("machine"),
-        DEPLOYMENT("deployment-machine");
-
-        /** The name of that description's place in the page. */
-        final String marker;
-
-        Section(String marker) {
-            this.marker = marker;
-        }
-
-        String id() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
+    /** Names that {@code --rows} takes for sets of rows. {@code plain} is the row that {@code tls} is compared with. */
+    static final Map<String, Set<Part>> SELECTIONS = Map.of(
+            "main", EnumSet.of(Part.LEDGER, Part.DEFAULT, Part.LEDGER_UUID, Part.ROLLING_RESTART, Part.HOSTS),
+            "deployment",
+                    EnumSet.of(
+                            Part.TLS,
+                            Part.DEFAULT,
+                            Part.PAGE_CACHE,
+                            Part.READS,
+                            Part.FAILOVER,
+                            Part.FAILOVER_TIMEOUT,
+                            Part.CROWD_TRANSFER,
+                            Part.CROWD_CLOSE,
+                            Part.CROWD_KILL),
+            "plain", EnumSet.of(Part.DEFAULT));
 
     /** In the order in which they run. */
     enum Part {
         LEDGER,
+        TLS,
         DEFAULT,
         LEDGER_UUID,
-        ROLLING_RESTART,
-        HOSTS,
+        PAGE_CACHE,
+        OVERLOAD,
+        OVERLOAD_READS,
+        OVERLOAD_CROWD,
         FAILOVER,
         FAILOVER_TIMEOUT,
         CROWD_TRANSFER,
         CROWD_CLOSE,
         CROWD_KILL,
         READS,
-        PLAIN,
-        TLS,
-        PAGE_CACHE,
+        ROLLING_RESTART,
+        HOSTS,
         COLD,
         TYPED,
         IDLE_CLIENTS,
         MANY_GROUPS;
 
-        Section section() {
-            return EnumSet.range(FAILOVER, PAGE_CACHE).contains(this) ? Section.DEPLOYMENT : Section.MAIN;
+        boolean isFailover() {
+            return EnumSet.range(FAILOVER, CROWD_KILL).contains(this);
+        }
+
+        boolean isSweep() {
+            return EnumSet.range(OVERLOAD, OVERLOAD_CROWD).contains(this);
+        }
+
+        /** The offered rates of a sweep, as multiples of the capacity. */
+        List<Double> shares() {
+            return this == OVERLOAD ? List.of(0.2, 0.5, 0.8, 1.0, 2.0, 5.0, 10.0) : List.of(2.0, 10.0);
         }
 
         String id() {
@@ -91,25 +112,35 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     }
 
     boolean runsByDefault() {
-        return EnumSet.range(Part.LEDGER, Part.PAGE_CACHE).contains(part);
+        return EnumSet.range(Part.LEDGER, Part.HOSTS).contains(part);
     }
 
-    /** Whether {@code --rows} selects it by the name of its section. */
+    /** Whether one of the names is a selection that has it. */
     boolean isIn(List<String> names) {
-        return runsByDefault() && names.contains(part.section().id());
+        return names.stream()
+                .anyMatch(name -> SELECTIONS.getOrDefault(name, Set.of()).contains(part));
     }
 
-    /** Whether it follows all repetitions of the other rows, so that a time limit costs it first. */
-    boolean runsLast() {
-        return part == Part.HOSTS;
+    /** The rows in the order of that repetition. Balsa runs last in the even ones, so there TLS follows the plain text, to stay next to it. */
+    static List<Row> inTurn(List<Row> rows, int repetition) {
+        List<Row> turn = new ArrayList<>(rows);
+        int tls = indexOf(Part.TLS, rows);
+        int plain = indexOf(Part.DEFAULT, rows);
+        if (repetition % 2 == 0 && tls >= 0 && plain >= 0) {
+            Collections.swap(turn, tls, plain);
+        }
+        return turn;
+    }
+
+    private static int indexOf(Part part, List<Row> rows) {
+        return rows.stream()
+                .map(row -> row instanceof FigureRow figure && figure.part == part)
+                .toList()
+                .indexOf(true);
     }
 
     private boolean isLedger() {
         return part == Part.LEDGER || part == Part.LEDGER_UUID || part == Part.ROLLING_RESTART;
-    }
-
-    private boolean isFailover() {
-        return EnumSet.range(Part.FAILOVER, Part.CROWD_KILL).contains(part);
     }
 
     @Override
@@ -129,7 +160,7 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     private boolean hasRival() {
         return switch (part) {
-            case LEDGER, LEDGER_UUID, DEFAULT, COLD, PAGE_CACHE, FAILOVER, FAILOVER_TIMEOUT -> true;
+            case LEDGER, LEDGER_UUID, DEFAULT, COLD, PAGE_CACHE, OVERLOAD, FAILOVER, FAILOVER_TIMEOUT -> true;
             default -> false;
         };
     }
@@ -140,7 +171,7 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     @Override
     public List<String> modes(Peer peer, List<String> some) {
-        if (isOurs(peer) || isFailover()) {
+        if (isOurs(peer) || part.isFailover() || part.isSweep()) {
             return List.of(ProcessCluster.distributed(peer).usualMode());
         }
         return runsByDefault() ? RIVAL_MODES : List.of(some.getFirst());
@@ -166,8 +197,10 @@ record FigureRow(Part part, boolean isTiny) implements Row {
             case DEFAULT -> LOAD + PACES + " --cold " + coldS();
             case PAGE_CACHE -> LOAD + PACES;
             case TYPED, COLD -> LOAD + "--window 4096";
-            case PLAIN -> LOAD + "--window 1,4096";
-            case TLS -> LOAD + "--window 1,4096 --tls";
+            case TLS -> LOAD + PACES + " --cold " + coldS() + " --tls";
+            case OVERLOAD -> sweep();
+            case OVERLOAD_READS -> sweep() + " --reads 100";
+            case OVERLOAD_CROWD -> sweep() + " --tls --clients " + (isTiny ? 3 : 50);
             case READS -> LOAD + PACES + " --reads 100";
             case IDLE_CLIENTS -> LOAD + "--window 1 --idle-clients " + (isTiny ? 3 : 200);
             case HOSTS -> "rows groups --parts idle,throughput --groups " + (isTiny ? 12 : 1000);
@@ -178,6 +211,11 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     private String ledger(int accounts) {
         return "ledger --accounts " + (isTiny ? "5000 --rate 200" : accounts + " --rate 20000");
+    }
+
+    private String sweep() {
+        return SWEEP + " --shares "
+                + part.shares().stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
     private String failover(String kind) {
@@ -218,7 +256,7 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     @Override
     public String settings(Peer peer) {
         // Tests share their machine, where new JVMs can need longer than the default for their first commands.
-        String timeout = isTiny ? "\nbalsa.limits.submit-timeout = 1m" : "";
+        String timeout = isTiny && !part.isSweep() ? "\nbalsa.limits.submit-timeout = 1m" : "";
         boolean waitsForTimeout = part == Part.FAILOVER_TIMEOUT;
         if (!isOurs(peer)) {
             return waitsForTimeout ? SHORT_AERON_TIMEOUTS : "";
@@ -230,11 +268,11 @@ record FigureRow(Part part, boolean isTiny) implements Row {
     public int warmupS(int asked) {
         return switch (part) {
             case COLD -> 0;
-            // Its first ten seconds are a warm-up too.
-            case DEFAULT -> Math.max(1, asked - COLD_S / Plateau.MOST_WARMUPS);
             // Its warm-up has a fixed length.
             case ROLLING_RESTART -> 2 * asked;
-            default -> isFailover() ? Math.ceilDiv(asked, 2) : asked;
+            // The cost sets the capacity, and Aeron Cluster starts anew after each overload.
+            case OVERLOAD, OVERLOAD_READS -> Math.ceilDiv(asked, 2);
+            default -> part.isFailover() ? Math.ceilDiv(asked, 2) : asked;
         };
     }
 
@@ -243,13 +281,17 @@ record FigureRow(Part part, boolean isTiny) implements Row {
         return switch (part) {
             case COLD -> coldS();
             case FAILOVER, FAILOVER_TIMEOUT -> 1;
+            case OVERLOAD, OVERLOAD_READS, OVERLOAD_CROWD -> isTiny ? asked : SWEEP_LENGTH * asked;
             default -> asked;
         };
     }
 
     @Override
     public int repetitions(int asked) {
-        boolean isPaired = (hasRival() && !isFailover()) || part == Part.PLAIN || part == Part.TLS;
+        if (part.isSweep()) {
+            return 1;
+        }
+        boolean isPaired = (hasRival() && !part.isFailover()) || part == Part.TLS;
         return isPaired || !runsByDefault() ? asked : Math.ceilDiv(asked, FEWER_REPETITIONS);
     }
 
@@ -263,11 +305,12 @@ record FigureRow(Part part, boolean isTiny) implements Row {
             case ROLLING_RESTART -> 30 + 3 * warmupS + 2 * seconds;
             case FAILOVER, FAILOVER_TIMEOUT -> 5 + warmupS + (isOurs(peer) ? 4 : 20) * CHANGES;
             case CROWD_TRANSFER, CROWD_CLOSE, CROWD_KILL -> 20 + warmupS + (seconds + 6) * CHANGES;
-            case DEFAULT -> 6 + coldS() + longestS + 3 * seconds;
+            case DEFAULT, TLS -> 6 + coldS() + longestS + 3 * seconds;
             case PAGE_CACHE, READS -> 6 + longestS + 3 * seconds;
             case COLD -> 6 + coldS();
             case TYPED -> 6 + longestS + seconds;
-            case PLAIN, TLS -> 6 + longestS + 2 * seconds;
+            case OVERLOAD, OVERLOAD_READS, OVERLOAD_CROWD ->
+                (isOurs(peer) ? 1 : 4) * (10 + longestS) + (1 + part.shares().size()) * (seconds(seconds) + 5);
             case IDLE_CLIENTS -> 16 + longestS + 5 * seconds;
             case HOSTS -> 30 + 7 * warmupS + 6 * seconds;
             case MANY_GROUPS -> 120 + 4 * warmupS + 2 * seconds;

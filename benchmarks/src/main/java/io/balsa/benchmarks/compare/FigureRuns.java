@@ -10,6 +10,7 @@ import io.balsa.benchmarks.load.LoadReport;
 import io.balsa.benchmarks.load.LoadReport.PaceReport;
 import io.balsa.benchmarks.load.Measured;
 import io.balsa.benchmarks.load.ProcessorTime;
+import io.balsa.benchmarks.load.SweepReport;
 import io.balsa.benchmarks.load.WarmUp;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -43,6 +44,7 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
     static final String ACCOUNTS = "accounts";
     static final String RATE = "rate";
 
+    private static final String CHANGES = "changes of leader";
     private static final String COMPILING = WarmUp.STILL_COMPILING;
     private static final MathContext DIGITS = new MathContext(3);
     private static final double US_PER_MS = 1000;
@@ -71,7 +73,12 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
         return new FigureRuns(title, byMode, aborted);
     }
 
-    static boolean wasCompiling(Part part, Path report) throws IOException {
+    /** Whether the run was still compiling, or is a sweep that was interrupted, which leaves a report too. */
+    static boolean needsRepeating(Part part, Path report) throws IOException {
+        if (part.isSweep()) {
+            return ReportFiles.read(report, SweepReport.class).rates().size()
+                    < part.shares().size();
+        }
         return read(part, report).values().getOrDefault(COMPILING, 0.0) > 0;
     }
 
@@ -82,8 +89,9 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
             case HOSTS, MANY_GROUPS -> findings(ReportFiles.read(file, FindingsReport.class));
             case FAILOVER, FAILOVER_TIMEOUT, CROWD_TRANSFER, CROWD_CLOSE, CROWD_KILL ->
                 changes(part, ReportFiles.read(file, FindingsReport.class));
-            case DEFAULT, TYPED, PLAIN, TLS, READS, IDLE_CLIENTS, PAGE_CACHE ->
-                load(ReportFiles.read(file, LoadReport.class));
+            case OVERLOAD, OVERLOAD_READS, OVERLOAD_CROWD ->
+                throw new IllegalArgumentException(part + " is read by OverloadTable");
+            case DEFAULT, TYPED, TLS, READS, IDLE_CLIENTS, PAGE_CACHE -> load(ReportFiles.read(file, LoadReport.class));
         };
     }
 
@@ -116,15 +124,15 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
     private static FindingsReport.Found changes(Part part, FindingsReport report) {
         FindingsReport.Found found = report.rows().values().iterator().next();
         Map<String, List<Double>> samples = new HashMap<>();
-        samples.put(
-                part.id() + " first commit",
-                Objects.requireNonNull(found.samples().get(FailoverCommand.FIRST_COMMIT)));
+        List<Double> firstCommits = Objects.requireNonNull(found.samples().get(FailoverCommand.FIRST_COMMIT));
+        samples.put(part.id() + " first commit", firstCommits);
         for (String name :
                 List.of(FailoverCommand.MEDIAN_CLIENT, FailoverCommand.LAST_CLIENT, FailoverCommand.ELECTIONS)) {
             samples.put(part.id() + " " + name, FailoverCommand.ofAllChanges(found, name));
         }
         Map<String, Double> values = new HashMap<>();
         values.put(FAILED, Objects.requireNonNull(found.values().get(FailoverCommand.FAILED_CALLS)));
+        values.put(CHANGES, (double) firstCommits.size());
         samples.forEach((name, all) -> values.put(name, Spread.of(all).median()));
         return new FindingsReport.Found(values, samples);
     }
@@ -199,7 +207,12 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
 
     /** This system's value divided by the other's in each pair of runs, which are close in time: the median and the range. */
     String ratio(FigureRuns other, String name) {
-        return text(pairs(other, name, (own, theirs) -> theirs > 0 ? own / theirs : Double.NaN));
+        return text(ratios(other, name));
+    }
+
+    /** The ratio of each pair of runs. */
+    List<Double> ratios(FigureRuns other, String name) {
+        return pairs(other, name, (own, theirs) -> theirs > 0 ? own / theirs : Double.NaN);
     }
 
     /** Whether this system has the worse value in the median pair. A pair in which the other has 0 counts too. */
@@ -282,7 +295,15 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
                 + (compiling() == 0 ? "" : ", " + compiling() + " still compiling");
     }
 
-    private static String number(double value) {
+    /** The changes of leader in all runs. */
+    String changes() {
+        return number(values(runs(), CHANGES).stream()
+                .mapToDouble(Double::doubleValue)
+                .sum());
+    }
+
+    /** With three significant digits. */
+    static String number(double value) {
         if (Double.isInfinite(value)) {
             return "overloaded";
         }

@@ -1,7 +1,6 @@
 package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.compare.FigureRow.Part;
-import io.balsa.benchmarks.compare.FigureRow.Section;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,11 +95,8 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                     "256 bytes with `fsync`",
                     List.of(
                             new Column(List.of(Part.TLS), Results.OURS, "TLS"),
-                            new Column(List.of(Part.PLAIN), Results.OURS, "plain text")),
-                    """
-                        commands/s, 4096 in flight = window-4096 throughput
-                        p50 with one in flight, ms = window-1 p50
-                        """ + PROCESSOR_TIMES),
+                            new Column(List.of(Part.DEFAULT), Results.OURS, "plain text")),
+                    LOAD_HEADLINE + PROCESSOR_TIMES),
             new FigureTable(
                     PERFORMANCE,
                     "page-cache",
@@ -171,14 +167,10 @@ record FigureTable(String page, String name, String title, List<Column> columns,
         return both(parts).subList(0, 1);
     }
 
-    static List<Column> both(Part... parts) {
+    private static List<Column> both(Part... parts) {
         return List.of(
                 new Column(List.of(parts), Results.OURS, "Balsa"),
                 new Column(List.of(parts), FigureRow.AERON, "Aeron Cluster"));
-    }
-
-    Section section() {
-        return columns.getFirst().parts.getFirst().section();
     }
 
     List<FigureRuns> read(Path directory) throws IOException {
@@ -199,10 +191,13 @@ record FigureTable(String page, String name, String title, List<Column> columns,
         if (all.stream().anyMatch(FigureRuns::reportsFailures)) {
             text.append(line("failed commands, all runs", all, FigureRuns::failures, ""));
         }
-        return text + line("runs", all, FigureRuns::count, "");
+        return text
+                + (columns.getFirst().parts.getFirst().isFailover()
+                        ? line("changes of leader in all", all, FigureRuns::changes, "")
+                        : line("runs", all, FigureRuns::count, ""));
     }
 
-    String head() {
+    private String head() {
         List<String> titles = columns.stream().map(Column::title).toList();
         return "| " + title + " | " + String.join(" | ", titles)
                 + (hasRatio() ? " | " + String.join(" / ", titles) : "") + " |\n"
@@ -210,7 +205,7 @@ record FigureTable(String page, String name, String title, List<Column> columns,
     }
 
     /** The lines below the head, without those that count failures and runs. */
-    String figures(List<FigureRuns> all) {
+    private String figures(List<FigureRuns> all) {
         return labelsAndNames()
                 .map(line -> line(
                         line[0],
@@ -218,10 +213,6 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                         runs -> runs.spread(line[1]),
                         all.getFirst().ratio(all.getLast(), line[1])))
                 .collect(Collectors.joining());
-    }
-
-    List<String> labels() {
-        return labelsAndNames().map(line -> line[0]).toList();
     }
 
     private boolean hasRatio() {

@@ -3,19 +3,17 @@ package io.balsa.benchmarks.compare;
 import io.balsa.benchmarks.command.Machine;
 import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.command.ReportFiles;
-import io.balsa.benchmarks.compare.FigureRow.Section;
 import io.balsa.benchmarks.load.Plateau;
 import io.balsa.benchmarks.peer.Network;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeMap;
 
-/** Makes the manual's tables and plot from the results that {@code compare --figures} saved in a directory. */
+/** Makes the manual's tables and plots from the results that {@code compare --figures} saved in a directory. */
 record Figures(Path directory) {
     private static final String SETUP = "setup.json";
     private static final String PLOT = "snapshot.svg";
@@ -23,23 +21,21 @@ record Figures(Path directory) {
     private static final String NOT_MEASURED = "The published run did not measure this.\n";
 
     /** Saved with the results, which may be published on another day or machine. */
-    record Setup(String machine, String version, int warmupS, int seconds, boolean isTiny, boolean isEthernet) {
-        String text(Section section) {
-            if (section == Section.DEPLOYMENT) {
-                return """
-                    The figures of this section are of Balsa %s. %s
-                    Each load was measured for %d s, after a warm-up of at most %d s.
-                    """.formatted(version, machine, seconds, Plateau.MOST_WARMUPS * warmupS);
-            }
-            int afterColdS = new FigureRow(FigureRow.Part.DEFAULT, isTiny).warmupS(warmupS);
+    record Setup(
+            String machine,
+            String processors,
+            String version,
+            String rivalVersion,
+            int warmupS,
+            int seconds,
+            boolean isTiny,
+            boolean isEthernet) {
+        String text() {
             return """
-                The results are of Balsa %s. %s
+                All figures on this page are of one build of Balsa %s, and of Aeron Cluster %s. %s
 
-                Each system used its default datagram size between machines, on the loopback interface, so no network card took part. Aeron Cluster's threads poll, which its processor time includes.
-
-                Each measurement took %d s, unless its line says otherwise. A warm-up took at most %d s, or %d s after the measured first ten seconds.
-                """.formatted(
-                    version, machine, seconds, Plateau.MOST_WARMUPS * warmupS, Plateau.MOST_WARMUPS * afterColdS);
+                Each measurement took %d s, unless its line says otherwise. With `--warmup %d`, a warm-up took at most %d s.
+                """.formatted(version, rivalVersion, machine, seconds, warmupS, Plateau.MOST_WARMUPS * warmupS);
         }
     }
 
@@ -49,7 +45,9 @@ record Figures(Path directory) {
                     directory.resolve(SETUP),
                     new Setup(
                             Machine.words(),
+                            Machine.processors(),
                             Peers.of(Results.OURS).version(),
+                            Peers.of(FigureRow.AERON).version(),
                             warmupS,
                             seconds,
                             isTiny,
@@ -57,7 +55,7 @@ record Figures(Path directory) {
         }
     }
 
-    /** Writes {@code figures.md} and the plot beside the results, and returns the tables. */
+    /** Writes {@code figures.md} and the plots beside the results, and returns the tables. */
     String report() throws IOException {
         StringBuilder tables = new StringBuilder();
         for (FigureTable table : FigureTable.ALL) {
@@ -65,6 +63,10 @@ record Figures(Path directory) {
             if (!text.isEmpty()) {
                 tables.append('\n').append(text);
             }
+        }
+        OverloadTable overload = OverloadTable.read(directory);
+        if (!overload.sweeps().isEmpty()) {
+            tables.append('\n').append(overload.markdown());
         }
         if (!ownLedger().runs().isEmpty()) {
             tables.append('\n').append(RestartTable.markdown(ownLedger()));
@@ -74,41 +76,30 @@ record Figures(Path directory) {
         return tables.toString();
     }
 
-    /**
-     * Replaces the marked tables of each section that has results. Its tables without results are emptied, so that no section mixes two runs.
-     */
+    /** Replaces every marked place. Those without results are emptied, so that the pages never mix two measurements. */
     void publish(Path checkout, PrintWriter out) throws IOException {
         Setup setup = setup();
-        Set<Section> measured = measuredSections();
-        Map<Path, String> pages = new LinkedHashMap<>();
-        for (Section section : measured) {
-            replace(pages, checkout.resolve(FigureTable.PERFORMANCE), section.marker, _ -> setup.text(section));
+        if (ownLedger().runs().isEmpty()) {
+            throw new IllegalArgumentException("the plot needs a run of the row ledger; run --figures again");
         }
+        Map<String, String> tables = new LinkedHashMap<>();
+        tables.put("machine", setup.text());
         for (FigureTable table : FigureTable.ALL) {
-            if (table.page().equals(FigureTable.UNPUBLISHED) || !measured.contains(table.section())) {
-                continue;
+            if (table.page().equals(FigureTable.PERFORMANCE)) {
+                requireWarm(table);
+                tables.put(table.name(), table.markdown(directory));
             }
-            String text = table.markdown(directory);
-            if (text.isEmpty()) {
-                out.println("no results, so emptied: " + table.name() + " in " + table.page());
-            } else if (table.read(directory).stream().anyMatch(runs -> runs.compiling() > 0)) {
-                throw new IllegalArgumentException(
-                        "a run of the table " + table.name() + " was still compiling; run --figures"
-                                + " again to repeat it, or begin anew with a longer --warmup");
-            }
-            replace(pages, checkout.resolve(table.page()), table.name(), _ -> text.isEmpty() ? NOT_MEASURED : text);
         }
-        replace(
-                pages,
-                checkout.resolve(Headline.PAGE),
-                Headline.NAME,
-                published -> new Headline(directory, measured, published).markdown());
-        if (measured.contains(Section.MAIN)) {
-            replace(
-                    pages,
-                    checkout.resolve(RestartTable.PAGE),
-                    RestartTable.NAME,
-                    _ -> RestartTable.markdown(ownLedger()));
+        tables.put(OverloadTable.NAME, OverloadTable.read(directory).markdown());
+        Headline headline = new Headline(directory, setup);
+        Map<Path, String> pages = new LinkedHashMap<>();
+        Map<String, Map<String, String>> places = Map.of(
+                FigureTable.PERFORMANCE, tables,
+                Headline.PAGE, Map.of(Headline.RATIO, headline.ratio(), Headline.NAME, headline.markdown()),
+                RestartTable.PAGE, Map.of(RestartTable.NAME, RestartTable.markdown(ownLedger())));
+        for (Map.Entry<String, Map<String, String>> page : new TreeMap<>(places).entrySet()) {
+            Path file = checkout.resolve(page.getKey());
+            pages.put(file, filled(file, page.getValue(), out));
         }
         for (Map.Entry<Path, String> page : pages.entrySet()) {
             out.println("wrote " + Files.writeString(page.getKey(), page.getValue()));
@@ -116,20 +107,12 @@ record Figures(Path directory) {
         plot(checkout.resolve("docs"));
     }
 
-    private Set<Section> measuredSections() throws IOException {
-        Set<Section> measured = EnumSet.noneOf(Section.class);
-        for (FigureTable table : FigureTable.ALL) {
-            if (!table.page().equals(FigureTable.UNPUBLISHED)
-                    && !table.markdown(directory).isEmpty()) {
-                measured.add(table.section());
-            }
+    private void requireWarm(FigureTable table) throws IOException {
+        if (table.read(directory).stream().anyMatch(runs -> runs.compiling() > 0)) {
+            throw new IllegalArgumentException(
+                    "a run of the table " + table.name() + " was still compiling; run --figures"
+                            + " again to repeat it, or begin anew with a longer --warmup");
         }
-        boolean hasPlot = FigureTable.LEDGER.read(directory).stream()
-                .anyMatch(system -> !system.runs().isEmpty());
-        if (!hasPlot && !measured.equals(Set.of(Section.DEPLOYMENT))) {
-            throw new IllegalArgumentException("the plot needs a run of the row ledger; run --figures again");
-        }
-        return measured;
     }
 
     private FigureRuns ownLedger() throws IOException {
@@ -151,29 +134,39 @@ record Figures(Path directory) {
         return setup;
     }
 
-    private interface Content {
-        String insteadOf(String published) throws IOException;
-    }
-
-    private static void replace(Map<Path, String> pages, Path page, String name, Content content) throws IOException {
-        String text = pages.getOrDefault(page, Files.exists(page) ? Files.readString(page) : "");
-        String begin = "<!-- figures: " + name + " -->";
-        int from = text.indexOf(begin);
-        int to = text.indexOf("<!--", from + 1);
-        if (from < 0 || !text.startsWith(END, to)) {
-            throw new IllegalArgumentException(
-                    page + " lacks " + begin + " or its " + END + "; --publish takes the root of a checkout");
+    /** The text of the page, with that content between the markers of each name. */
+    private static String filled(Path page, Map<String, String> contents, PrintWriter out) throws IOException {
+        String text = Files.exists(page) ? Files.readString(page) : "";
+        for (Map.Entry<String, String> place : contents.entrySet()) {
+            String begin = "<!-- figures: " + place.getKey() + " -->";
+            int from = text.indexOf(begin);
+            int to = text.indexOf("<!--", from + 1);
+            if (from < 0 || !text.startsWith(END, to)) {
+                throw new IllegalArgumentException(
+                        page + " lacks " + begin + " or its " + END + "; --publish takes the root of a checkout");
+            }
+            String content = place.getValue();
+            if (content.isEmpty()) {
+                out.println("no results, so emptied: " + place.getKey() + " in " + page);
+                content = NOT_MEASURED;
+            }
+            text = text.substring(0, from) + begin + "\n\n" + content + "\n" + text.substring(to);
         }
-        pages.put(
-                page,
-                text.substring(0, from) + begin + "\n\n" + content.insteadOf(text.substring(from, to)) + "\n"
-                        + text.substring(to));
+        return text;
     }
 
     private void plot(Path folder) throws IOException {
-        String svg = SnapshotChart.svg(FigureTable.LEDGER.read(directory));
-        if (!svg.isEmpty()) {
-            Files.writeString(folder.resolve(PLOT), svg);
+        writeOrDelete(folder.resolve(PLOT), SnapshotChart.svg(FigureTable.LEDGER.read(directory)));
+        writeOrDelete(
+                folder.resolve(OverloadChart.FILE),
+                OverloadChart.svg(OverloadTable.read(directory).compared()));
+    }
+
+    private static void writeOrDelete(Path file, String svg) throws IOException {
+        if (svg.isEmpty()) {
+            Files.deleteIfExists(file);
+        } else {
+            Files.writeString(file, svg);
         }
     }
 }

@@ -1,80 +1,104 @@
 package io.balsa.benchmarks.compare;
 
+import io.balsa.benchmarks.command.Spread;
 import io.balsa.benchmarks.compare.FigureRow.Part;
-import io.balsa.benchmarks.compare.FigureRow.Section;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalDouble;
 
-/**
- * The README's table, and its list of the comparisons that Balsa loses. That list is generated, because a sentence in the page would outlive the
- * run that it describes.
- *
- * @param measured the sections whose results are in the directory
- * @param published the present text, from which the lines of the other sections are kept
- */
-record Headline(Path directory, Set<Section> measured, String published) {
+/** The README's figures. Its sentences about them are generated too, because one in the page would outlive the run that it describes. */
+record Headline(Path directory, Figures.Setup setup) {
     static final String PAGE = "README.md";
     static final String NAME = "headline";
+    static final String RATIO = "ratio";
 
-    private static final List<FigureTable> PARTS =
-            List.of(part("""
-                ledger: transfers/s between snapshots = commands/s
-                ledger: p99 at 20,000/s, ms = no snapshot, p99 ms
-                ledger: longest latency through a snapshot, ms = through a snapshot, max ms
-                ledger: heap, MiB = heap, MiB
-                ledger: restart of a follower, s = restart, s
-                256 bytes: commands/s = window-4096 throughput
-                """, Part.LEDGER, Part.DEFAULT), part("""
-                    50 TLS clients: median wait when the leader closes, ms = crowd-close median client, ms
-                    50 TLS clients: median wait when it is killed, ms = crowd-kill median client, ms
-                    """, Part.CROWD_CLOSE, Part.CROWD_KILL));
+    private static final String PEAK = "window-4096 throughput";
 
-    private static FigureTable part(String lines, Part... parts) {
-        return new FigureTable(PAGE, NAME, "with `fsync`", FigureTable.both(parts), lines);
-    }
-
-    String markdown() throws IOException {
-        StringBuilder text = new StringBuilder(PARTS.getFirst().head());
-        for (FigureTable part : PARTS) {
-            if (measured.contains(part.section())) {
-                text.append(part.figures(part.read(directory)));
-            } else {
-                part.labels().forEach(label -> text.append(kept("| " + label + " |")));
+    /** The sentence of the first screen, with the range of the loads that have syncs. Empty if no load has a pair of runs. */
+    String ratio() throws IOException {
+        List<Double> medians = new ArrayList<>();
+        for (Part part : List.of(Part.LEDGER, Part.LEDGER_UUID, Part.DEFAULT)) {
+            List<Double> ratios = ours(part).ratios(rival(part), part == Part.DEFAULT ? PEAK : "commands/s");
+            if (!ratios.isEmpty()) {
+                medians.add(Spread.of(ratios).median());
             }
         }
-        return text + losses();
+        if (medians.isEmpty()) {
+            return "";
+        }
+        String least = String.format(Locale.ROOT, "%.1f", Spread.of(medians).least());
+        String most = String.format(Locale.ROOT, "%.1f", Spread.of(medians).most());
+        return """
+            With `fsync`, Balsa commits [%s times as many commands per second as Aeron Cluster](#why-balsa), measured without TLS on one machine with %s.
+            """.formatted(least.equals(most) ? most : least + " to " + most, setup.processors());
     }
 
+    /** The table of medians, the machine, and the comparisons that Balsa loses. */
+    String markdown() throws IOException {
+        return """
+            | medians, with `fsync` | Balsa %s | Aeron Cluster %s |
+            |---|---|---|
+            | commands of 256 bytes per second | %s, and %s with TLS | %s |
+            %s%s%s
+            Three nodes and a client shared %s and one disk, and Aeron Cluster is designed for a processor per thread, so expect other ratios on larger machines.
+            %s\
+            """.formatted(
+                        setup.version(),
+                        setup.rivalVersion(),
+                        median(ours(Part.DEFAULT), PEAK),
+                        median(ours(Part.TLS), PEAK),
+                        median(rival(Part.DEFAULT), PEAK),
+                        ledgerLine("longest latency through a snapshot, ms", "through a snapshot, max ms"),
+                        ledgerLine("heap, MiB", "heap, MiB"),
+                        ledgerLine("restart of a follower, s", "restart, s"),
+                        setup.processors(),
+                        losses());
+    }
+
+    private String ledgerLine(String label, String name) throws IOException {
+        return "| ledger: " + label + " | " + median(ours(Part.LEDGER), name) + " | " + median(rival(Part.LEDGER), name)
+                + " |\n";
+    }
+
+    private static String median(FigureRuns runs, String name) {
+        OptionalDouble median = runs.median(name);
+        return median.isPresent() ? FigureRuns.number(median.getAsDouble()) : FigureRuns.NONE;
+    }
+
+    private FigureRuns ours(Part part) throws IOException {
+        return FigureRuns.read(directory, List.of(part), Results.OURS, "");
+    }
+
+    private FigureRuns rival(Part part) throws IOException {
+        return FigureRuns.read(directory, List.of(part), FigureRow.AERON, "");
+    }
+
+    /** Tables with the same losses are named together. */
     private String losses() throws IOException {
-        StringBuilder list = new StringBuilder();
+        Map<List<String>, List<String>> titles = new LinkedHashMap<>();
         for (FigureTable table : FigureTable.ALL) {
             if (table.page().equals(FigureTable.PERFORMANCE) && table.hasRival()) {
-                list.append(lossesIn(table));
+                titles.computeIfAbsent(table.lost(directory), _ -> new ArrayList<>())
+                        .add(table.title());
             }
         }
-        return list.isEmpty()
-                ? ""
-                : "\nOf all comparisons in [Performance](" + FigureTable.PERFORMANCE
-                        + "), Balsa loses these in the median pair:\n\n" + list;
+        titles.computeIfAbsent(OverloadTable.read(directory).lost(), _ -> new ArrayList<>())
+                .add("the sweep of overload");
+        List<String> clauses = titles.entrySet().stream()
+                .filter(entry -> !entry.getKey().isEmpty())
+                .map(entry -> listed(entry.getKey()) + " (" + String.join("; ", entry.getValue()) + ")")
+                .toList();
+        return "Of [all comparisons](" + FigureTable.PERFORMANCE + "), Balsa loses "
+                + (clauses.isEmpty() ? "none" : "in " + String.join(", and in ", clauses)) + ".\n";
     }
 
-    private String lossesIn(FigureTable table) throws IOException {
-        String start = "- " + table.title() + ": ";
-        if (!measured.contains(table.section())) {
-            return kept(start);
-        }
-        List<String> lost = table.lost(directory);
-        return lost.isEmpty() ? "" : start + String.join("; ", lost) + ".\n";
-    }
-
-    private String kept(String start) {
-        return published
-                .lines()
-                .filter(line -> line.startsWith(start))
-                .map(line -> line + "\n")
-                .collect(Collectors.joining());
+    private static String listed(List<String> items) {
+        String others = String.join(", ", items.subList(0, items.size() - 1));
+        return others.isEmpty() ? items.getLast() : others + " and " + items.getLast();
     }
 }

@@ -3,11 +3,15 @@ package io.balsa.benchmarks.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.benchmarks.command.FindingsReport;
+import io.balsa.benchmarks.command.Machine;
+import io.balsa.benchmarks.command.Peers;
 import io.balsa.benchmarks.command.ReportFiles;
 import io.balsa.benchmarks.command.Subject;
 import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadReport;
+import io.balsa.benchmarks.load.SweepReport;
 import io.balsa.benchmarks.machine.Directories;
+import io.balsa.benchmarks.peer.Cost;
 import io.balsa.benchmarks.peer.Network;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,7 +33,8 @@ class FiguresTest {
     private static final Subject SUBJECT = new Subject("balsa", "1", "balanced", "", "fsync", 256);
     private static final String MARKERS = """
         <!-- figures: machine --><!-- end -->
-        <!-- figures: deployment-machine --><!-- end -->
+        <!-- figures: overload --><!-- end -->
+        <!-- figures: ratio --><!-- end -->
         <!-- figures: headline -->outdated<!-- end -->
         """;
     private static final String PAGE = FigureTable.ALL.stream()
@@ -93,10 +98,14 @@ class FiguresTest {
     }
 
     private void peak(String row, int repetition, double throughput) throws IOException {
+        peak(row + "/balsa-balanced-" + repetition, throughput);
+    }
+
+    private void peak(String run, double throughput) throws IOException {
         var pace = new LoadReport.PaceReport(
                 "window-4096", 0, throughput, true, true, 1, null, 1, 1, 1, 1, null, null, null, List.of(), null);
         ReportFiles.write(
-                directory.resolve(row + "/balsa-balanced-" + repetition + ".json"),
+                directory.resolve(run + ".json"),
                 new LoadReport(SUBJECT, "remote", List.of(pace), null, List.of(), null));
     }
 
@@ -119,6 +128,44 @@ class FiguresTest {
                 new FindingsReport(SUBJECT, Map.of("kill", found)));
     }
 
+    private void sweep(String run, SweepReport.Rate... rates) throws IOException {
+        var workload = new SweepReport.Workload("remote", 1, false, 0, new Cost(200, true), 5000, 20, 10);
+        ReportFiles.write(
+                directory.resolve(run + "-usual-1.json"),
+                new SweepReport(SUBJECT, workload, new SweepReport.Capacity(4000, 64, 0, true), List.of(rates)));
+    }
+
+    /** With late calls, the bystander fails too, and the cluster does not recover. */
+    private static SweepReport.Rate rate(double share, double answeredPerSec, double ms, long late) {
+        var calls = new SweepReport.Calls(
+                200,
+                200 - late,
+                answeredPerSec,
+                ms,
+                2 * ms,
+                Map.of(),
+                Map.of("LATE", late),
+                null,
+                0,
+                List.of(),
+                List.of());
+        return new SweepReport.Rate(
+                share,
+                Math.round(4000 * share),
+                true,
+                answeredPerSec / 4000,
+                calls,
+                calls,
+                0L,
+                late > 0 ? null : 0.0,
+                false);
+    }
+
+    private List<Job> jobs(String... arguments) {
+        return new Comparison(CommandLine.populateCommand(new CompareOptions(), arguments), new PrintWriter(out))
+                .jobs();
+    }
+
     private Path prepare(String readme) throws IOException {
         new Figures(directory).begin(5, 10, false, Network.ETHERNET);
         ledger(1, 42, 0);
@@ -134,8 +181,7 @@ class FiguresTest {
         CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--figures");
         List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
 
-        assertThat(jobs).hasSize(80).extracting(job -> job.row().id()).endsWith("hosts");
-        assertThat(jobs.subList(0, 79)).extracting(Job::repetition).isSorted();
+        assertThat(jobs).hasSize(79).extracting(Job::repetition).isSorted();
         assertThat(jobs)
                 .filteredOn(job -> job.arguments(directory, 1, 1).contains("--sustain"))
                 .containsExactly(jobs.getFirst());
@@ -152,12 +198,40 @@ class FiguresTest {
     }
 
     @Test
-    void aSectionIsMeasuredByItsNameAndTlsRunsBesidePlainText() {
+    void moreRepetitionsOnlyAddRuns() {
+        assertThat(jobs("--figures").stream().map(Job::title))
+                .startsWith(
+                        jobs("--figures", "--reps=3").stream().map(Job::title).toArray(String[]::new));
+    }
+
+    @Test
+    void tlsRunsNextToThePlainTextWithTheSameLoad() {
+        List<Job> jobs = jobs("--figures", "--rows=plain,tls");
+
+        assertThat(jobs.stream()
+                        .map(job -> job.peer().name().equals("aeron")
+                                ? "-"
+                                : job.row().id()))
+                .startsWith("tls", "default", "-", "-", "-", "-", "default", "tls", "tls", "default");
+        assertThat(jobs.getFirst().row().arguments())
+                .filteredOn(word -> !word.equals("--tls"))
+                .isEqualTo(jobs.get(1).row().arguments());
+    }
+
+    @Test
+    void aSectionIsMeasuredByItsName() {
+        assertThat(jobs("--figures", "--rows=main").stream()
+                        .map(job -> job.row().id())
+                        .distinct())
+                .containsExactly("ledger", "default", "ledger-uuid", "rolling-restart", "hosts");
+
         CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--figures", "--rows=deployment");
         List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
 
         String rows = jobs.stream().map(job -> job.row().id()).collect(Collectors.joining(" "));
-        assertThat(rows).doesNotContain("ledger", "default").containsPattern("(plain tls( page-cache){3} ?){5}$");
+        assertThat(rows)
+                .doesNotContain("ledger", "overload")
+                .contains("tls default", "page-cache", "reads", "crowd-kill");
         assertThat(jobs)
                 .filteredOn(job -> job.row().id().equals("failover-timeout"))
                 .extracting(job -> job.row().settings(job.peer()))
@@ -171,9 +245,9 @@ class FiguresTest {
 
     @Test
     void tlsIsDividedByThePlainRunOfItsRepetition() throws IOException {
-        peak("plain", 1, 100);
+        peak("default", 1, 100);
         peak("tls", 1, 90);
-        peak("plain", 2, 200);
+        peak("default", 2, 200);
         peak("tls", 2, 100);
 
         assertThat(new Figures(directory).report())
@@ -188,29 +262,73 @@ class FiguresTest {
 
         assertThat(new Figures(directory).report())
                 .contains("with the defaults, ms | 200 (100–300) | 2,000 (1,000–3,000) | 0.1 |")
-                .contains("| kill: wait of the median client, ms | 20 (10–90) |");
+                .contains("| kill: wait of the median client, ms | 20 (10–90) |")
+                .contains("| changes of leader in all | 3 | 3 |");
     }
 
     @Test
-    void publishingOneSectionKeepsTheOther() throws IOException {
+    void publishingKeepsNothingOfAnEarlierMeasurement() throws IOException {
         Path page = prepare(PAGE);
-        rivalsLedger("shared", 1, 5);
         changes("failover", "balsa", 2, 2, 2);
         changes("failover", "aeron", 1, 1, 1);
+        sweep("overload/balsa", rate(2, 4000, 40, 0));
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
-        assertThat(checkout.resolve("README.md")).content().contains("- seven kills of the leader:");
-        Directories.delete(directory.resolve("ledger"));
+        assertThat(checkout.resolve("README.md")).content().contains("(seven kills of the leader)");
+        assertThat(checkout.resolve("docs/overload.svg")).isNotEmptyFile();
+        Directories.delete(directory.resolve("overload"));
         Directories.delete(directory.resolve("failover"));
-        changes("crowd-close", "balsa", 7, 5, 6);
 
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
 
-        assertThat(page).content().contains("| 42 |", "| 6 (5–7) |").doesNotContain("(50–70)", "seven kills");
+        assertThat(page).content().contains("| 42 |").doesNotContain("seven kills", "4,000", "overload.svg");
+        assertThat(checkout.resolve("README.md")).content().doesNotContain("seven kills");
+        assertThat(checkout.resolve("docs/overload.svg")).doesNotExist();
+    }
+
+    @Test
+    void resultsOfAnotherProcessorAreNotAddedTo() throws IOException {
+        assertThat(figures("--rows ledger --time-limit 1")).isEqualTo(1);
+        Path basis = directory.resolve("measured-with.txt");
+        Files.writeString(basis, Files.readString(basis).replace(Machine.processors(), "1 processors (6502)"));
+
+        assertThat(figures("--rows ledger --time-limit 1")).isEqualTo(2);
+        assertThat(out.toString()).contains("was measured otherwise", "6502");
+    }
+
+    @Test
+    void theSweepsArePublishedWithTheirPlotAndLosses() throws IOException {
+        Path page = prepare(PAGE);
+        sweep("overload/balsa", rate(0.5, 2000, 3, 0), rate(2, 4000, 40, 0));
+        sweep("overload/aeron", rate(0.5, 2000, 1, 0), rate(2, 40, 2500, 150));
+
+        assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
+
+        assertThat(page)
+                .content()
+                .contains("(overload.svg)", "for 20 s, with a timeout of 5 s")
+                .contains("""
+                    | Balsa, commands | 4,000 | 50 % | 50 % | 3 and 6 | 0 | 3 and 6 | 0 | 0 s |
+                    | | | 200 % | 100 % | 40 and 80 | 0 | 40 and 80 | 0 | 0 s |
+                    | Aeron Cluster, commands | 4,000 | 50 % | 50 % | 1 and 2 | 0 | 1 and 2 | 0 | 0 s |
+                    | | | 200 % | 1 % | 2,500 and 5,000 | 150 | 2,500 and 5,000; 150 of 200 fail | 0 | more than 10 s |
+                    """);
+        assertThat(checkout.resolve("docs/overload.svg"))
+                .content()
+                .contains(">Aeron Cluster<", ">5,000<", ">its bystander<");
         assertThat(checkout.resolve("README.md"))
                 .content()
-                .contains("| 42 | 5 |", "- ten million accounts: commands/s", "closes, ms | 6 (5–7) |")
-                .doesNotContain("(50–70)", "seven kills");
-        assertThat(checkout.resolve("docs/snapshot.svg")).isNotEmptyFile();
+                .contains("loses in latency at some rates below the capacity (the sweep of overload).");
+    }
+
+    @Test
+    void anInterruptedSweepIsRepeated() throws IOException {
+        Path report = directory.resolve("overload-reads/balsa-usual-1.json");
+        FigureRow.Part part = FigureRow.Part.OVERLOAD_READS;
+
+        sweep("overload-reads/balsa", rate(2, 4000, 40, 0));
+        assertThat(FigureRuns.needsRepeating(part, report)).isTrue();
+        sweep("overload-reads/balsa", rate(2, 4000, 40, 0), rate(10, 4000, 40, 0));
+        assertThat(FigureRuns.needsRepeating(part, report)).isFalse();
     }
 
     @Test
@@ -256,7 +374,7 @@ class FiguresTest {
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
         String published = Files.readString(page);
         assertThat(published)
-                .contains("took 10 s", "| 42 |", "prose", "at most 30 s, or 24 s", "did not measure")
+                .contains("took 10 s", "| 42 |", "prose", "at most 30 s.", "did not measure")
                 .as("only the README's table is not this page's")
                 .containsOnlyOnce("outdated");
         assertThat(checkout.resolve("README.md")).content().contains("| 42 |");
@@ -313,11 +431,11 @@ class FiguresTest {
 
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
         assertThat(Files.readString(page) + Files.readString(checkout.resolve(Headline.PAGE)))
-                .doesNotContainPattern("\\d–\\d");
+                .doesNotContainPattern("\\d–\\d|Balsa 0\\.[78]");
     }
 
     @Test
-    void theReadmeHasEightRowsAndNamesEveryLoss() throws IOException {
+    void theReadmeHasFourRowsAndNamesEveryLoss() throws IOException {
         prepare(PAGE);
         rivalsLedger("shared", 1, 50);
         Path uuid = Files.createDirectory(directory.resolve("ledger-uuid"));
@@ -328,11 +446,32 @@ class FiguresTest {
         assertThat(figures("--publish " + checkout)).isZero();
         assertThat(checkout.resolve("README.md"))
                 .content()
-                .contains("- ten million accounts: commands/s between snapshots.")
-                .contains("- a million accounts with `UUID`s: longest latency through a snapshot; failed commands.");
+                .contains(
+                        "loses in commands/s between snapshots (ten million accounts), and in longest latency through a"
+                                + " snapshot and failed commands (a million accounts with `UUID`s).");
         assertThat(Files.readAllLines(checkout.resolve("README.md")))
                 .filteredOn(line -> line.startsWith("| "))
-                .hasSize(1 + 8);
+                .hasSize(1 + 4);
+    }
+
+    @Test
+    void theReadmeHasMediansAndTheRangeOfTheLoadsRatios() throws IOException {
+        prepare(PAGE);
+        ledger("aeron-shared-1", 900, Map.of("commands/s", 500.0));
+        for (int repetition = 1; repetition <= 3; repetition++) {
+            peak("default", repetition, 1000.0 * repetition);
+            peak("tls", repetition, 700.0 * repetition);
+            peak("default/aeron-shared-" + repetition, 300.0 * repetition);
+        }
+
+        assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
+        assertThat(checkout.resolve("README.md"))
+                .content()
+                .contains("[2.0 to 3.3 times as many", "on one machine with " + Machine.processors())
+                .contains(
+                        "| Balsa " + Peers.of("balsa").version() + " |",
+                        "| 2,000, and 1,400 with TLS | 600 |",
+                        "| 42 | 900 |");
     }
 
     @Test
@@ -342,7 +481,7 @@ class FiguresTest {
         ledger("aeron-shared-1", 42, Map.of("elections", 0.0, "automatic snapshots", 0.0));
 
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
-        assertThat(checkout.resolve("README.md")).content().contains("- ten million accounts: elections.");
+        assertThat(checkout.resolve("README.md")).content().contains("loses in elections (ten million accounts).");
     }
 
     @Test
@@ -410,7 +549,8 @@ class FiguresTest {
                 .as("%s", out)
                 .isZero();
         assertThat(out.toString())
-                .containsPattern("\\| runs \\| " + row.split(",", -1).length + "(, 1 still compiling)? \\|")
+                .containsPattern("\\| (runs|changes of leader in all) \\| " + row.split(",", -1).length
+                        + "(, 1 still compiling)? \\|")
                 .doesNotContainPattern("(?m)^\\|[^|]+\\| – ");
         if (row.equals("ledger")) {
             assertThat(out.toString().lines())

@@ -1,0 +1,157 @@
+package io.balsa.benchmarks.compare;
+
+import io.balsa.benchmarks.command.ReportFiles;
+import io.balsa.benchmarks.compare.FigureRow.Part;
+import io.balsa.benchmarks.load.SweepReport;
+import io.balsa.benchmarks.load.SweepReport.Calls;
+import io.balsa.benchmarks.load.SweepReport.Rate;
+import io.balsa.benchmarks.load.SweepReport.Workload;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The manual's table of the sweeps, with a line for each offered rate. */
+record OverloadTable(List<Sweep> sweeps) {
+    static final String NAME = "overload";
+
+    /** Each sweep runs once, so a smaller factor between two systems is no loss. */
+    private static final double MARGIN = 1.05;
+
+    private static final String HEAD = """
+        | calls | capacity, calls/s | offered | answered in time | their p50 and p99, ms | `Unknown` or late | bystander's p50 and p99, ms | elections | calls fail afterwards for |
+        |---|---|---|---|---|---|---|---|---|
+        """;
+
+    /** @param aborted its runs that failed, even if it was repeated later */
+    record Sweep(Part part, String system, SweepReport report, int aborted) {
+        String title() {
+            Workload load = report.workload();
+            return system
+                    + (load.readsPercent() > 0 ? ", reads" : ", commands")
+                    + (load.clients() > 1 ? " of " + load.clients() + " clients" : "")
+                    + (load.tls() ? " with TLS" : "")
+                    + (report.capacity().isWarm() ? "" : " (still compiling)")
+                    + (aborted == 0 ? "" : " (aborted runs: " + aborted + ")");
+        }
+    }
+
+    static OverloadTable read(Path directory) throws IOException {
+        List<Sweep> sweeps = new ArrayList<>();
+        for (Part part : Part.values()) {
+            if (part.isSweep() && Files.isDirectory(directory.resolve(part.id()))) {
+                sweeps.addAll(read(directory, part, Results.OURS, "Balsa"));
+                sweeps.addAll(read(directory, part, FigureRow.AERON, "Aeron Cluster"));
+            }
+        }
+        return new OverloadTable(sweeps);
+    }
+
+    private static List<Sweep> read(Path directory, Part part, String peer, String system) throws IOException {
+        List<Sweep> sweeps = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory.resolve(part.id()), peer + "-*.json")) {
+            for (Path file : files) {
+                Path failures = Path.of(file.toString().replaceFirst("json$", "failed"));
+                int aborted =
+                        Files.exists(failures) ? Files.readAllLines(failures).size() : 0;
+                sweeps.add(new Sweep(part, system, ReportFiles.read(file, SweepReport.class), aborted));
+            }
+        }
+        return sweeps;
+    }
+
+    /** The sweep that both systems run, Balsa's first. */
+    List<Sweep> compared() {
+        return sweeps.stream().filter(sweep -> sweep.part == Part.OVERLOAD).toList();
+    }
+
+    /** With the link to the plot. Empty if there is no sweep. */
+    String markdown() {
+        if (sweeps.isEmpty()) {
+            return "";
+        }
+        StringBuilder text = new StringBuilder();
+        if (!compared().isEmpty()) {
+            text.append("![Answered calls and their latency over the offered rate](" + OverloadChart.FILE + ")\n\n");
+        }
+        Workload load = sweeps.getFirst().report.workload();
+        text.append(
+                "Each sweep ran once. It offered each rate for %d s, with a timeout of %s s. Percentages are of the capacity.\n\n"
+                        .formatted(load.seconds(), FigureRuns.number(load.timeoutMs() / 1000.0)));
+        text.append(HEAD);
+        for (Sweep sweep : sweeps) {
+            String start = "| " + sweep.title() + " | "
+                    + FigureRuns.number(sweep.report.capacity().perSec()) + " | ";
+            for (Rate rate : sweep.report.rates()) {
+                text.append(start).append(cells(rate, sweep.report.workload())).append(" |\n");
+                start = "| | | ";
+            }
+        }
+        return text.toString();
+    }
+
+    private static String cells(Rate rate, Workload load) {
+        Calls bystander = rate.bystander();
+        long failed = bystander.sent() - bystander.answered();
+        Double recoveryS = rate.recoveryS();
+        Long elections = rate.elections();
+        return String.join(
+                " | ",
+                percent(rate.share()) + (rate.valid() ? "" : ", not reached"),
+                percent(rate.answeredShare()),
+                latencies(rate.load()),
+                FigureRuns.number((double) rate.load().unknown().values().stream()
+                        .mapToLong(Long::longValue)
+                        .sum()),
+                latencies(bystander) + (failed == 0 ? "" : "; " + failed + " of " + bystander.sent() + " fail"),
+                elections == null ? "a node failed" : elections.toString(),
+                recoveryS == null
+                        ? "more than " + load.recoveryLimitS() + " s"
+                        : FigureRuns.number(Math.round(10 * recoveryS) / 10.0) + " s");
+    }
+
+    private static String percent(double share) {
+        return String.format(Locale.ROOT, "%,.0f %%", 100 * share);
+    }
+
+    private static String latencies(Calls calls) {
+        return calls.p50Ms() instanceof Double p50 && calls.p99Ms() instanceof Double p99
+                ? FigureRuns.number(p50) + " and " + FigureRuns.number(p99)
+                : FigureRuns.NONE;
+    }
+
+    /** Where Balsa is behind its rival at some rate. From the capacity on, latencies are those of different sets of calls. */
+    List<String> lost() {
+        List<String> lost = new ArrayList<>();
+        if (atSomeRate((own, theirs) ->
+                exceeds(theirs.load().answeredPerSec(), own.load().answeredPerSec()))) {
+            lost.add("calls answered in time");
+        }
+        if (atSomeRate((own, theirs) -> own.share() < 1
+                && (exceeds(own.load().p50Ms(), theirs.load().p50Ms())
+                        || exceeds(own.load().p99Ms(), theirs.load().p99Ms())))) {
+            lost.add("latency at some rates below the capacity");
+        }
+        return lost;
+    }
+
+    private boolean atSomeRate(BiPredicate<Rate, Rate> isBehind) {
+        if (compared().size() < 2) {
+            return false;
+        }
+        List<Rate> own = compared().getFirst().report.rates();
+        List<Rate> theirs = compared().getLast().report.rates();
+        return IntStream.range(0, Math.min(own.size(), theirs.size()))
+                .anyMatch(at -> isBehind.test(own.get(at), theirs.get(at)));
+    }
+
+    private static boolean exceeds(@Nullable Double value, @Nullable Double other) {
+        return value != null && other != null && value > MARGIN * other;
+    }
+}
