@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -358,6 +359,17 @@ public final class RaftHost implements AutoCloseable {
         public Builder warmUp(WarmUp workload) {
             warmUp = workload;
             return this;
+        }
+
+        /**
+         * Runs only the throwaway clusters, for a JVM that records an AOT cache.
+         *
+         * @param settings override the configuration
+         * @param visitor called with a running member now and then
+         * @hidden Internal, not part of the API.
+         */
+        public void train(String settings, Consumer<RaftHost> visitor) {
+            WarmUpParticipants.trainHosts(config.with(settings), warmUp, visitor);
         }
 
         /**

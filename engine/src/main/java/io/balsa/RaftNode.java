@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -246,6 +247,17 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
         public Builder warmUp(WarmUp workload) {
             warmUp = workload;
             return this;
+        }
+
+        /**
+         * Runs only the throwaway clusters, for a JVM that records an AOT cache.
+         *
+         * @param settings override the configuration
+         * @param visitor called with a running member now and then
+         * @hidden Internal, not part of the API.
+         */
+        public void train(String settings, Consumer<RaftNode> visitor) {
+            WarmUpParticipants.trainNodes(config.with(settings), warmUp, stateMachine, visitor);
         }
 
         /**

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,8 @@ final class WarmUpParticipants implements Participant.Factory {
     private final WarmUp warmUp;
     private final @Nullable StateMachine real;
     private @Nullable StateMachine previous;
+    private Consumer<RaftNode> nodeVisitor = _ -> {};
+    private Consumer<RaftHost> hostVisitor = _ -> {};
 
     private WarmUpParticipants(Kind kind, WarmUp warmUp, @Nullable StateMachine real) {
         this.kind = kind;
@@ -48,6 +51,18 @@ final class WarmUpParticipants implements Participant.Factory {
         if (config.section(WarmUpConfig.class).isEnabled()) {
             WarmUpRun.run(config, warmUp.workload, () -> new WarmUpParticipants(kind, warmUp, real));
         }
+    }
+
+    static void trainNodes(BalsaConfig config, WarmUp warmUp, @Nullable StateMachine real, Consumer<RaftNode> visitor) {
+        WarmUpParticipants participants = new WarmUpParticipants(Kind.NODES, warmUp, real);
+        participants.nodeVisitor = visitor;
+        WarmUpRun.train(config, warmUp.workload, participants);
+    }
+
+    static void trainHosts(BalsaConfig config, WarmUp warmUp, Consumer<RaftHost> visitor) {
+        WarmUpParticipants participants = new WarmUpParticipants(Kind.HOSTS, warmUp, null);
+        participants.hostVisitor = visitor;
+        WarmUpRun.train(config, warmUp.workload, participants);
     }
 
     /** @param transports the real client's; one is opened without connecting it, to see whether it uses TLS */
@@ -74,17 +89,21 @@ final class WarmUpParticipants implements Participant.Factory {
         StateMachine machine = newStateMachine();
         return switch (kind) {
             case NODES ->
-                new Node(RaftNode.builder(config)
-                        .journal(journal::open)
-                        .transport(transport::open)
-                        .stateMachine(machine)
-                        .start());
+                new Node(
+                        RaftNode.builder(config)
+                                .journal(journal::open)
+                                .transport(transport::open)
+                                .stateMachine(machine)
+                                .start(),
+                        nodeVisitor);
             case HOSTS ->
-                new Host(RaftHost.builder(config)
-                        .journal(journal::open)
-                        .transport(transport::open)
-                        .stateMachines(_ -> machine)
-                        .start());
+                new Host(
+                        RaftHost.builder(config)
+                                .journal(journal::open)
+                                .transport(transport::open)
+                                .stateMachines(_ -> machine)
+                                .start(),
+                        hostVisitor);
         };
     }
 
@@ -114,7 +133,7 @@ final class WarmUpParticipants implements Participant.Factory {
         return kind == Kind.NODES ? new Client(builder.start()) : new HostClient(RaftHostClient.start(builder));
     }
 
-    private record Node(RaftNode node) implements Participant {
+    private record Node(RaftNode node, Consumer<RaftNode> visitor) implements Participant {
         @Override
         public CompletableFuture<RaftNode> calls() {
             return CompletableFuture.completedFuture(node);
@@ -124,6 +143,7 @@ final class WarmUpParticipants implements Participant.Factory {
         public void maintain() {
             node.takeSnapshot();
             node.metrics();
+            visitor.accept(node);
         }
 
         @Override
@@ -139,10 +159,12 @@ final class WarmUpParticipants implements Participant.Factory {
 
     private static final class Host implements Participant {
         private final RaftHost host;
+        private final Consumer<RaftHost> visitor;
         private volatile @Nullable Node replica;
 
-        Host(RaftHost host) {
+        Host(RaftHost host, Consumer<RaftHost> visitor) {
             this.host = host;
+            this.visitor = visitor;
         }
 
         @Override
@@ -150,7 +172,7 @@ final class WarmUpParticipants implements Participant.Factory {
             return host.createGroup(GROUP, GROUP)
                     .thenCompose(_ -> host.node(GROUP))
                     .thenApply(node -> {
-                        replica = new Node(node);
+                        replica = new Node(node, _ -> {});
                         return node;
                     });
         }
@@ -159,6 +181,7 @@ final class WarmUpParticipants implements Participant.Factory {
         public void maintain() {
             Objects.requireNonNull(replica).maintain();
             host.metrics();
+            visitor.accept(host);
         }
 
         @Override

@@ -46,11 +46,16 @@ import org.jspecify.annotations.Nullable;
  *   <li>3 if the JVM has run out of memory.
  *   <li>130 or 143 after Ctrl-C or SIGTERM.
  * </ul>
+ *
+ * <p>With {@code BALSA_TRAIN=true} in the environment, {@code run} is a training run for the JDK's AOT cache. The setup runs up to
+ * {@code start}, which opens no real data or port. It runs the throwaway clusters of a {@linkplain io.balsa.WarmUp warm-up} instead, and
+ * ends the JVM with 0, or with 1 if they fail.
  */
 public final class ServiceProcess {
     // Released: the level of this logger can be set by its name.
     private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
     private static final String STAY_DOWN = "BALSA_STAY_DOWN_IF_REMOVED";
+    private static final String TRAIN = "BALSA_TRAIN";
     private static final int FAILED = 1;
     private static final int INVALID = 2;
 
@@ -58,6 +63,7 @@ public final class ServiceProcess {
     private static final int CLOSE_STEPS = 5;
 
     private final BalsaConfig config;
+    private final boolean isTraining;
     private final ShutdownSequence shutdown = new ShutdownSequence();
     private @Nullable Member member;
 
@@ -97,7 +103,8 @@ public final class ServiceProcess {
         }
     }
 
-    private ServiceProcess(BalsaConfig config) {
+    private ServiceProcess(BalsaConfig config, boolean isTraining) {
+        this.isTraining = isTraining;
         this.config = config;
     }
 
@@ -108,24 +115,28 @@ public final class ServiceProcess {
      */
     public static void run(String[] args, Setup setup) {
         ProcessExit.after(err -> args.length == 1 && !args[0].startsWith("-")
-                ? execute(Path.of(args[0]), err, setup)
+                ? execute(Path.of(args[0]), err, setup, isSet(TRAIN))
                 : report(misuse("give one argument, the path of the configuration file"), err));
     }
 
     /** As {@link #run(String[], Setup)}, for a program that parses its own arguments. */
     public static void run(Path file, Setup setup) {
-        ProcessExit.after(err -> execute(file, err, setup));
+        ProcessExit.after(err -> execute(file, err, setup, isSet(TRAIN)));
     }
 
     /**
-     * As {@link #run(Path, Setup)}, but returns the exit code.
+     * As {@link #run(Path, Setup)}, but returns the exit code, and never trains.
      *
      * @hidden Internal, not part of the API.
      */
     public static int execute(Path file, PrintWriter err, Setup setup) {
+        return execute(file, err, setup, false);
+    }
+
+    private static int execute(Path file, PrintWriter err, Setup setup, boolean isTraining) {
         ServiceProcess process;
         try {
-            process = new ServiceProcess(BalsaConfig.load(file));
+            process = new ServiceProcess(BalsaConfig.load(file), isTraining);
         } catch (ConfigException e) {
             return report(e, err);
         }
@@ -158,7 +169,7 @@ public final class ServiceProcess {
         // The buffers of a state machine may need the flags before a builder checks them.
         JvmFlags.checkForNode();
         AdminConfig admin = config.section(AdminConfig.class);
-        if (admin.enabled()) {
+        if (admin.enabled() && !isTraining) {
             awaitAddress("balsa.admin.address", admin.address());
         }
         return admin;
@@ -177,6 +188,7 @@ public final class ServiceProcess {
      */
     public RaftNode start(RaftNode.Builder builder, MeterBinder... meters) {
         requireNoMember();
+        exitIfTraining(() -> Training.run(builder));
         RaftNode node = open(builder::start);
         supervise(node, node, closeTimeouts(CLOSE_STEPS));
         shutdown.addLast(open(() -> AdminServer.open(node, meters)));
@@ -186,11 +198,26 @@ public final class ServiceProcess {
     /** As {@link #start(RaftNode.Builder, MeterBinder...)}, for a host. */
     public RaftHost start(RaftHost.Builder builder, MeterBinder... meters) {
         requireNoMember();
+        exitIfTraining(() -> Training.run(builder));
         RaftHost host = open(builder::start);
         member = new Member("host", host::isStopped, host::awaitStop, 0);
         shutdown.addFirst(host, closeTimeouts(CLOSE_STEPS));
         shutdown.addLast(open(() -> AdminServer.open(host, meters)));
         return host;
+    }
+
+    /** Does not throw, because the rest of the setup must not run even if it catches exceptions. */
+    private void exitIfTraining(Runnable training) {
+        if (isTraining) {
+            ProcessExit.after(err -> {
+                try (ShutdownSequence _ = shutdown) {
+                    training.run();
+                    return 0;
+                } catch (Throwable e) {
+                    return report(e, err);
+                }
+            });
+        }
     }
 
     /**
@@ -292,7 +319,11 @@ public final class ServiceProcess {
 
     /** A removed node exits with 1 by default, which a service manager without a start limit would restart forever. */
     private static boolean staysDown(Throwable failure) {
-        return isRemoval(failure) && Boolean.parseBoolean(System.getProperty(STAY_DOWN, System.getenv(STAY_DOWN)));
+        return isRemoval(failure) && isSet(STAY_DOWN);
+    }
+
+    private static boolean isSet(String variable) {
+        return Boolean.parseBoolean(System.getProperty(variable, System.getenv(variable)));
     }
 
     private static boolean isRemoval(Throwable failure) {

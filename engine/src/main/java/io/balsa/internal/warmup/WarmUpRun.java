@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One warm-up: a series of {@link ThrowawayCluster}s, until the time is up or the JIT compiler is idle.
@@ -40,6 +41,8 @@ public final class WarmUpRun {
     private static final int IDLE_PERCENT = 5;
     /** How long the last cluster may take to close, unless the embedder's code hangs. */
     private static final Duration CLOSE_LIMIT = Duration.ofMinutes(1);
+    /** A training counts clusters instead of seconds, so that a busy machine gets the same cache. */
+    private static final int TRAINING_CLUSTERS = 2;
 
     private final WarmUpConfig config;
     private final boolean usesTls;
@@ -48,6 +51,7 @@ public final class WarmUpRun {
     private final Deadline deadline;
     private final Load load;
     private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean hasCompletedCluster;
 
     private WarmUpRun(BalsaConfig real, boolean usesTls, Workload workload, Participant.Factory participants) {
         this.config = real.section(WarmUpConfig.class);
@@ -60,11 +64,27 @@ public final class WarmUpRun {
 
     /** As the other {@code run}, with TLS if the configuration has it. */
     public static void run(BalsaConfig real, Workload workload, Supplier<Participant.Factory> participants) {
-        run(
-                () -> real,
-                () -> real.section(SecurityConfig.class).mode() != SecurityConfig.Mode.OFF,
-                workload,
-                participants);
+        run(() -> real, () -> usesTls(real), workload, participants);
+    }
+
+    private static boolean usesTls(BalsaConfig config) {
+        return config.section(SecurityConfig.class).mode() != SecurityConfig.Mode.OFF;
+    }
+
+    /**
+     * Takes a few clusters through all their events, for a JVM that records an AOT cache.
+     *
+     * @throws IllegalStateException if they fail, or outlast the warm-up's duration
+     */
+    public static void train(BalsaConfig real, Workload workload, Participant.Factory participants) {
+        WarmUpRun run = new WarmUpRun(real, usesTls(real), workload, participants);
+        Throwable failure = run.execute(TRAINING_CLUSTERS);
+        if (failure != null) {
+            throw new IllegalStateException("the training failed: " + describe(failure), failure);
+        }
+        if (!run.hasCompletedCluster) {
+            throw new IllegalStateException("the training ran out of time; repeat it when the machine is less busy");
+        }
     }
 
     /**
@@ -86,7 +106,12 @@ public final class WarmUpRun {
             report(e);
             return;
         }
-        run.execute();
+        Throwable failure = run.execute(Integer.MAX_VALUE);
+        if (failure != null) {
+            report(failure);
+        } else if (!run.load.hasRun()) {
+            LOG.log(System.Logger.Level.WARNING, "the warm-up ended before a cluster took load; give it more time");
+        }
     }
 
     /** The warm-up was given what may be the real state machine, so it is not safe to go on. */
@@ -98,15 +123,20 @@ public final class WarmUpRun {
         }
     }
 
+    private static String describe(Throwable failure) {
+        return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    }
+
     private static void report(Throwable failure) {
-        String message = "the warm-up failed: " + Objects.requireNonNullElse(failure.getMessage(), failure);
+        String message = "the warm-up failed: " + describe(failure);
         if (failure instanceof SharedStateMachineException) {
             throw new IllegalStateException(message, failure);
         }
         LOG.log(System.Logger.Level.WARNING, message + ". Starting without it", failure);
     }
 
-    private void execute() {
+    /** Returns what has failed, or null. */
+    private @Nullable Throwable execute(int maxClusters) {
         long startNs = System.nanoTime();
         LOG.log(
                 System.Logger.Level.INFO,
@@ -117,7 +147,7 @@ public final class WarmUpRun {
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             // On its own thread, because an interrupt would close file channels.
-            HelperThreads.create("balsa-warm-up", () -> WarmUpAwareLogger.quietly(this::work))
+            HelperThreads.create("balsa-warm-up", () -> WarmUpAwareLogger.quietly(() -> work(maxClusters)))
                     .start();
             ended.await(deadline.remainingNs(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
@@ -127,13 +157,8 @@ public final class WarmUpRun {
             // Throws during a shutdown, so that the real node does not start.
             Runtime.getRuntime().removeShutdownHook(hook);
         }
-        Throwable failure = deadline.failure();
-        if (failure != null) {
-            report(failure);
-        } else if (!load.hasRun()) {
-            LOG.log(System.Logger.Level.WARNING, "the warm-up ended before a cluster took load; give it more time");
-        }
         LOG.log(System.Logger.Level.INFO, "warm-up ended after {0} s", (System.nanoTime() - startNs) / 1e9);
+        return deadline.failure();
     }
 
     private void stop() {
@@ -143,12 +168,12 @@ public final class WarmUpRun {
         }
     }
 
-    private void work() {
+    private void work(int maxClusters) {
         try (Scratch scratch = createScratch()) {
             if (usesTls) {
                 configs.issueCertificates(scratch.path());
             }
-            for (int round = 0; !deadline.hasPassed(); round++) {
+            for (int round = 0; round < maxClusters && !deadline.hasPassed(); round++) {
                 Path directory = Files.createDirectory(scratch.path().resolve("cluster-" + round));
                 runCluster(directory, Math.min(MAX_STEP_NS, FIRST_STEP_NS * (1 + 3L * round)));
                 Scratch.delete(directory);
@@ -177,6 +202,9 @@ public final class WarmUpRun {
         try (ThrowawayCluster cluster =
                 new ThrowawayCluster(configs.members(directory), participants, load, deadline)) {
             cluster.run(stepNs);
+            if (!deadline.hasPassed()) {
+                hasCompletedCluster = true;
+            }
             long lifeNs = System.nanoTime() - startNs;
             if (stepNs > FIRST_STEP_NS && compilationTimeNs() - compiledNs < lifeNs * IDLE_PERCENT / 100) {
                 deadline.cancel();

@@ -196,6 +196,44 @@ class ServiceProcessTest {
                 .contains("out of memory");
     }
 
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"node", "host"})
+    void aTrainingBesideTheServiceEndsInStartAndUsesNoneOfItsPortsOrData(String kind) throws IOException {
+        Path file = file("""
+            balsa.admin.port = %d
+            balsa.journal { directory = data, lock-wait = 0s }
+            balsa.warm-up.directory = missing
+            """.formatted(FreePorts.tcp(1).getFirst()));
+        try (Program service =
+                Program.java(List.of("-Dkind=" + kind), Service.class, file).started()) {
+            service.awaitOutput("the setup is done");
+
+            assertThat(training(file, "-Dkind=" + kind, "-verbose:class").run(0))
+                    .contains(
+                            "pool closed",
+                            kind.equals("host") ? "admin.HostHealth" : "admin.NodeHealth",
+                            "HttpPort$Answer")
+                    .doesNotContain("the setup is done", "server closed");
+            assertThat(service.process().isAlive()).isTrue();
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void aFailedTrainingEndsWithOneAndStartsNoNode() throws IOException {
+        Path file = file("balsa.journal.directory = data");
+
+        assertThat(training(file, "-Dkind=node", "-Djava.io.tmpdir=" + file).run(1))
+                .contains("the training failed: cannot write to")
+                .doesNotContain("the setup is done");
+        assertThat(folder.resolve("data")).doesNotExist();
+    }
+
+    private static Program training(Path file, String... flags) {
+        return Program.java(List.of(flags), Service.class, file).env("BALSA_TRAIN", true);
+    }
+
     private Program terminated(String kind, String settings) throws IOException {
         Program service = Program.java(List.of("-Dkind=" + kind), Service.class, file(settings))
                 .started();

@@ -57,7 +57,41 @@ class DeploymentTest {
 
         assertThat(output)
                 .containsSubsequence(
-                        "all members are healthy", "the counter is 5\n", "upgrades are held", "the counter is 0\n");
+                        "all members are healthy", "the counter is 5\n", "upgrades are held", "the counter is 0\n")
+                .doesNotContain("the training failed");
+        List.of(1, 2, 3).forEach(id -> assertThat(usesCache(id)).isTrue());
+        assertThat(machines.on(1, "ls /opt/my-service")).containsOnlyOnce(".aot");
+    }
+
+    @Test
+    void aCacheThatDoesNotFitOnlyCostsTime() throws IOException {
+        boot(WORKSTATION, 1);
+        type("echo '" + alone(1, "10.0.0.1:9001").replace("balsa.node.address = \"\", ", "") + "' >> deploy/node.conf");
+        type(block("deploying", "tarball=") + block("deploying", "balsa cert"));
+        type(block("deploying", "install_node()").replaceAll("install_node [23] .*", ""));
+        assertThat(usesCache(1)).isTrue();
+        machines.on(1, "cp /opt/my-service/*.aot good.aot");
+
+        for (String damage : List.of(
+                "head -c 20000000 good.aot > $cache",
+                "java -XX:AOTCacheOutput=$cache -cp my-service.jar NoSuchClass || [ -s $cache ]",
+                "mv $cache other.aot")) {
+            machines.on(1, "cache=$(ls /opt/my-service/*.aot); systemctl stop balsa; rm $cache; cp good.aot $cache");
+            machines.on(1, damage + "; systemctl start balsa");
+            machines.awaitReady(1);
+            assertThat(usesCache(1)).as(damage).isFalse();
+        }
+
+        project.patch("Counter", block("deploying", "highestVersion"));
+        project.save(block("deploying", "class Shop"));
+        type(PACKAGE + "; scp target/my-service.jar root@10.0.0.1:");
+        machines.on(1, "cp good.aot $cache; install -m 644 my-service.jar /opt/my-service; systemctl restart balsa");
+        machines.awaitReady(1);
+        assertThat(usesCache(1)).as("the cache of the previous jar").isFalse();
+    }
+
+    private boolean usesCache(int machine) {
+        return machines.on(machine, "cat /proc/$(cat $MACHINE/service)/maps").contains(".aot");
     }
 
     @Test
@@ -65,7 +99,7 @@ class DeploymentTest {
         deploy(WORKSTATION, 1, 2, 3);
         type(block("deploying", "backup="));
         project.patch("Counter", block("deploying", "highestVersion"));
-        type(block("deploying", "release_node()"));
+        assertThat(type(block("deploying", "release_node()"))).contains("the training failed");
         machines.on(1, "echo broken > my-service.jar; install my-service.jar /opt/my-service; systemctl restart balsa");
         assertThat(machines.exitCode(1)).isEqualTo(1);
 
@@ -179,7 +213,9 @@ class DeploymentTest {
 
     @Test
     void backupsBecomeDrillsAndARenamedCluster() throws IOException {
-        deploy(WORKSTATION, 1, 2, 3);
+        boot(WORKSTATION, 1, 2, 3);
+        type("echo 'balsa.security.feed-readers = [backup]' >> deploy/node.conf");
+        deploy();
         onNode(1, block("backup", "balsa snapshot").replace("data/node-1", "data"));
         String follow = block("continuous-backup", "--cacert").replace("./balsa backup", "exec balsa backup");
         try (Program backup = machines.start(WORKSTATION, "cd counter\n" + forTheWorkstation(follow))) {
@@ -333,9 +369,14 @@ class DeploymentTest {
         project.create();
     }
 
-    /** Follows the page until the counter is 5. */
     private void deploy(int... numbers) throws IOException {
         boot(numbers);
+        deploy();
+    }
+
+    /** Follows the page until the counter is 5. Every training is killed, which saves time and must not matter. */
+    private void deploy() throws IOException {
+        type("sed -i 's/KILL 150/KILL 0.1/' deploy/service.sh");
         for (String step : List.of("tarball=", "balsa cert", "install_node()")) {
             type(block("deploying", step));
         }
