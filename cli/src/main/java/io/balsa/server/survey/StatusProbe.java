@@ -36,8 +36,6 @@ public final class StatusProbe implements AutoCloseable {
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
     /** The settings of the link. They are longer than a client's, because there is no other node to turn to. */
     private static final Times TIMES = new Times(2000 * MS, Times.DEFAULT.keepAliveNs(), 2000 * MS);
-    /** After this long without a question, the node may have dropped the link. */
-    private static final long IDLE_NS = 1500 * MS;
     /** An earlier release ignores the request and answers a hello. It comes late, because a wrong cluster name in it is logged. */
     private static final long HELLO_AFTER_NS = 500 * MS;
 
@@ -97,17 +95,14 @@ public final class StatusProbe implements AutoCloseable {
     }
 
     private Inquiry exchange(int length) {
-        boolean isIdle = System.nanoTime() - askedAtNs >= IDLE_NS;
-        if (isIdle) {
-            link.reconnect();
-        }
+        boolean isRenewed = link.resumeAfter(System.nanoTime() - askedAtNs);
         long beforeMs = System.currentTimeMillis();
         answer = new CompletableFuture<>();
         var call = StatusCall.values(new UnsafeBuffer(request, 0, length), nonce, answer);
         pending = call;
         long generation = link.generation();
         boolean wasUp = link.transport().isConnected();
-        NodeInfo info = await(call, !isIdle && link.state() == Link.State.DOWN);
+        NodeInfo info = await(call, !isRenewed && link.state() == Link.State.DOWN);
         if (info == null && wasUp && link.generation() != generation) {
             // The node has restarted since the last question.
             info = await(call, false);

@@ -38,6 +38,9 @@ public final class Link implements ClientTransport.FrameHandler {
     /** A link that outlives the report of a closed port has disproved it, and ignores further ones for so long. */
     private static final long DISTRUST_NS = 30_000_000_000L;
 
+    /** A node may drop a link whose transport has not been polled for so long. */
+    private static final long UNATTENDED_NS = 1_500_000_000;
+
     /** Stands in while the link is closed. */
     private static final ClientTransport CLOSED = new Closed();
 
@@ -143,8 +146,17 @@ public final class Link implements ClientTransport.FrameHandler {
         }
     }
 
+    /** For a user that polls only while it waits for an answer, and has not for so long. @return whether the link connects anew */
+    public boolean resumeAfter(long pauseNs) {
+        boolean isStale = pauseNs >= UNATTENDED_NS;
+        if (isStale) {
+            reconnect();
+        }
+        return isStale;
+    }
+
     /** Begins a new attempt. */
-    public void reconnect() {
+    private void reconnect() {
         forgetConnection();
         transport.connect(address);
     }
