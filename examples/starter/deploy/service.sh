@@ -22,13 +22,14 @@ isolated() {
     $java -Xms64m -Xmn64m -XX:-AlwaysPreTouch -Djava.io.tmpdir="$work" -XX:AOTConfiguration=profile "$@" -jar "$jar" $config
 }
 
-# In two steps, because with -XX:AOTCacheOutput both JVMs need their memory at once.
+# In two steps, because with -XX:AOTCacheOutput both JVMs need their memory at once. Root does not read the result, which could be a link.
 train() {
   { id balsa-train || useradd --system --user-group --no-create-home --shell /usr/sbin/nologin balsa-train; } &&
     install -d -m 700 -o balsa-train "$work" &&
     isolated -XX:AOTMode=record &&
     isolated -XX:AOTMode=create -XX:AOTCache=cache &&
-    install -m 644 "$work/cache" "$home/next/cache" &&
+    setpriv --reuid balsa-train --regid balsa-train --clear-groups cat "$work/cache" >"$home/next/cache" &&
+    chmod 644 "$home/next/cache" &&
     sync "$home/next/cache" &&
     mv "$home/next/cache" "$cache"
 }
