@@ -90,6 +90,7 @@ record Figures(Path directory) {
                 tables.put(table.name(), table.markdown(directory));
             }
         }
+        OverloadTable.requireNoneLost(directory);
         tables.put(OverloadTable.NAME, OverloadTable.read(directory).markdown());
         Headline headline = new Headline(directory, setup);
         Map<Path, String> pages = new LinkedHashMap<>();

@@ -66,6 +66,22 @@ record OverloadTable(List<Sweep> sweeps) {
         return sweeps;
     }
 
+    /** A sweep that failed before its first rate has no line, and would silently drop out of the comparison. */
+    static void requireNoneLost(Path directory) throws IOException {
+        for (Part part : Part.values()) {
+            if (part.isSweep() && Files.isDirectory(directory.resolve(part.id()))) {
+                try (DirectoryStream<Path> files = Files.newDirectoryStream(directory.resolve(part.id()), "*.failed")) {
+                    for (Path file : files) {
+                        if (!Files.exists(Path.of(file.toString().replaceFirst("failed$", "json")))) {
+                            throw new IllegalArgumentException(
+                                    "a sweep of the row " + part.id() + " failed; run --figures again to repeat it");
+                        }
+                    }
+                }
+            }
+        }
+    }
+
     /** The sweep that both systems run, Balsa's first. */
     List<Sweep> compared() {
         return sweeps.stream().filter(sweep -> sweep.part == Part.OVERLOAD).toList();

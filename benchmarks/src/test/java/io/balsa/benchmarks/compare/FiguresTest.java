@@ -321,6 +321,17 @@ class FiguresTest {
     }
 
     @Test
+    void aSweepThatFailedWithoutAResultIsNotPublished() throws IOException {
+        prepare(PAGE);
+        sweep("overload/balsa", rate(2, 4000, 40, 0));
+        Files.writeString(directory.resolve("overload/aeron-usual-1.failed"), "repetition 1\n");
+
+        assertThat(figures("--publish " + checkout)).isNotZero();
+
+        assertThat(out.toString()).contains("a sweep of the row overload failed");
+    }
+
+    @Test
     void anInterruptedSweepIsRepeated() throws IOException {
         Path report = directory.resolve("overload-reads/balsa-usual-1.json");
         FigureRow.Part part = FigureRow.Part.OVERLOAD_READS;
