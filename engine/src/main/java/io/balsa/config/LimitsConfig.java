@@ -9,7 +9,7 @@ package io.balsa.config;
  * @param maxPendingCalls calls of this process that wait for their outcome
  * @param maxPendingReads linearizable reads that wait for confirmation or apply
  * @param maxClients connected remote clients
- * @param framesPerTurn frames received in one iteration of the event loop
+ * @param framesPerTurn frames received in one iteration of the event loop; a multiple after one that the state machine held up
  * @param commandsPerTurn calls taken from the queue in one iteration
  * @param appliesPerTurn entries applied, and reads answered, in one iteration
  * @param submitTimeoutNs the default timeout of a call
