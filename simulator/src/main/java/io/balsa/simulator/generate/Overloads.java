@@ -250,12 +250,17 @@ final class Overloads {
         switch (kind) {
             case 2 -> at(atMs, new LifeAction.CrashLeader(chance.between(500, 5_000)));
             case 3 -> at(atMs, new LifeAction.Pause(LEADER, chance.between(50, 2_000)));
-            case 4 -> at(atMs, new LifeAction.SlowCommand(chance.between(50, 2_000)));
+            case 4 -> at(atMs, new LifeAction.SlowCommand(Math.min(chance.between(50, 2_000), longestCommandMs())));
             case 5 -> addLatency(true);
             default -> {}
         }
         at(0, new DemandAction.AnswerAll(ms));
         return ms;
+    }
+
+    /** A slow command stalls one leader after another, and then the last follower. That must end within the timeout of its callers. */
+    private long longestCommandMs() {
+        return nodes > 3 ? 1_500 : 2_000;
     }
 
     private long burst(boolean isFirst) {
