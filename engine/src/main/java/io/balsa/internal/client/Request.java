@@ -631,6 +631,10 @@ public final class Request extends CallBuffer {
         return calledAtNs;
     }
 
+    long timeoutNs() {
+        return deadlineNs - calledAtNs;
+    }
+
     /** Until when the callers wait. */
     public long deadlineNs() {
         return deadlineNs;

@@ -348,7 +348,7 @@ final class Throttle {
             mostInFlight = inFlight - calls;
             window = open > inFlight || backlog.exists() || backlog.isLasting() ? window : UNLIMITED;
         }
-        backlog.onResults(timeoutOf(request), calls, nowNs);
+        backlog.onResults(request.timeoutNs(), calls, nowNs);
     }
 
     /** Whether a request that could leave now is to be refused instead, because its answer might come too late. The caller then ends it. */
@@ -358,22 +358,14 @@ final class Throttle {
             return false;
         }
         long roundNs = Math.max(path.roundNs(), path.hasQueue() ? path.predictNs(bytesOf(inFlight), nowNs) : 0);
-        long timeoutNs = timeoutOf(request);
-        long leftNs = request.deadlineNs() - nowNs;
-        long newestLeftNs = last.deadlineNs() - nowNs;
-        // A newer call with a shorter timeout says nothing about the time for all.
-        long spareNs = (newestLeftNs >= leftNs ? newestLeftNs : timeoutNs) - backlog.waitNs(open);
+        long timeoutNs = request.timeoutNs();
         // Dropping a numbered batch ends its chain, which costs a round trip.
         boolean isShed = !request.isChained() && backlog.isTooLong(timeoutNs, open);
-        boolean isLate = isShed || backlog.isLate(timeoutNs, leftNs, request.isChained(), spareNs, roundNs);
+        boolean isLate = isShed || backlog.isLate(request, last, open, roundNs, nowNs);
         if (isLate) {
             backlog.onMissed(timeoutNs, nowNs);
         }
         return isLate;
-    }
-
-    private static long timeoutOf(Request request) {
-        return request.deadlineNs() - request.calledAtNs();
     }
 
     /** At the end of a turn. @return the timeout below which new calls are to be refused at once; 0 for none */

@@ -62,6 +62,18 @@ class OverloadTest {
         assertPasses(ServesAtCapacity.NAME, Run.of(plan(parameters, 9_000, 10_000, demand + "; " + load)));
     }
 
+    /** The caller that is served last has had so few results that it expects some of its calls to be late. */
+    @Test
+    void aBurstOfSeveralCallersThatNearlyFillsItsTimeoutLosesNoCall() {
+        String actions = "0s slow-queries us=1560; 5s answer-all ms=5000;"
+                + " 5s offer-load at=remote callers=8 calls=mixed bytes=32 perSecond=128 ms=2000;"
+                + " 7s offer-burst at=remote callers=8 calls=mixed count=1630 refillMs=0";
+
+        assertPasses(
+                AnswersInTime.NAME,
+                PlanOnHosts.of(plan("safety-ms=13500 tick-us=5000 submit-ms=3000", 1_560, actions)));
+    }
+
     @ParameterizedTest
     @CsvSource({"remote, commands", "remote, plain", "remote, reads", "leader, commands", "follower, commands"})
     void aFirstBurstThatFitsItsTimeoutLosesNoCall(String place, String calls) {
