@@ -130,7 +130,10 @@ final class OfferedLoad {
         return Objects.requireNonNull(callers.get(place));
     }
 
-    /** Moves the callers into the nodes that have that role now, or else into any that run. Later offers leave them in such a node. */
+    /**
+     * Moves the callers into the nodes that have that role now, or else into any that run. Later offers leave them in such a node, or
+     * in a follower that has come to lead: another may just have restarted, and its own callers wait until it has caught up.
+     */
     private void place(Place place) {
         List<Node> up = simulation.nodes().stream().filter(Node::isUp).toList();
         List<Node> fit = up.stream()
@@ -140,7 +143,9 @@ final class OfferedLoad {
         List<SimClient> clients = callersAt(place);
         boolean isFirst = placed.add(place);
         for (int i = 0; place != Place.REMOTE && !nodes.isEmpty() && i < clients.size(); i++) {
-            if (isFirst || !nodes.contains(simulation.node(clients.get(i).nodeId()))) {
+            if (isFirst
+                    || !(place == Place.LEADER ? nodes : up)
+                            .contains(simulation.node(clients.get(i).nodeId()))) {
                 clients.get(i).moveTo(nodes.get(i % nodes.size()));
             }
         }
