@@ -90,10 +90,12 @@ final class TimedCalls implements Session, Replies {
             return false;
         }
         long nowNs = clock.getAsLong();
-        if (token == firstToken) {
-            firstDueNs = nowNs;
+        long sinceFirstNs = pace.isOpen() ? pace.dueNs(token - firstToken) : 0;
+        // No call is offered before it is due. One that seems so shows that the first was offered late.
+        if (token == firstToken || nowNs - firstDueNs < sinceFirstNs) {
+            firstDueNs = nowNs - sinceFirstNs;
         }
-        dueNs[slot(token)] = pace.isOpen() ? firstDueNs + pace.dueNs(token - firstToken) : nowNs;
+        dueNs[slot(token)] = pace.isOpen() ? firstDueNs + sinceFirstNs : nowNs;
         sentNs[slot(token)] = nowNs;
         isInFlight[slot(token)] = true;
         next = token + 1;

@@ -55,6 +55,19 @@ class TimedCallsTest {
     }
 
     @Test
+    void aLateFirstCallDoesNotShortenTheLatencyOfTheOthers() {
+        nowMs = 30;
+        offer();
+        calls.onRefused(0, "BUSY");
+        nowMs = 100;
+        offer();
+        nowMs = 150;
+        calls.onReply(1);
+
+        assertThat(tally.report().p50Ms()).isCloseTo(50, withinPercentage(1));
+    }
+
+    @Test
     void backPressureRefusesACallOfAnOpenLoopAndDelaysOneOfAClosedLoop() {
         isFull = true;
         assertThat(offer()).isTrue();
@@ -72,6 +85,7 @@ class TimedCallsTest {
     @Test
     void aLateOrMissingAnswerFailsOnceAtTheDeadline() {
         offer();
+        nowMs = 100;
         offer();
         nowMs = 1001;
         calls.onReply(0);
