@@ -98,28 +98,25 @@ final class Backlog {
     }
 
     /**
-     * Whether a request that could leave now is to be refused instead.
+     * With no more than this time left, a request that could leave now is to be refused instead.
      *
-     * @param newest of the open requests, which have so many calls
-     * @param roundNs the expected time until its result
+     * @param spareNs how long before its deadline the newest of the open requests would leave
+     * @param leadNs how much more time that one has
+     * @param roundNs the expected time until a result
      */
-    boolean isLate(Request request, Request newest, long openCalls, long roundNs, long nowNs) {
-        long timeoutNs = request.timeoutNs();
-        long leftNs = request.deadlineNs() - nowNs;
-        // A newer call with a shorter timeout says nothing about the time for all.
-        long newestLeftNs = newest.deadlineNs() - nowNs >= leftNs ? newest.deadlineNs() - nowNs : timeoutNs;
+    long marginNs(long timeoutNs, boolean isChained, long spareNs, long leadNs, long roundNs) {
         boolean isLasting = timeoutNs <= missedNs;
         long responseNs = Math.max(rounds < CREDIBLE_ROUNDS ? Math.min(roundNs, timeoutNs / 16) : roundNs, tooShortNs);
         long marginNs = responseNs;
         // If some calls fail anyway, these should be the ones that are at risk. That helps only calls with more time,
         // which a burst lacks.
-        if (isLasting || responseNs > newestLeftNs - waitNs(openCalls)) {
-            long earlyNs = isLasting ? timeoutNs / 4 : Math.min(timeoutNs / 6, newestLeftNs - leftNs);
+        if (isLasting || responseNs > spareNs) {
+            long earlyNs = isLasting ? timeoutNs / 4 : Math.min(timeoutNs / 6, leadNs);
             marginNs = Math.max(2 * responseNs, earlyNs);
-            marginNs = request.isChained() ? marginNs / 4 * 3 : marginNs;
+            marginNs = isChained ? marginNs / 4 * 3 : marginNs;
         }
         // Young calls always leave, or no result could ever correct the estimate.
-        return leftNs <= Math.min(marginNs, timeoutNs / 4 * 3);
+        return Math.min(marginNs, timeoutNs / 4 * 3);
     }
 
     /** A request ends as {@code BUSY}, because it has waited here for too long. */

@@ -359,9 +359,14 @@ final class Throttle {
         }
         long roundNs = Math.max(path.roundNs(), path.hasQueue() ? path.predictNs(bytesOf(inFlight), nowNs) : 0);
         long timeoutNs = request.timeoutNs();
+        long leftNs = request.deadlineNs() - nowNs;
+        // A newer call with a shorter timeout says nothing about the time for all.
+        long newestLeftNs = last.deadlineNs() - nowNs >= leftNs ? last.deadlineNs() - nowNs : timeoutNs;
+        long spareNs = newestLeftNs - backlog.waitNs(open);
+        long marginNs = backlog.marginNs(timeoutNs, request.isChained(), spareNs, newestLeftNs - leftNs, roundNs);
         // Dropping a numbered batch ends its chain, which costs a round trip.
         boolean isShed = !request.isChained() && backlog.isTooLong(timeoutNs, open);
-        boolean isLate = isShed || backlog.isLate(request, last, open, roundNs, nowNs);
+        boolean isLate = isShed || leftNs <= marginNs;
         if (isLate) {
             backlog.onMissed(timeoutNs, nowNs);
         }
