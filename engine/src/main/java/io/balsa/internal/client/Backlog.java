@@ -97,16 +97,20 @@ final class Backlog {
         return timeoutNs <= missedNs && waitNs(openCalls) > timeoutNs / 4 * 3;
     }
 
+    /** The expected time until a result. The first timed rounds may have met a stall, so they count only as far as the rate of results agrees. */
+    long responseNs(long timeoutNs, long roundNs, long callsInFlight) {
+        long credibleNs = rounds < CREDIBLE_ROUNDS ? Math.max(timeoutNs / 16, waitNs(callsInFlight)) : roundNs;
+        return Math.max(Math.min(roundNs, credibleNs), tooShortNs);
+    }
+
     /**
      * With no more than this time left, a request that could leave now is to be refused instead.
      *
      * @param spareNs how long before its deadline the newest of the open requests would leave
      * @param leadNs how much more time that one has
-     * @param roundNs the expected time until a result
      */
-    long marginNs(long timeoutNs, boolean isChained, long spareNs, long leadNs, long roundNs) {
+    long marginNs(long timeoutNs, boolean isChained, long spareNs, long leadNs, long responseNs) {
         boolean isLasting = timeoutNs <= missedNs;
-        long responseNs = Math.max(rounds < CREDIBLE_ROUNDS ? Math.min(roundNs, timeoutNs / 16) : roundNs, tooShortNs);
         long marginNs = responseNs;
         // If some calls fail anyway, these should be the ones that are at risk. That helps only calls with more time,
         // which a burst lacks.

@@ -363,7 +363,8 @@ final class Throttle {
         // A newer call with a shorter timeout says nothing about the time for all.
         long newestLeftNs = last.deadlineNs() - nowNs >= leftNs ? last.deadlineNs() - nowNs : timeoutNs;
         long spareNs = newestLeftNs - backlog.waitNs(open);
-        long marginNs = backlog.marginNs(timeoutNs, request.isChained(), spareNs, newestLeftNs - leftNs, roundNs);
+        long responseNs = backlog.responseNs(timeoutNs, roundNs, inFlight);
+        long marginNs = backlog.marginNs(timeoutNs, request.isChained(), spareNs, newestLeftNs - leftNs, responseNs);
         // Dropping a numbered batch ends its chain, which costs a round trip.
         boolean isShed = !request.isChained() && backlog.isTooLong(timeoutNs, open);
         boolean isLate = isShed || leftNs <= marginNs;
