@@ -144,7 +144,11 @@ public final class Program extends ChildProcess implements AutoCloseable {
 
     /** Waits for its end, which must have that exit code, and returns its output. */
     public String assertExit(int exitCode) {
-        assertThat(awaitExit())
+        return assertExit(exitCode, TIMEOUT);
+    }
+
+    public String assertExit(int exitCode, Duration patience) {
+        assertThat(unchecked(() -> awaitExit(patience)))
                 .as(() -> "exit code of " + name + ":\n" + output())
                 .isEqualTo(exitCode);
         return output();

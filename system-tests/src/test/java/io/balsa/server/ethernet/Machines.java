@@ -7,6 +7,7 @@ import io.balsa.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -14,6 +15,9 @@ import java.util.List;
  * in the test resources stand in for docker, ssh, scp, sudo and systemctl. Everything ends with the test.
  */
 final class Machines {
+    /** One script may train three AOT caches, for each of which {@code service.sh} allows five minutes. */
+    private static final Duration LONGEST_SCRIPT = Duration.ofMinutes(20);
+
     private static final Path SCRIPTS = ManualPage.ROOT.resolve("system-tests/src/test/resources/machine");
 
     /** Functions and variables last from one script to the next, as in a terminal. */
@@ -55,7 +59,7 @@ final class Machines {
 
     /** Runs a Bash script as root in the home directory, and returns its output. It must succeed. */
     String on(int machine, String script) {
-        return start(machine, script).assertExit(0);
+        return start(machine, script).assertExit(0, LONGEST_SCRIPT);
     }
 
     Program start(int machine, String script) {
