@@ -52,10 +52,16 @@ final class RowRun {
         find(what + ", p99.9 us", measured.us(99.9));
         find(what + ", max us", measured.us(100));
         find(what + ", processor us/command", measured.cpuUs());
+        findShortfall(what, measured);
+    }
+
+    /** Marks a load that fell behind its rate. The row goes on, because the cause may be the stall that it measures. */
+    void findShortfall(String what, Measured measured) {
         if (!measured.isValid()) {
-            throw new IllegalStateException(
-                    "less was achieved than --rate offers, and the latencies are worth nothing: give a"
-                            + " lower --rate");
+            find(
+                    what + ", fell behind: % of --rate",
+                    100 * measured.throughput() / measured.pace().ratePerSec());
+            findings.remark("these latencies include a backlog; unless a stall explains it, give a lower --rate");
         }
     }
 

@@ -7,7 +7,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,11 +75,8 @@ class RowsRunTest {
 
     private void requireFinding(String row, String finding) throws Exception {
         Path report = directory.resolve("rows.json");
-        // These rows fail if the last answer is one interval late, which at 50 a second is any short stall.
-        int rate =
-                List.of("snapshot", "join", "slow-follower", "memory", "soak").contains(row) ? 2 : 50;
-        int exit = rows(row + " --mb 1 --warmup 1 --seconds 1 --minutes 2 --minute 1 --times 1 --rate " + rate
-                + " --report " + report);
+        int exit = rows(
+                row + " --mb 1 --warmup 1 --seconds 1 --minutes 2 --minute 1 --times 1 --rate 50 --report " + report);
         assertThat(err.toString()).isEmpty();
         assertThat(exit).isZero();
         assertThat(out.toString()).contains("balanced, page-cache", "\n" + row + "\n", finding);
