@@ -24,7 +24,7 @@ isolated() {
 
 # In two steps, because with -XX:AOTCacheOutput both JVMs need their memory at once. Root does not read the result, which could be a link.
 train() {
-  { id balsa-train || useradd --system --user-group --no-create-home --shell /usr/sbin/nologin balsa-train; } &&
+  { id balsa-train 2>/dev/null || useradd --system --user-group --no-create-home --shell /usr/sbin/nologin balsa-train; } &&
     install -d -m 700 -o balsa-train "$work" &&
     isolated -XX:AOTMode=record &&
     isolated -XX:AOTMode=create -XX:AOTCache=cache &&

@@ -51,7 +51,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
         },
         footer = {
             "",
-            "Commands of the launcher ./balsa:",
+            "Commands of the launcher:",
             "  visualize Shows a simulated cluster in a browser.",
             "  simulate  Runs nodes on a simulated clock, network and disk, with faults.",
             "  mutants   Checks that the simulator detects deliberate bugs.",

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         name = "train",
         description = {
             "Runs two nodes under load and writes a cache for -XX:AOTCache.",
-            "The launcher does this by itself."
+            "./balsa does this by itself. In the tarball, run bin/balsa train lib/balsa.aot."
         },
         hidden = true,
         mixinStandardHelpOptions = true)
