@@ -14,18 +14,17 @@ import io.balsa.api.StateSnapshot;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.server.cluster.FreePorts;
+import io.balsa.testing.LiveDirectory;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -103,11 +102,8 @@ class RealDivergenceTest {
         assertThat(counters)
                 .filteredOn(counter -> counter.states.contains(State.FENCED))
                 .containsExactly(faulty);
-        try (Stream<Path> files =
-                Files.walk(directory.resolve("node-" + leader.status().nodeId()))) {
-            assertThat(files.filter(file -> file.toString().endsWith(".diverged")))
-                    .hasSize(1);
-        }
+        Path home = directory.resolve("node-" + leader.status().nodeId());
+        assertThat(LiveDirectory.filesEndingIn(home, ".diverged")).hasSize(1);
     }
 
     private void startAll() throws IOException {

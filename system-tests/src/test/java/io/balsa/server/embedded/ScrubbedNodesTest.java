@@ -11,6 +11,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.node.Counter;
 import io.balsa.server.cluster.FreePorts;
+import io.balsa.testing.LiveDirectory;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -27,7 +28,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -144,10 +144,8 @@ class ScrubbedNodesTest {
         nodes.values().forEach(RaftNode::close);
     }
 
-    private List<Path> files(String ending) throws IOException {
-        try (Stream<Path> all = Files.walk(home(VICTIM))) {
-            return all.filter(file -> file.toString().endsWith(ending)).sorted().toList();
-        }
+    private List<Path> files(String ending) {
+        return LiveDirectory.filesEndingIn(home(VICTIM), ending);
     }
 
     private static void flip(Path file, long offset) throws IOException {

@@ -16,6 +16,7 @@ import io.balsa.node.Counter;
 import io.balsa.node.StateMachineException;
 import io.balsa.server.cli.Operator;
 import io.balsa.server.parity.EmbeddedCluster.Replica;
+import io.balsa.testing.LiveDirectory;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.annotation.Retention;
@@ -25,7 +26,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -328,9 +328,8 @@ abstract class CommandSuite {
         expect(0, asOperator, "is chosen", "member " + wrong.id + " has fetched", "an existing backup");
 
         eventually(() -> assertThat(wrong.tally.count).isEqualTo(count));
-        try (Stream<Path> files = Files.walk(pair.directory(wrong.id))) {
-            assertThat(files).anyMatch(file -> file.toString().endsWith(".diverged"));
-        }
+        assertThat(LiveDirectory.filesEndingIn(pair.directory(wrong.id), ".diverged"))
+                .isNotEmpty();
         expect(0, asOperator, "was already chosen");
         eventually(() -> expect(0, "status --config " + pair.file(1)));
     }

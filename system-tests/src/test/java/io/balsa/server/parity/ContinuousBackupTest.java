@@ -13,6 +13,7 @@ import io.balsa.journal.backup.Manifest;
 import io.balsa.server.cli.Operator;
 import io.balsa.server.parity.EmbeddedCluster.Kind;
 import io.balsa.server.parity.EmbeddedCluster.Replica;
+import io.balsa.testing.LiveDirectory;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -273,7 +274,8 @@ class ContinuousBackupTest {
             add(cluster, 1);
             try (RunningBackup running = follow(cluster, " --snapshot-interval 20ms")) {
                 running.awaitComplete();
-                eventually(() -> assertThat(backup).isDirectoryRecursivelyContaining("glob:**.snapshot"));
+                eventually(() -> assertThat(LiveDirectory.filesEndingIn(backup, ".snapshot"))
+                        .isNotEmpty());
             }
             disk.fill();
 

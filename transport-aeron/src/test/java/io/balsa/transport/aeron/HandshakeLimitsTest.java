@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.balsa.testing.LiveDirectory;
 import io.balsa.transport.aeron.TlsNetwork.Client;
 import io.balsa.transport.aeron.TlsNetwork.Node;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -184,12 +184,9 @@ class HandshakeLimitsTest {
     }
 
     private static long images(Path drivers) {
-        try (Stream<Path> files = Files.walk(drivers)) {
-            return files.filter(file -> file.resolveSibling("").endsWith("images"))
-                    .count();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return LiveDirectory.files(drivers).stream()
+                .filter(file -> file.resolveSibling("").endsWith("images"))
+                .count();
     }
 
     @ParameterizedTest
