@@ -2,6 +2,7 @@ package io.balsa.transport.aeron;
 
 import io.balsa.spi.Backoff;
 import java.net.InetSocketAddress;
+import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the link to one member connected: follows its host name, and replaces a link that finds no receiver. Loop thread only. */
@@ -48,6 +49,7 @@ final class MemberLink {
 
     /** @return whether the target has changed */
     boolean maintain(long nowNs) {
+        probe.maintain(SystemNanoClock.INSTANCE);
         boolean connected = outbound.isConnected();
         address.refresh(nowNs, config.resolveEveryNs() * (connected ? LOOKUP_FACTOR_WHILE_CONNECTED : 1));
         reportAttempt(connected, nowNs);

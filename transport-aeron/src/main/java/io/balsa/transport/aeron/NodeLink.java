@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +155,7 @@ final class NodeLink implements ClientTransport {
 
     /** After each turn of Aeron's client. */
     void maintain(long nowNs) {
+        portProbe.maintain(SystemNanoClock.INSTANCE);
         HostAddress to = address;
         if (to == null) {
             return;

@@ -9,12 +9,13 @@ import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that the port of a silent peer is closed. The peer's kernel then answers a datagram with ICMP "port unreachable", which is reported
  * only to a connected socket. The probe has its own, so it works with every driver, with and without TLS. It opens that socket at the first
- * question, and sends only while it is asked. Loop thread only, except {@link #onRefused}.
+ * question, sends only while it is asked, and frees the socket when the questions have ceased. Loop thread only, except {@link #onRefused}.
  */
 final class PortProbe implements AutoCloseable {
     private static final long MIN_INTERVAL_NS = 5_000_000;
@@ -88,6 +89,13 @@ final class PortProbe implements AutoCloseable {
         }
     }
 
+    /** Frees a socket that is no longer used, and that the next probe would replace anyway. @param clock as for {@link #isClosed} */
+    void maintain(NanoClock clock) {
+        if (hasSocket() && clock.nanoTime() - sentAtNs > SOCKET_LIFETIME_NS) {
+            closeSocket();
+        }
+    }
+
     /**
      * A datagram of the link itself was refused. Off loopback, Linux sends one machine only six refusals at once and then one a second, so a
      * busy link leaves none for the probe. Any thread.
@@ -140,6 +148,10 @@ final class PortProbe implements AutoCloseable {
             throw new IOException("the probe got the port that a peer on this machine needs for its restart");
         }
         return opened;
+    }
+
+    boolean hasSocket() {
+        return channel != null;
     }
 
     private void closeSocket() {

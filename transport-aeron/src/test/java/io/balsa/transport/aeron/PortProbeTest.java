@@ -61,6 +61,19 @@ class PortProbeTest {
     }
 
     @Test
+    void itsSocketIsFreedWhenTheQuestionsHaveCeased() throws IOException {
+        assertThat(probe.isClosed(address, 0, MS)).isFalse();
+
+        probe.maintain(() -> 9_000 * MS);
+        assertThat(probe.hasSocket()).isTrue();
+        probe.maintain(() -> 11_000 * MS);
+        assertThat(probe.hasSocket()).isFalse();
+
+        assertThat(probe.isClosed(address, 12_000 * MS, MS)).isFalse();
+        assertThat(countProbes()).isEqualTo(2);
+    }
+
+    @Test
     void aRefusalOfTheLinkCountsOnceAndOnlyInItsSilence() {
         probe.onRefused(100 * MS);
         assertThat(probe.isClosed(address, 110 * MS, 20 * MS)).isTrue();
