@@ -10,7 +10,7 @@ public enum Reason {
     NO_LEADER(3),
     /** The node is not the leader and could not forward the command. Submit again. */
     NOT_LEADER(4),
-    /** The caller's deadline passed. */
+    /** The caller's deadline passed, or an outage left too little of the timeout for an answer. */
     DEADLINE(5),
     /** Another leader's entry was committed in its place: it will never be applied. */
     SUPERSEDED(6),

@@ -8,7 +8,7 @@ package io.balsa.internal.client;
  */
 final class Backlog {
     /** A longer time without a result is an outage, which says nothing about the capacity. So is an eighth of a shorter timeout. */
-    private static final long LONGEST_GAP_NS = 250_000_000;
+    static final long LONGEST_GAP_NS = 250_000_000;
 
     /** The rate of results is that of about so long. */
     private static final long RATE_OVER_NS = 1_000_000_000;
@@ -123,7 +123,7 @@ final class Backlog {
         return Math.min(marginNs, timeoutNs / 4 * 3);
     }
 
-    /** A request ends as {@code BUSY}, because it has waited here for too long. */
+    /** A request is refused, because it has waited here for too long. */
     void onMissed(long timeoutNs, long nowNs) {
         if (servedNs >= timeoutNs / 2) {
             // Deadlines of one timeout differ a little, because a batch has the latest of its commands.

@@ -47,6 +47,9 @@ public final class PendingCalls {
     /** By {@link Throttle#slotOf}; null until there is such a call. */
     final @Nullable Throttle[] throttles = new Throttle[Throttle.SLOTS];
 
+    /** Null while there is no throttle. */
+    private @Nullable Silence silence;
+
     /** Streams in which a request has ended, so that others may be released or cancelled; null until there is one. */
     private @Nullable ArrayDeque<CallStream> dueStreams;
 
@@ -110,6 +113,9 @@ public final class PendingCalls {
 
     /** A turn begins, before replies are handled. */
     public void onTurn(long nowNs) {
+        if (silence != null) {
+            silence.onTurn(nowNs);
+        }
         for (Throttle throttle : throttles) {
             if (throttle != null) {
                 throttle.onTurn(nowNs);
@@ -124,6 +130,7 @@ public final class PendingCalls {
             Throttle throttle = throttles[slot];
             throttle = throttle == null ? new Throttle(queue.nowNs()) : throttle;
             throttles[slot] = throttle;
+            silence = silence == null ? new Silence(queue.nowNs()) : silence;
             throttle.add(request, null);
         }
     }
@@ -137,11 +144,20 @@ public final class PendingCalls {
 
     /** Ends a request that could leave now, if its answer would come too late. @return whether it did */
     public boolean refuseIfLate(Request request) {
-        boolean isLate = request.throttle != null && request.throttle.refusesAsLate(request);
-        if (isLate) {
-            notAppended(request, Reason.BUSY);
+        if (!(request.throttle instanceof Throttle throttle && throttle.refusesAsLate(request))) {
+            return false;
         }
-        return isLate;
+        // BUSY tells a caller to slow down, which is no remedy if an outage has taken most of its time.
+        boolean isOutage = silence != null && silence.hasMadeLate(request.calledAtNs(), request.timeoutNs());
+        notAppended(request, isOutage && !throttle.isOverloadLasting() ? Reason.DEADLINE : Reason.BUSY);
+        return true;
+    }
+
+    /** A node has sent a result, or is busy. Either shows that there is no outage. */
+    void onSignOfLife() {
+        if (silence != null && first != null) {
+            silence.onReply(first.calledAtNs());
+        }
     }
 
     /** Takes what callers have queued. Requests that expired meanwhile end here. @return how many calls there were */
@@ -328,6 +344,7 @@ public final class PendingCalls {
         if (requests == 0) {
             publishLoad();
             Arrays.fill(throttles, null);
+            silence = null;
         }
         if (requests == 0 && slots.length > FIRST_SLOTS) {
             removeSlots();
@@ -402,6 +419,7 @@ public final class PendingCalls {
     /** The first calls without an outcome were applied: as many as the block has results, which must not be more than there are. */
     public void applied(Request request, ResultBlock block) {
         int count = block.count();
+        onSignOfLife();
         request.onApplied(block.index() + count);
         releaseCalls(request, count, true);
         if (request.throttle != null) {

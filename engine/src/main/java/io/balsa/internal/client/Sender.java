@@ -561,6 +561,7 @@ public final class Sender {
             }
             sendAgain(request);
         } else if (reason == Reason.BUSY) {
+            calls.onSignOfLife();
             if (isAdmitted) {
                 sequencer.onBusy(request);
             }
@@ -583,6 +584,7 @@ public final class Sender {
         // Later requests that are listed must wait too.
         isStale |= !throttle.hasWindow() || (request.state() != State.HERE && head < unsent.size());
         calls.retry(request, false);
+        calls.onSignOfLife();
         throttle.onBusy(request);
         throttle.rewind();
     }

@@ -194,6 +194,10 @@ final class Throttle {
         return backlog.exists();
     }
 
+    boolean isOverloadLasting() {
+        return backlog.isLasting();
+    }
+
     boolean hasWindow() {
         return window < UNLIMITED;
     }

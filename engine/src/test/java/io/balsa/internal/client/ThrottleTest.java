@@ -18,12 +18,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 90. The node keeps five requests, and answers one every 2 ms. Calls have a timeout of a second. */
 class ThrottleTest {
-    private static final int NODE_QUEUE = 5;
-
     private final SenderFixture link = new SenderFixture(LimitsConfig.builder()).openSession(SenderFixture.SESSION);
     private final CallsFixture queue = link.queue;
     private final List<String> outcomes = queue.outcomes.told;
     private final ArrayDeque<Sent> admitted = new ArrayDeque<>();
+    private int nodeQueue = 5;
     private long ms;
     private int calls;
     private int refusedAtOnce;
@@ -95,6 +94,99 @@ class ThrottleTest {
         assertThat(outcomes).hasSize(900).allMatch(outcome -> outcome.contains("applied"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {CallForms.SUBMIT, CallForms.PLAIN, CallForms.QUERY})
+    void aCallThatAnOutageHasMadeLateIsNotBlamedOnABusyNode(int kind) {
+        link.room = 0;
+        queue.call(kind, 0, "c", TIMEOUT_NS);
+        pass(990);
+        link.room = Integer.MAX_VALUE;
+        nodeQueue = 0;
+        pass(20);
+
+        assertThat(refusedByNode).isPositive();
+        assertThat(outcomes).containsExactly("0 not DEADLINE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {CallForms.SUBMIT, CallForms.PLAIN, CallForms.QUERY})
+    void neitherAreThoseThatWaitBehindOthersAfterIt(int kind) {
+        link.room = 0;
+        offer(kind, 100);
+        pass(850);
+        link.room = Integer.MAX_VALUE;
+        pass(300);
+
+        assertThat(outcomes)
+                .hasSize(100)
+                .anyMatch(outcome -> outcome.contains("applied"))
+                .anyMatch(outcome -> outcome.endsWith("not DEADLINE"))
+                .noneMatch(outcome -> outcome.endsWith("BUSY"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {CallForms.SUBMIT, CallForms.PLAIN, CallForms.QUERY})
+    void norIsOneThatMeetsTheOutageAfterARefusal(int kind) {
+        nodeQueue = 0;
+        queue.call(kind, 0, "c", TIMEOUT_NS);
+        pass(10);
+        link.room = 0;
+        pass(1_000);
+
+        assertThat(refusedByNode).isPositive();
+        assertThat(outcomes).containsExactly("0 not DEADLINE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {CallForms.SUBMIT, CallForms.PLAIN, CallForms.QUERY})
+    void aCallThatIsRefusedForMostOfItsTimeIsBusyDespiteAnOutage(int kind) {
+        nodeQueue = 0;
+        link.room = 0;
+        queue.call(kind, 0, "c", TIMEOUT_NS);
+        pass(400);
+        link.room = Integer.MAX_VALUE;
+        pass(610);
+
+        assertThat(outcomes).containsExactly("0 not BUSY");
+    }
+
+    @Test
+    void thereIsNoOutageWhileCallsOfAnotherKindAreAnswered() {
+        queue.call(CallForms.QUERY, 0, "c", TIMEOUT_NS);
+        queue.call(CallForms.QUERY, 1, "c", TIMEOUT_NS);
+        List<Sent> reads = link.send();
+        link.refuse(reads.getLast(), ReplyStatus.NOT_APPENDED, Reason.BUSY);
+        calls = 2;
+        for (int i = 0; i < 11; i++) {
+            offer(CallForms.PLAIN, 1);
+            pass(100);
+        }
+
+        assertThat(outcomes).contains("1 not BUSY");
+    }
+
+    @Test
+    void anOrdinaryWaitIsNoOutageEvenForAShortTimeout() {
+        queue.call(CallForms.QUERY, 0, "c", 150 * MS);
+        queue.call(CallForms.QUERY, 1, "c", 150 * MS);
+        link.refuse(link.send().getLast(), ReplyStatus.NOT_APPENDED, Reason.BUSY);
+        pass(160);
+
+        assertThat(outcomes).contains("1 not BUSY");
+    }
+
+    @Test
+    void theTimeBeforeACallIsNoOutage() {
+        offer(CallForms.PLAIN, 1);
+        pass(5_000);
+        outcomes.clear();
+        nodeQueue = 0;
+        offer(CallForms.PLAIN, 1);
+        pass(1_010);
+
+        assertThat(outcomes).containsExactly("1 not BUSY");
+    }
+
     /** Twice the capacity. */
     private void offer(int kind, int forMs) {
         for (int i = 0; i < forMs; i++) {
@@ -110,7 +202,7 @@ class ThrottleTest {
                 link.applied(oldest, ms, false, oldest.payloads());
             }
             for (Sent request : link.send()) {
-                if (admitted.size() < NODE_QUEUE) {
+                if (admitted.size() < nodeQueue) {
                     admitted.add(request);
                 } else {
                     refusedByNode++;
