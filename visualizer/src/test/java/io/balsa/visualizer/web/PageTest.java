@@ -25,7 +25,9 @@ import org.openqa.selenium.Keys;
 /** The page of {@code balsa visualize}, as people use it. */
 @Tag("thorough")
 class PageTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    /** Only detects a hang. Each action replays the whole run, which takes half a minute on a saturated machine, and actions queue. */
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
+
     /** What the logs show, a line for each node. */
     private static final String LOGS = "return [...document.querySelectorAll('#logs tbody tr')].map(row =>"
             + " [...row.querySelectorAll('td button:not([hidden])')].map(b => b.textContent).join(' ')).join('\\n')";
