@@ -128,7 +128,7 @@ record EngineSection<T extends Record>(String path, Class<T> type, Function<Sect
                         in.durationNs("priority-transfer-delay", 0, DAY),
                         in.durationNs("learner-start-limit", 10 * MS, DAY),
                         in.durationNs("slow-disk-transfer-delay", 0, 10 * MINUTE),
-                        in.durationNs("bootstrap-wait", 0, YEAR),
+                        in.durationOrForeverNs("bootstrap-wait", YEAR),
                         in.durationNs("upgrade-wait", 0, DAY),
                         in.durationNs("lost-member-contact", 0, YEAR)),
                 in.durationNs("lease-clock-drift", 0, 500 * MS),

@@ -247,7 +247,8 @@ public record RaftConfig(
      * @param priorityDelayNs how long a member of higher priority must keep up before leadership is transferred to it; 0 for never
      * @param learnerStartNs a change is refused if a new member has never responded after this long
      * @param slowDiskNs a leader transfers leadership if its disk takes this long for a write that the others have committed; 0 for never
-     * @param bootstrapWaitNs how long an empty node waits for all initial members before it bootstraps a cluster with a majority of them
+     * @param bootstrapWaitNs how long an empty node waits for all initial members before it bootstraps a cluster with a majority of them;
+     *     {@link Long#MAX_VALUE} for no limit
      * @param upgradeWaitNs how long a new version or schema waits for a member that is down and has not announced it
      * @param lostMemberContactNs how long after a recovery the members that it gave up are contacted, in order to stop them
      */
@@ -261,7 +262,7 @@ public record RaftConfig(
             long upgradeWaitNs,
             long lostMemberContactNs) {
         private static final long LOST_MEMBER_CONTACT_NS = 30 * 86_400_000L * MS;
-        private static final long BOOTSTRAP_WAIT_NS = 5_000 * MS;
+        private static final long BOOTSTRAP_WAIT_NS = Long.MAX_VALUE;
         private static final long UPGRADE_WAIT_NS = 60_000 * MS;
 
         /** The defaults of {@code reference.conf}. */

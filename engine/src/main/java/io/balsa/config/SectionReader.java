@@ -64,6 +64,12 @@ public final class SectionReader {
         return ranged(key, new Range(minNs, maxNs, Quantities::formatNs), Quantities::durationNs);
     }
 
+    /** As {@link #durationNs} from 0 on; the word {@code forever} is {@link Long#MAX_VALUE}. */
+    long durationOrForeverNs(String key, long maxNs) {
+        ConfigValue value = find(key);
+        return value != null && "forever".equals(value.unwrapped()) ? Long.MAX_VALUE : durationNs(key, 0, maxNs);
+    }
+
     /** One of the constants of an enum; {@code low-latency} in the file is {@code LOW_LATENCY}. */
     public <E extends Enum<E>> E choice(String key, Class<E> type) {
         E[] constants = type.getEnumConstants();

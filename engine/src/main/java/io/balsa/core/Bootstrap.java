@@ -3,19 +3,28 @@ package io.balsa.core;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.internal.membership.HistoryId;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether a node with an empty log may take part in founding a cluster (Rule 35). Empty nodes that make a majority of their file
  * would elect a leader among themselves, although another member of that file already runs a cluster. So they first wait for all members
- * to answer, up to {@code balsa.raft.bootstrap-wait}, and do not found one at all once a member turns out to have a cluster, after a restart neither. They still
- * follow its leader, and vote for candidates that have its log.
+ * to answer, and do not found one at all once a member turns out to have a cluster, after a restart neither. They still follow its leader, and
+ * vote for candidates that have its log. Only {@code balsa.raft.bootstrap-wait} limits the wait: a node cannot tell a first start from the loss of its directory.
  */
 final class Bootstrap {
+    /** Members that start together answer each other within this many election timeouts, and are not reported. */
+    private static final int QUIET_TIMEOUTS = 2;
+
+    private static final long REMINDER_NS = TimeUnit.MINUTES.toNanos(1);
+
     private final RaftState state;
     private boolean isStarted;
     private long startedAtNs;
     private boolean hasWaited;
     private boolean isReported;
+    private int reportedMissing;
+    private long reportedAtNs;
 
     Bootstrap(RaftState state) {
         this.state = state;
@@ -34,7 +43,28 @@ final class Bootstrap {
             startedAtNs = state.nowNs();
         }
         boolean isOver = state.nowNs() - startedAtNs >= state.config.changes().bootstrapWaitNs();
-        hasWaited = !isFounder() || isOver || haveAllAnswered();
+        hasWaited = !isFounder() || isOver || countMissing() == 0;
+        if (isWaiting() && state.nowNs() - startedAtNs >= QUIET_TIMEOUTS * state.config.electionTimeoutNs()) {
+            reportMissing();
+        }
+    }
+
+    private void reportMissing() {
+        int missing = countMissing();
+        if (missing != reportedMissing || state.nowNs() - reportedAtNs >= REMINDER_NS) {
+            reportedMissing = missing;
+            reportedAtNs = state.nowNs();
+            state.observer.onAwaitingFounders(awaitedFounders());
+        }
+    }
+
+    /** The voters of its file that this node still waits for; empty if it does not wait. */
+    List<Member> awaitedFounders() {
+        return isWaiting()
+                ? state.membership().voters().stream()
+                        .filter(voter -> isMissing(voter.id()))
+                        .toList()
+                : List.of();
     }
 
     private void await() {
@@ -52,13 +82,16 @@ final class Bootstrap {
         return member != 0 && (state.quorum().isVoter(member) || HistoryId.isCommitted(state.history.id()));
     }
 
-    private boolean haveAllAnswered() {
+    private int countMissing() {
+        int missing = 0;
         for (int voter : state.quorum().voters()) {
-            if (voter != state.nodeId && !state.lives.wasHeard(voter)) {
-                return false;
-            }
+            missing += isMissing(voter) ? 1 : 0;
         }
-        return true;
+        return missing;
+    }
+
+    private boolean isMissing(int voter) {
+        return voter != state.nodeId && !state.lives.wasHeard(voter);
     }
 
     /** Whether this node has no log, and is a voter by its file. It may have an id already, while a snapshot is on its way. */

@@ -269,6 +269,11 @@ public final class Members implements RaftView.Configuration {
                 || !present.learners().isEmpty() && !present.voters().isEmpty();
     }
 
+    /** The founders that this node waits for before its first election (Rule 35); empty if it does not wait. */
+    public List<Member> awaitedFounders() {
+        return state.bootstrap.awaitedFounders();
+    }
+
     /** What this node tells of the configuration when it introduces itself. */
     public Membership introduced() {
         return state.contacts.introduced();

@@ -1,7 +1,9 @@
 package io.balsa.core;
 
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.RoleName;
+import java.util.List;
 
 /** Told by the core what changed, on the loop thread, from within the event that changed it. Must not call the core back. */
 public interface RaftObserver {
@@ -27,6 +29,9 @@ public interface RaftObserver {
 
     /** This node has no log, and a member of its file belongs to a cluster that does not list it (Rule 35). Told once. */
     void onNotListed(int memberId);
+
+    /** This node has no log, and founds no cluster until these members have answered (Rule 35). Repeated while it waits. */
+    default void onAwaitingFounders(List<Member> founders) {}
 
     /** This node begins a new generation: who objected to it before does not any more. */
     void onReadmitted();

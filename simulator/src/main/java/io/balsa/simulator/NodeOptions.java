@@ -8,6 +8,7 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.journal.Durability;
 import io.balsa.journal.JournalConfig;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,8 @@ public record NodeOptions(
                     .maxUncommittedBytes(64 * KIB)
                     .tailBytes(64 * KIB)
                     .tailEntries(KIB)
+                    // A test may stop or isolate a node before the first election.
+                    .changes(RaftConfig.Changes.USUAL.bootstrapWaitNs(TimeUnit.SECONDS.toNanos(5)))
                     .build(),
             LimitsConfig.builder()
                     .maxCommandLength(KIB)

@@ -2,6 +2,7 @@ package io.balsa.server.survey;
 
 import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.runtime.StatusValues;
+import io.balsa.internal.wire.StatusFrames;
 import io.balsa.journal.errors.DiskShortage;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -231,6 +232,10 @@ final class Diagnosis {
         if (answering >= needed && takingPart < needed) {
             return "there is no leader: " + takingPart + ofAll + " participate, " + needed + " are needed";
         }
+        if (answering >= needed
+                && answersOfVoters().anyMatch(own -> !awaitingFounders(own).isEmpty())) {
+            return "there is no leader: a new cluster begins only when all its voters have answered each other";
+        }
         if (answering >= needed && answersOfVoters().map(StorageReport::of).anyMatch(StorageReport::lacksEntries)) {
             return "there is no leader: members have damaged journals, and their logs say which entries they lack";
         }
@@ -247,6 +252,7 @@ final class Diagnosis {
                 : Stream.of(
                                 StorageReport.of(own).note(),
                                 note(member, own),
+                                awaitingFounders(own),
                                 holdingUpgrade(own),
                                 fullRedisPort(own),
                                 fullDisk(own),
@@ -273,6 +279,14 @@ final class Diagnosis {
                 seenByLeader(member.id(), "silent_ms"),
                 note.isEmpty(),
                 note);
+    }
+
+    static String awaitingFounders(NodeInfo own) {
+        String founders = own.text(StatusFrames.AWAITS_FOUNDERS);
+        return founders.isEmpty()
+                ? ""
+                : "it has no data, and waits for " + (founders.contains(",") ? "members " : "member ") + founders
+                        + " before it begins a new cluster";
     }
 
     /** Of a member that lost its data the leader knows what it had. */

@@ -174,7 +174,11 @@ public record HostsStatus(
                 "disputed, see balsa dispute resolve --group and docs/divergence.md");
         advise(problems, report, HostReport.TIME_AHEAD, "cluster time ahead, see balsa time reset --group");
         NodeInfo catalogue = new NodeInfo(report.values());
-        Stream.of(ReleaseReport.problemOf(catalogue), DivergenceNotes.of(catalogue), ClockNotes.of(catalogue, null))
+        Stream.of(
+                        Diagnosis.awaitingFounders(catalogue),
+                        ReleaseReport.problemOf(catalogue),
+                        DivergenceNotes.of(catalogue),
+                        ClockNotes.of(catalogue, null))
                 .filter(note -> !note.isEmpty())
                 .forEach(problems::add);
         return problems;

@@ -1,5 +1,6 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.api.Refusal;
@@ -17,7 +18,9 @@ import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.node.LoopCounters;
 import io.balsa.spi.CarrierSafeLogger;
+import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What the core reports, counted and passed on. Loop thread. */
@@ -109,6 +112,20 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     @Override
     public void onReadmitted() {
         refusals.onReadmitted();
+    }
+
+    @Override
+    public void onAwaitingFounders(List<Member> founders) {
+        if (raft != null) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "node " + raft.envelope().nodeId() + " has no data, and waits for "
+                            + founders.stream()
+                                    .map(founder -> "node " + founder.id() + " at " + founder.address())
+                                    .collect(Collectors.joining(", "))
+                            + ": a new cluster begins only when all its voters have answered, because one of them may"
+                            + " hold the data of an existing one (see docs/operating.md#the-first-start)");
+        }
     }
 
     @Override

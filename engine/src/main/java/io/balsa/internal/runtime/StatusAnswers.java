@@ -14,6 +14,7 @@ import io.balsa.node.Counter;
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,12 @@ final class StatusAnswers {
         int chosen = loop.divergence().resolution.awaitedMember();
         if (chosen != 0) {
             values.put(StatusFrames.AWAITS_STATE_OF, chosen);
+        }
+        String founders = context.raft().members().awaitedFounders().stream()
+                .map(founder -> Integer.toString(founder.id()))
+                .collect(Collectors.joining(", "));
+        if (!founders.isEmpty()) {
+            values.put(StatusFrames.AWAITS_FOUNDERS, founders);
         }
         loop.parts.router.histories.addTo(values);
         values.put("clock_ms", context.clock().wallMs());

@@ -8,6 +8,7 @@ import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.RaftListener;
+import io.balsa.config.RaftConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.core.BrokenInvariantException;
 import io.balsa.internal.client.CallEvents;
@@ -202,6 +203,51 @@ class HistoryTest {
         cluster.turns(LONG);
 
         assertThat(cluster.nodes.values()).noneMatch(Node::isLeader);
+    }
+
+    /** The other tests set a limit. */
+    private void waitAsByDefault() {
+        cluster.raft =
+                cluster.raft.toBuilder().changes(RaftConfig.Changes.USUAL).build();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMajorityThatHasLostItsDirectoriesFoundsNoClusterWhileTheRestIsLate(boolean knowsTheirDirectories) {
+        waitAsByDefault();
+        startEmpty(THREE, 1, 2, 3);
+        add(1, 5);
+        stopAll();
+        cluster.turns(10);
+        if (!knowsTheirDirectories) {
+            dropNote(3, "members");
+        }
+
+        startEmpty(THREE, 1, 2);
+        cluster.turns(2 * LONG);
+        assertThat(cluster.nodes.values()).noneMatch(Node::isLeader);
+        assertThat(node(1).loop.statusValues()).containsEntry("awaits_founders", "3");
+
+        start(3);
+        cluster.turns(LONG);
+        assertThat(cluster.nodes.values()).allMatch(node -> !node.isLeader() || node.adder.sum() == 5);
+        assertThat(node(1).loop.statusValues()).doesNotContainKey("awaits_founders");
+    }
+
+    @Test
+    void aFirstStartWaitsForItsLastFounder() {
+        waitAsByDefault();
+        startEmpty(THREE, 1);
+        cluster.turns(LONG);
+        assertThat(node(1).loop.statusValues()).containsEntry("awaits_founders", "2, 3");
+        startEmpty(THREE, 2);
+        cluster.turns(LONG);
+        assertThat(cluster.nodes.values()).noneMatch(Node::isLeader);
+
+        startEmpty(THREE, 3);
+        cluster.turns(1_000);
+
+        assertThat(cluster.nodes.values()).anyMatch(Node::isLeader);
     }
 
     @Test

@@ -28,6 +28,8 @@ public final class TestConfigs {
                 .maxUncommittedBytes(maxUncommittedBytes)
                 .tailBytes(1 << 20)
                 .tailEntries(8192)
+                // Many tests begin with a member that has never run.
+                .changes(RaftConfig.Changes.USUAL.bootstrapWaitNs(TimeUnit.SECONDS.toNanos(5)))
                 .build();
     }
 

@@ -179,7 +179,10 @@ public final class Shard implements Loop {
                 limits.snapshotBytes());
     }
 
-    /** The catalogue sees to it that a group is founded only once. */
+    /**
+     * A group does not wait for its founders, so that it can be created while a host is down. The catalogue sees to it that it is founded
+     * only once: a host that has lost its data starts no replica until it is readmitted, and then only joins.
+     */
     private static RaftConfig ofGroups(RaftConfig config) {
         RaftConfig.Changes changes = config.changes();
         return config.toBuilder()
