@@ -21,14 +21,23 @@ final class TimeCommand {
     @Command(
             description = {
                 "Resets a cluster time that is in the future to the members' clocks.",
-                "Each key keeps the time to live that TTL shows."
+                "Needs --keep-delays or --keep-deadlines, which say what becomes of pending timers and expiring keys."
             },
             mixinStandardHelpOptions = true)
     int reset(
             @Mixin ClusterCall cluster,
             @Mixin GroupOption group,
-            @Option(names = "--keep-deadlines", description = "Each key keeps the date that EXPIRETIME shows instead.")
+            @Option(names = "--keep-delays", description = "Each timer keeps its remaining time, and each key its TTL.")
+                    boolean keepDelays,
+            @Option(names = "--keep-deadlines", description = "Each timer keeps its date, and each key its EXPIRETIME.")
                     boolean keepDeadlines) {
+        if (keepDelays == keepDeadlines) {
+            throw new UserError("""
+                say what becomes of pending timers and expiring keys, with exactly one of these:
+                --keep-delays     each keeps its remaining time, so one for a real date fires early
+                --keep-deadlines  each keeps its date, so a delay that began while the time was ahead ends late
+                see docs/operating.md#reset-the-cluster-time""");
+        }
         int exitCode = cluster.run(
                 group,
                 caller -> caller.resetClusterTime(keepDeadlines, cluster.timeout()),
@@ -36,8 +45,8 @@ final class TimeCommand {
         if (exitCode == ExitCode.OK && cluster.isTable()) {
             spec.commandLine()
                     .getOut()
-                    .println("\nthe cluster time follows the clocks again; keys keep their "
-                            + (keepDeadlines ? "dates of expiry" : "time to live"));
+                    .println("\nthe cluster time follows the clocks again; timers and expiring keys keep their "
+                            + (keepDeadlines ? "dates" : "remaining time"));
         }
         return exitCode;
     }

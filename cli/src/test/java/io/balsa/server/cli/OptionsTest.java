@@ -77,6 +77,13 @@ class OptionsTest {
         assertThat(out.toString()).containsOnlyOnce("warning: " + option + " has no effect");
     }
 
+    @ParameterizedTest
+    @CsvSource({"''", "--group g1", "--keep-delays --keep-deadlines"})
+    void aResetOfTheTimeDemandsAChoiceAboutTimers(String options) {
+        assertThat(run(2, ("time reset --config FILE --timeout 1 " + options).strip()))
+                .contains("--keep-delays", "--keep-deadlines", "fires early");
+    }
+
     @Test
     void theValidityOfAnAuthorityCountsOnlyForANewOne() {
         String line = "cert --config FILE --dir DIR/certs --authority-days 400 --client ";

@@ -19,6 +19,7 @@ final class TimeResets {
     private final Reply reply;
     private long index;
     private long term;
+    private boolean keepsDeadlines;
 
     /** Sends the outcome of a request about the cluster. */
     interface Reply {
@@ -34,10 +35,12 @@ final class TimeResets {
         this.reply = reply;
     }
 
-    /** Takes a request on the leader. One that comes while a reset is in flight shares its outcome. */
+    /** Takes a request on the leader. One that comes while a reset is in flight shares its outcome, unless it treats timers differently. */
     void take(TrackedRequest from, boolean keepDeadlines) {
         poll();
-        if (!waiting.isEmpty() || append(from, keepDeadlines)) {
+        if (!waiting.isEmpty() && keepDeadlines != keepsDeadlines) {
+            reply.send(from, ClusterRefusal.TIME_NOT_AHEAD);
+        } else if (!waiting.isEmpty() || append(from, keepDeadlines)) {
             waiting.add(from);
         }
     }
@@ -53,6 +56,7 @@ final class TimeResets {
         }
         index = raft.appendTimeReset(stamp);
         term = raft.term();
+        keepsDeadlines = keepDeadlines;
         if (index < 0) {
             from.answer(to -> answers.notAppended(to, Reason.BUSY));
         }

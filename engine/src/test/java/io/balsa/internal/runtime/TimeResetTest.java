@@ -111,6 +111,16 @@ class TimeResetTest {
     }
 
     @Test
+    void ofTwoConcurrentResetsWithDifferentChoicesOnlyOneIsDone() {
+        Node leader = cluster.leader();
+        var first = leader.cluster.resetTime(false, Duration.ofSeconds(5));
+        var second = leader.cluster.resetTime(true, Duration.ofSeconds(5));
+
+        assertThat(cluster.outcome(first).isDone()).isTrue();
+        assertThat(cluster.outcome(second)).isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.TIME_NOT_AHEAD));
+    }
+
+    @Test
     void aTimerMayKeepItsDate() {
         addLater(7, 300);
         assertThat(reset(true).isDone()).isTrue();

@@ -170,7 +170,7 @@ class HostCommandsTest {
         expect(2, "member remove 1", "this is a cluster of hosts");
         expect(0, "member list", address(1));
         expect(0, "member list --group g1", "host-1");
-        expect(1, "time reset --group g1", "the cluster time is not ahead");
+        expect(1, "time reset --keep-deadlines --group g1", "the cluster time is not ahead");
         expect(1, "leader transfer --group none", "there is no group none");
 
         double commands = host(1).metrics().value("balsa.host.commands");

@@ -86,7 +86,9 @@ abstract class CommandSuite {
             assertThat(expect(0, "member list" + target)).containsPattern("(?m)^" + successor.id + " .*leader");
         });
         eventually(() -> expect(1, "leader transfer 9" + target, "nothing was changed: no member has that id"));
-        eventually(() -> expect(1, "time reset" + target, "the cluster time is not ahead"));
+        expect(2, "time reset" + target, "--keep-delays", "--keep-deadlines");
+        expect(2, "time reset --keep-delays --keep-deadlines" + target, "exactly one");
+        eventually(() -> expect(1, "time reset --keep-delays" + target, "the cluster time is not ahead"));
     }
 
     @Test
