@@ -36,7 +36,8 @@ final class TimeCommand {
                 say what becomes of pending timers and expiring keys, with exactly one of these:
                 --keep-delays     each keeps its remaining time, so one for a real date fires early
                 --keep-deadlines  each keeps its date, so a delay that began while the time was ahead ends late
-                see docs/operating.md#reset-the-cluster-time""");
+                see docs/operating.md#reset-the-cluster-time\
+                """);
         }
         int exitCode = cluster.run(
                 group,

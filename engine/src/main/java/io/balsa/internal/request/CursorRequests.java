@@ -54,6 +54,14 @@ final class CursorRequests {
         return null;
     }
 
+    /** An entry in the reserves of a full disk names no caller, so the replicas cannot check its right to the cursor. */
+    boolean mayUseReserves(Requester from, CursorRequest request) {
+        Cursors cursors = service.feed().cursors();
+        return (request.change() == CursorChange.MOVE || request.change() == CursorChange.DELETE)
+                && cursors != null
+                && cursors.isOpenTo(request.name(), context.authorizer().callerOf(from));
+    }
+
     private @Nullable CursorRequest admitKeepEvents(Requester from) {
         Verdict verdict = service.feed().events().isRequested() ? Verdict.DONE : whyNotBegin(Features.FEED_MODES);
         if (verdict != null) {

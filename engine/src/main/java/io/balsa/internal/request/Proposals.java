@@ -392,7 +392,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         CursorChange change = request.change();
         DirectBuffer entry = request.encode();
         long index = append(EntryType.CURSOR, 0, 0, entry, 0, entry.capacity());
-        if (isOutOfSpace(index) && (change == CursorChange.MOVE || change == CursorChange.DELETE)) {
+        if (isOutOfSpace(index) && cursors.mayUseReserves(from, request)) {
             index = awaitOutcome(
                     raft.diskSpace().appendCursorChange(change == CursorChange.DELETE, entry, 0, entry.capacity()));
         }

@@ -1,8 +1,9 @@
 package io.balsa.internal.statemachine;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.api.CommandFeed;
+import io.balsa.api.Identity;
 import io.balsa.codec.CursorChange;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Verdict;
@@ -10,6 +11,7 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.TimeStamps;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.collections.LongHashSet;
@@ -17,7 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The named cursors of feed readers, each with the index at which it resumes. A part of the replicated state. Loop thread. */
 public final class Cursors {
+    /** In a snapshot, in the place of a cursor's index, which is never 0: the {@link #clients} follow. */
+    private static final long CLIENTS_MARK = 0;
+
     private final TreeMap<String, Cursor> byName = new TreeMap<>();
+    /** By the name of a cursor: the authenticated name that it belongs to, if any (Rule 40). Its readers come and go under that name. */
+    private final TreeMap<String, String> clients = new TreeMap<>();
+
     private final LongHashSet owners = new LongHashSet();
     private final CommandTimes commandTimes = new CommandTimes();
     private long lowest = Long.MAX_VALUE;
@@ -55,6 +63,13 @@ public final class Cursors {
         return byName.get(name);
     }
 
+    /** @param caller null for plain text, which may do everything */
+    public boolean isOpenTo(String name, @Nullable Identity caller) {
+        return caller == null
+                || caller.role().includes(Identity.Role.OPERATE)
+                || clients.getOrDefault(name, caller.name()).equals(caller.name());
+    }
+
     void onCommands(EntryFrame entry) {
         commandTimes.onCommands(entry.lastIndex(), TimeStamps.millis(entry.clusterTimeMs()), lowest);
     }
@@ -83,8 +98,13 @@ public final class Cursors {
         return lowestName;
     }
 
-    /** Applies an entry of the type {@code CURSOR}. A late copy of a move changes nothing, because a move never goes back. @return its kind */
-    CursorChange apply(EntryFrame entry, ResultBuffer result) {
+    /**
+     * Applies an entry of the type {@code CURSOR}. A late copy of a move changes nothing, because a move never goes back.
+     *
+     * @param caller null for plain text, and while the cluster's version lets everybody use every cursor
+     * @return its kind
+     */
+    CursorChange apply(EntryFrame entry, @Nullable Identity caller, ResultBuffer result) {
         CursorRequest request = CursorRequest.decode(entry.buffer(), entry.offset(), entry.length());
         if (request == null) {
             throw new IllegalStateException(entry + " changes a cursor in a way that this release does not know");
@@ -93,12 +113,23 @@ public final class Cursors {
         hasOwners |= request.claim() != null || request.change() == CursorChange.KEEP_EVENTS;
         result.withoutLimit();
         Cursor before = byName.get(request.name());
+        if (!isOpenTo(request.name(), caller)) {
+            Verdict refusal = request.change() == CursorChange.MOVE ? Verdict.OTHER_OWNER : Verdict.OTHER_NAME;
+            result.putByte((byte) refusal.ordinal()).putLong(0);
+            return request.change();
+        }
         if (before != null && before.excludes(request)) {
             result.putByte((byte) Verdict.OTHER_OWNER.ordinal()).putLong(before.ownerSince());
             return request.change();
         }
         Verdict verdict = request.index() > entry.index() ? Verdict.BEYOND_LOG : change(request, before, entry);
         Cursor after = byName.get(request.name());
+        if (after == null) {
+            clients.remove(request.name());
+        } else if (caller != null && verdict == Verdict.DONE) {
+            // Also at a move, so that a reader which runs through an upgrade or a switch to TLS gets its cursor.
+            clients.putIfAbsent(request.name(), caller.name());
+        }
         result.putByte((byte) verdict.ordinal()).putLong(after == null ? 0 : after.index());
         if (after != null && request.change() == CursorChange.OPEN && request.claim() != null) {
             boolean followsEntry = after.index() == entry.index() + 1;
@@ -160,9 +191,28 @@ public final class Cursors {
         return toBytes(false);
     }
 
-    /** As {@link #toBytes()}. If {@link #hasOwners}, the cursor's other numbers follow each name. */
+    /** As {@link #toBytes()}. If {@link #hasOwners}, the cursor's other numbers follow each name. Any {@link #clients} come last. */
     byte[] toSnapshot() {
-        return toBytes(hasOwners);
+        byte[] cursors = toBytes(hasOwners);
+        if (clients.isEmpty()) {
+            return cursors;
+        }
+        int mostPerClient = 2 * (1 + Identity.MAX_NAME_BYTES);
+        ByteBuffer bytes = ByteBuffer.allocate(cursors.length + Long.BYTES + clients.size() * mostPerClient);
+        bytes.put(cursors).putLong(CLIENTS_MARK);
+        clients.forEach((name, client) -> putName(putName(bytes, name), client));
+        return Arrays.copyOf(bytes.array(), bytes.position());
+    }
+
+    private static ByteBuffer putName(ByteBuffer into, String name) {
+        byte[] bytes = name.getBytes(UTF_8);
+        return into.put((byte) bytes.length).put(bytes);
+    }
+
+    private static String readName(ByteBuffer from) {
+        byte[] bytes = new byte[Byte.toUnsignedInt(from.get())];
+        from.get(bytes);
+        return new String(bytes, UTF_8);
     }
 
     private byte[] toBytes(boolean withOwners) {
@@ -171,7 +221,7 @@ public final class Cursors {
                 .sum();
         ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         byName.forEach((name, cursor) -> {
-            bytes.putLong(cursor.index()).put((byte) name.length()).put(name.getBytes(US_ASCII));
+            putName(bytes.putLong(cursor.index()), name);
             if (withOwners) {
                 bytes.putLong(cursor.owner()).putLong(cursor.ownerSince()).putLong(cursor.usedInTerm());
             }
@@ -185,12 +235,17 @@ public final class Cursors {
         cursors.hasOwners = hasOwners;
         while (from.hasRemaining()) {
             long index = from.getLong();
-            byte[] name = new byte[Byte.toUnsignedInt(from.get())];
-            from.get(name);
+            if (index == CLIENTS_MARK) {
+                break;
+            }
+            String name = readName(from);
             Cursor cursor = hasOwners
                     ? new Cursor(index, from.getLong(), from.getLong(), from.getLong())
                     : new Cursor(index, 0, 0, 0);
-            cursors.byName.put(new String(name, US_ASCII), cursor);
+            cursors.byName.put(name, cursor);
+        }
+        while (from.hasRemaining()) {
+            cursors.clients.put(readName(from), readName(from));
         }
         cursors.summarize();
         return cursors;

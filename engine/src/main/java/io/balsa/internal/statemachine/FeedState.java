@@ -177,12 +177,12 @@ public final class FeedState {
         return low;
     }
 
-    void changeCursor(EntryFrame entry, ResultBuffer result) {
+    void changeCursor(EntryFrame entry, @Nullable Identity caller, ResultBuffer result) {
         if (cursors == null) {
             cursors = new Cursors();
             storedSince = entry.index();
         }
-        if (cursors.apply(entry, result) == CursorChange.KEEP_EVENTS && !events.isRequested()) {
+        if (cursors.apply(entry, caller, result) == CursorChange.KEEP_EVENTS && !events.isRequested()) {
             events.onRequested();
             storedSince = entry.index();
         }

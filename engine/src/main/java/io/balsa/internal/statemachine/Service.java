@@ -405,7 +405,7 @@ public final class Service {
             sessions.callers.define(entry);
             feed.define(entry.index(), entry.callerId(), CallerCodec.decode(entry));
         } else if (entry.typeRaw() == EntryType.CURSOR.value()) {
-            feed.changeCursor(entry, result);
+            feed.changeCursor(entry, clusterVersion >= Features.CURSOR_RIGHTS ? callerOf(entry) : null, result);
         } else if (entry.typeRaw() == EntryType.SCHEMA.value()) {
             schemas.apply(entry);
         } else if (entry.typeRaw() == EntryType.UPGRADE.value()) {

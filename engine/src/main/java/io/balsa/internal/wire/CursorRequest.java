@@ -56,7 +56,9 @@ public record CursorRequest(
         /** A plain index beyond a recovery or restore, since which the cursor has not been used. */
         AMBIGUOUS,
         /** A recovery or restore may have replaced the log at that position, which the leader has purged. */
-        UNCONFIRMED
+        UNCONFIRMED,
+        /** The cursor belongs to a client of another name. A {@code MOVE} gets {@link #OTHER_OWNER} instead. */
+        OTHER_NAME
     }
 
     public CursorRequest(CursorChange change, String name, long index) {

@@ -130,5 +130,8 @@ public final class Features {
     /** The state records the forks of its log, a welcome names them, and a recovery advances the numbers of messages. */
     public static final int LINEAGE = 18;
 
+    /** A cursor belongs to the first authenticated name that uses it. */
+    public static final int CURSOR_RIGHTS = 19;
+
     private Features() {}
 }

@@ -49,7 +49,7 @@ class AuditTest {
     private static final String SETTINGS = """
         balsa.journal { segment-size = 1MiB, max-record-length = 256KiB }
         balsa.limits { max-command-length = 128KiB, close-timeout = 1s }
-        balsa.security.feed-readers = [audit]
+        balsa.security.feed-readers = [audit, backup]
         """;
 
     @TempDir
@@ -127,7 +127,17 @@ class AuditTest {
 
             assertThat(audited).isEqualTo(answered).anyMatch(line -> line.endsWith("refused"));
             assertOnlyTheFeedIsOpen(auditor, connect(cluster, authority, "rita"));
+            assertTheCursorIsClosedTo(connect(cluster, authority, "backup"));
+            auditor.deleteCursor("audit", TIMEOUT).join();
         }
+    }
+
+    private static void assertTheCursorIsClosedTo(RaftClient reader) {
+        assertThatThrownBy(() -> reader.deleteCursor("audit", TIMEOUT).join()).hasMessageContaining("another name");
+        try (CommandFeed feed = reader.tail("audit")) {
+            assertThatThrownBy(() -> feed.poll(_ -> {}, TIMEOUT)).hasMessageContaining("another name");
+        }
+        assertThat(reader.cursors(TIMEOUT).join()).containsKey("audit");
     }
 
     private static void assertOnlyTheFeedIsOpen(RaftClient auditor, RaftClient unlisted) {

@@ -224,6 +224,9 @@ public final class FeedCalls {
                 "index " + request.index() + " is beyond the end of the log; is that position from another cluster,"
                         + " or from before a restore?";
             case OTHER_OWNER -> "another reader has taken it over";
+            case OTHER_NAME ->
+                "it belongs to a client with another name in its certificate; use another cursor, or delete this one"
+                        + " with the role operate";
             case OTHER_LOG -> otherLog(request.index());
             case AMBIGUOUS ->
                 "the cluster was recovered or restored, and this cursor has not been used since, so index "
