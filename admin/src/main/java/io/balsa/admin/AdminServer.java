@@ -8,6 +8,7 @@ import io.balsa.admin.HttpPort.Answer;
 import io.balsa.api.Identity;
 import io.balsa.config.AdminConfig;
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.SecurityConfig;
 import io.balsa.internal.platform.Libraries;
 import io.balsa.internal.security.Credentials;
 import io.balsa.micrometer.BalsaMetrics;
@@ -58,7 +59,8 @@ public final class AdminServer implements AutoCloseable {
      *
      * @param meters the application's own, which {@code /metrics} shows too. They are bound at the first scrape
      * @throws IOException if the address or port cannot be bound; the message says what to do
-     * @throws IllegalArgumentException if the node is a group's replica on a host
+     * @throws IllegalArgumentException if the node is a group's replica on a host, or the address is not a loopback one and there is
+     *     neither TLS nor {@code balsa.security.mode = off}
      */
     public static AdminServer open(RaftNode node, MeterBinder... meters) throws IOException {
         return open(node, new BalsaMetrics(node), List.of(meters), Health.of(node));
@@ -80,7 +82,7 @@ public final class AdminServer implements AutoCloseable {
                 Credentials.open(config), id -> member.status().membership().find(id) != null);
         try {
             MetricsPage metrics = new MetricsPage(engine, registry -> meters.forEach(each -> each.bindTo(registry)));
-            ServerSocket listener = own.enabled() ? listen(own) : new ServerSocket();
+            ServerSocket listener = own.enabled() ? listen(config) : new ServerSocket();
             AdminServer opened = new AdminServer(listener, own, access, metrics, health);
             if (own.enabled()) {
                 opened.start();
@@ -92,13 +94,15 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    static ServerSocket listen(AdminConfig config) throws IOException {
+    static ServerSocket listen(BalsaConfig all) throws IOException {
+        AdminConfig config = all.section(AdminConfig.class);
         Libraries.requireModule("jdk.httpserver");
         InetSocketAddress address = new InetSocketAddress(config.address(), config.port());
         if (address.isUnresolved()) {
             throw new UnknownHostException(
                     "the address " + address.getHostString() + " cannot be resolved; change balsa.admin.address");
         }
+        config.checkListener(address, all.section(SecurityConfig.class));
         ServerSocket listener = new ServerSocket();
         try {
             listener.setReuseAddress(true);

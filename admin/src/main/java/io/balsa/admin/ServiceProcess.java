@@ -273,7 +273,7 @@ public final class ServiceProcess {
         AdminConfig admin = config.section(AdminConfig.class);
         if (admin.enabled() && identity.clusterName().equals(config.cluster().name())) {
             open(() -> {
-                AdminServer.listen(admin).close();
+                AdminServer.listen(config).close();
                 return admin;
             });
         }

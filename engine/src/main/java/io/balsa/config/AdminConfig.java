@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,18 @@ public record AdminConfig(
         new Rules("balsa.admin")
                 .require(!address.isBlank(), "is empty; write an address, such as \"127.0.0.1\"", "address")
                 .enforce();
+    }
+
+    /**
+     * Refuses an admin port that listens beyond loopback without TLS, because its metrics name groups, clients and cursors.
+     *
+     * @param resolved this address and port
+     * @throws IllegalArgumentException with the lines to add
+     */
+    public void checkListener(InetSocketAddress resolved, SecurityConfig security) {
+        if (enabled) {
+            security.checkListener("the admin port (balsa.admin.address)", resolved);
+        }
     }
 
     static AdminConfig read(SectionReader in) {

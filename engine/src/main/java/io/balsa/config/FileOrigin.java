@@ -30,11 +30,6 @@ final class FileOrigin implements SecurityConfig.Origin {
     }
 
     @Override
-    public boolean setsMode() {
-        return sets("balsa.security.mode");
-    }
-
-    @Override
     public boolean setsDenied() {
         return sets("balsa.security.denied");
     }

@@ -278,11 +278,6 @@ public final class SectionReader {
         }
     }
 
-    /** Whether the key has its default because it is not written anywhere. */
-    boolean isUnwritten(String key) {
-        return source.find(absolute(key)) instanceof ConfigValue value && Origins.isReference(value.origin());
-    }
-
     /** Whether an error was recorded for this key; if so, the value returned for it was a placeholder. */
     public boolean isRejected(String key) {
         return source.errors().isRejected(absolute(key));

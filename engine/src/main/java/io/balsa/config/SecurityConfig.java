@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * {@code balsa.security}: the TLS mode and the files with keys and certificates. {@code reference.conf} explains the keys. A path that is
  * not set is null.
  *
+ * @param isModeSet whether the mode is written down. If not, it is {@code require} with any of the files, and otherwise {@code off}
  * @param password empty for none; {@link #toString} leaves it out
  * @param denied the names of the members and clients whose certificates are refused, as in an {@code Identity}
  * @param origin the configuration file; null if the values came from a text
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SecurityConfig(
         Mode mode,
+        boolean isModeSet,
         @Nullable Path certificate,
         @Nullable Path key,
         @Nullable Path keyStore,
@@ -29,12 +32,13 @@ public record SecurityConfig(
         @Nullable Origin origin,
         @Nullable Record transport) {
     private static final String PATH = "balsa.security";
+    private static final List<String> FILE_KEYS = List.of("certificate", "key", "key-store", "authorities");
     private static final long MS = 1_000_000;
     private static final long DAY = 24 * 3_600_000 * MS;
 
     /** No TLS, and no file to follow. */
     public static final SecurityConfig OFF =
-            new SecurityConfig(Mode.OFF, null, null, null, "", null, null, List.of(), 2000 * MS, null, null);
+            new SecurityConfig(Mode.OFF, false, null, null, null, "", null, null, List.of(), 2000 * MS, null, null);
 
     /**
      * Whether links use TLS.
@@ -71,10 +75,7 @@ public record SecurityConfig(
          */
         SecurityConfig reread();
 
-        /** Whether the mode was written down, as opposed to being the default. */
-        boolean setsMode();
-
-        /** As {@link #setsMode}, for the denied names. */
+        /** Whether the denied names were written down, as opposed to being the default. */
         boolean setsDenied();
 
         /** Whether this is the result of {@link #reread}. */
@@ -87,8 +88,11 @@ public record SecurityConfig(
     /** Reads {@code balsa.security}, whichever section the reader is for. */
     public static SecurityConfig read(SectionReader any) {
         SectionReader in = any.at(PATH);
+        boolean isModeSet = !in.text("mode").isEmpty();
+        Mode implied = firstFileKey(in) == null ? Mode.OFF : Mode.REQUIRE;
         SecurityConfig config = new SecurityConfig(
-                in.choice("mode", Mode.class),
+                isModeSet ? in.choice("mode", Mode.class) : implied,
+                isModeSet,
                 path(in, "certificate"),
                 path(in, "key"),
                 path(in, "key-store"),
@@ -107,6 +111,7 @@ public record SecurityConfig(
     public SecurityConfig withTransport(Record settings) {
         return new SecurityConfig(
                 mode,
+                isModeSet,
                 certificate,
                 key,
                 keyStore,
@@ -117,6 +122,50 @@ public record SecurityConfig(
                 reloadEveryNs,
                 origin,
                 settings);
+    }
+
+    /**
+     * Refuses a port that other machines could use without TLS, unless a written mode allows that.
+     *
+     * @param port names it in the message, such as {@code "the admin port"}
+     * @param address where it listens. A name that is not resolved counts as a network address
+     * @throws IllegalArgumentException with the lines to add
+     */
+    public void checkListener(String port, InetSocketAddress address) {
+        if (isModeSet
+                || mode != Mode.OFF
+                || !address.isUnresolved() && address.getAddress().isLoopbackAddress()) {
+            return;
+        }
+        throw new IllegalArgumentException(
+                """
+                %s would listen on %s without TLS. That is not a loopback address, so anyone who reaches it could use the port.
+                Either create certificates with "balsa cert --config FILE" (see docs/security.md), and add:
+                  balsa.security {
+                    certificate = "certs/member-"${balsa.node.id}".pem"
+                    key = "certs/member-"${balsa.node.id}".key"
+                    authorities = "certs/ca.pem"
+                  }
+                Or, on a trusted network or to join members that run without TLS, add:
+                  balsa.security.mode = off\
+                """.formatted(port, new Address(address.getHostString(), address.getPort())));
+    }
+
+    private static @Nullable String firstFileKey(SectionReader in) {
+        return FILE_KEYS.stream()
+                .filter(key -> !in.text(key).isEmpty())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Reports what TLS lacks at the key that has turned it on. */
+    private void rejectMode(SectionReader in, String need) {
+        String implying = isModeSet ? null : firstFileKey(in);
+        if (implying == null) {
+            in.reject("mode", mode + " needs " + need);
+        } else {
+            in.reject(implying, "turns TLS on, which needs " + need + ", or write balsa.security.mode = off");
+        }
     }
 
     private static @Nullable Path path(SectionReader in, String key) {
@@ -131,20 +180,13 @@ public record SecurityConfig(
             in.reject("password-file", "is set together with password; remove one of them");
         }
         if (mode != Mode.OFF && keyStore == null && certificate == null && !in.isRejected("certificate")) {
-            in.reject("mode", mode + " needs a certificate; set certificate and key, or key-store (see balsa cert)");
+            rejectMode(in, "a certificate; set certificate and key, or key-store (see balsa cert)");
         }
         if (mode != Mode.OFF && authorities == null && !in.isRejected("authorities")) {
-            in.reject("mode", mode + " needs authorities; set it to the file with the certificates to trust");
+            rejectMode(in, "authorities; set it to the file with the certificates to trust");
         }
         if (mode == Mode.OFF && !denied.isEmpty() && !in.isRejected("mode")) {
             in.reject("denied", "has no effect without TLS; set mode = require, or remove this key");
-        }
-        if (in.isUnwritten("mode")) {
-            in.warnOfNoEffect(
-                    "without balsa.security.mode, so all ports use plain text; set that to require, or to off",
-                    "certificate",
-                    "key-store",
-                    "authorities");
         }
         for (String name : denied) {
             // A running process applies the other names, and warns of this one.

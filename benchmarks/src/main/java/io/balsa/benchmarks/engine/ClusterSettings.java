@@ -99,6 +99,8 @@ public record ClusterSettings(String durability, String profile, String override
               # Compilation on a busy machine is no reason for an election in the middle of a measurement.
               raft { %s }
               loop.profile = %s
+              # The nodes hold only generated data, and may be on several machines.
+              security.mode = off
               journal { directory = "%s", durability = %s }
             }
             """.formatted(

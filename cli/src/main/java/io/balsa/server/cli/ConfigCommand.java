@@ -7,6 +7,7 @@ import io.balsa.server.console.Table;
 import io.balsa.server.doctor.ConfigChecks;
 import io.balsa.server.survey.RedisSettings;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.TransportException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,7 +83,7 @@ final class ConfigCommand {
         try {
             checkForServer(config);
             ConfigChecks.run(config);
-        } catch (JournalException | IllegalArgumentException e) {
+        } catch (JournalException | TransportException | IllegalArgumentException e) {
             throw new UserError(e.getMessage(), e);
         }
         long changed = config.settings().stream()

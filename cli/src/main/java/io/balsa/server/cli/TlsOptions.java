@@ -110,6 +110,7 @@ final class TlsOptions {
         boolean isFilesPassword = !isOwn && passwordFile == null;
         return new SecurityConfig(
                 mode,
+                true,
                 isOwn ? certificate : file.certificate(),
                 isOwn ? key : file.key(),
                 isOwn ? keyStore : file.keyStore(),

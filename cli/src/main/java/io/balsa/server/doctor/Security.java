@@ -9,6 +9,7 @@ import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TlsFailures.Failure;
 import io.balsa.server.survey.RedisSettings;
+import io.balsa.spi.TransportException;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,6 +42,12 @@ final class Security {
     }
 
     Finding exposure() {
+        try {
+            ConfigChecks.checkPorts(config);
+        } catch (IllegalArgumentException | TransportException e) {
+            String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+            return Finding.fail(TLS, "the node does not start: " + reason, "balsa config check shows what to change");
+        }
         if (security.mode() == Mode.REQUIRE) {
             return Finding.ok(TLS, "required on every port");
         }

@@ -29,6 +29,7 @@ class OptionsTest {
         file = Files.writeString(folder.resolve("node.conf"), """
             balsa.cluster { name = test, members = [{ id = 3, address = "127.0.0.1:1" }] }
             balsa.node.id = 3
+            balsa.security.mode = off
             balsa.security.certificate = "member-"${balsa.node.id}".pem"
             """);
     }

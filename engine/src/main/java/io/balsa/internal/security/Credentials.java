@@ -305,12 +305,14 @@ public final class Credentials implements AutoCloseable {
         private volatile @Nullable String failure;
         private volatile SecurityConfig config;
         private KeyFiles files;
-        /** Empty at first, because the configuration file may have changed since it was parsed. */
-        private Map<Path, ByteBuffer> configFiles = Map.of();
+        private Map<Path, ByteBuffer> configFiles;
+        /** False at first, because the configuration file may have changed since it was parsed. */
+        private boolean isConfigCurrent;
 
         Watcher(Key key) {
             this.key = key;
             config = key.config();
+            configFiles = readConfigFiles();
             files = new KeyFiles(config);
             view = View.of(files, key.member(), 1);
         }
@@ -350,6 +352,7 @@ public final class Credentials implements AutoCloseable {
 
         private synchronized boolean hasChanged() {
             return failure != null
+                    || !isConfigCurrent
                     || view.isOutdated()
                     || !readConfigFiles().equals(configFiles)
                     || !new KeyFiles(config).equals(files);
@@ -395,14 +398,13 @@ public final class Credentials implements AutoCloseable {
         private void reloadConfig() {
             Map<Path, ByteBuffer> texts = readConfigFiles();
             SecurityConfig.Origin origin = config.origin();
-            SecurityConfig wanted = origin == null || texts.equals(configFiles) ? config : origin.reread();
-            // A truncated file or a missing include must not turn TLS off.
-            if (wanted.mode() == Mode.OFF
-                    && view.mode() != Mode.OFF
-                    && wanted.origin() instanceof SecurityConfig.Origin now
-                    && !now.setsMode()) {
-                throw new IllegalArgumentException(
-                        "balsa.security.mode is no longer in the configuration file; write mode = off to turn TLS off");
+            SecurityConfig wanted =
+                    origin == null || isConfigCurrent && texts.equals(configFiles) ? config : origin.reread();
+            // A truncated file or a missing include must not weaken TLS, by losing the mode or by uncovering an earlier
+            // one.
+            if (wanted.mode().compareTo(view.mode()) < 0 && (!wanted.isModeSet() || hasNoNewText(texts))) {
+                throw new IllegalArgumentException("the configuration has lost the lines that set TLS to " + view.mode()
+                        + "; restore them, or write mode = " + wanted.mode() + " in their place");
             }
             // Nor may it admit the denied names again.
             if (wanted.mode() != Mode.OFF
@@ -421,6 +423,16 @@ public final class Credentials implements AutoCloseable {
             }
             config = wanted;
             configFiles = texts;
+            isConfigCurrent = true;
+        }
+
+        /** Whether each file is a prefix of what it was. */
+        private boolean hasNoNewText(Map<Path, ByteBuffer> texts) {
+            return texts.entrySet().stream().allMatch(text -> {
+                int mismatch =
+                        text.getValue().mismatch(configFiles.getOrDefault(text.getKey(), ByteBuffer.allocate(0)));
+                return mismatch < 0 || mismatch == text.getValue().remaining();
+            });
         }
 
         private void apply(SecurityConfig wanted) {

@@ -231,6 +231,41 @@ class CredentialsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "prefer"})
+    void aTruncatedConfigurationDoesNotUncoverAWeakerMode(String earlier) {
+        String settings = own.hocon(earlier) + BY_HAND + "include \"tls.conf\"\n";
+        try (Credentials credentials = open(settings + "balsa.security.mode = require")) {
+            write(file, NODE + settings);
+            assertThat(credentials.reload().mode()).isEqualTo(Mode.REQUIRE);
+            assertThat(credentials.reloadFailure()).contains("mode = " + earlier);
+
+            write(directory.resolve("tls.conf"), "balsa.security.mode = require");
+            assertThat(credentials.reload().mode()).isEqualTo(Mode.REQUIRE);
+            write(directory.resolve("tls.conf"), "");
+            assertThat(credentials.reload().mode()).isEqualTo(Mode.REQUIRE);
+
+            write(directory.resolve("tls.conf"), "balsa.security.mode = " + earlier);
+            assertThat(credentials.reload().mode()).hasToString(earlier);
+        }
+    }
+
+    @Test
+    void certificatesWithoutAModeRequireTlsAndOutlastTheirLines() {
+        try (Credentials credentials = open(own.hocon("off").replace("mode = off,", "") + BY_HAND)) {
+            assertThat(credentials.current().mode()).isEqualTo(Mode.REQUIRE);
+            write(file, NODE + BY_HAND);
+            assertThat(credentials.reload().mode()).isEqualTo(Mode.REQUIRE);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"certificate", "key", "key-store", "authorities"})
+    void aPartOfTheFilesWithoutAModeIsAnError(String key) {
+        assertThatThrownBy(() -> open("balsa.security." + key + " = a.pem"))
+                .hasMessageContainingAll("node.conf:2: balsa.security." + key, "balsa.security.mode = off");
+    }
+
     @Test
     void aTruncatedConfigurationDoesNotEmptyTheDeniedNames() {
         String settings = own.hocon("require") + BY_HAND;

@@ -81,8 +81,6 @@ class ConfigCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        security.certificate = "a.pem"          | security.mode = off
-        security.authorities = "ca.pem"         | security.mode = off
         server.client-certificates = required   | server.client-certificates = optional
         admin.names = "db1, db2:9187"           | admin.names = "db1, db2"
         loop.idle-yields = 5                    | loop.profile = low-latency

@@ -41,7 +41,8 @@ class SecurityTest {
         Issued own = new TestCertificates(folder, "c").member(1);
         String open = "balsa.server.address = \"0.0.0.0\"\nbalsa.transport.udp.bind-address = \"0.0.0.0\"";
         assertFinds(of("").exposure(), OK, "all ports are on loopback");
-        assertFinds(of(open).exposure(), WARN, "the Raft port (0.0.0.0), the Redis port (0.0.0.0)");
+        assertFinds(of(open).exposure(), FAIL, "does not start: the Raft port would listen on 0.0.0.0:1");
+        assertFinds(of(open + own.hocon("off")).exposure(), WARN, "the Raft port (0.0.0.0), the Redis port (0.0.0.0)");
         assertFinds(of("balsa.admin.address = \"::\"" + own.hocon("prefer")).exposure(), WARN, "the admin port");
         assertFinds(of(open + own.hocon("require")).exposure(), OK, "required");
     }

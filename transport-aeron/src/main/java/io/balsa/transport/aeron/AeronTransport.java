@@ -97,14 +97,32 @@ public final class AeronTransport implements Transport {
      * @param identity of the node; its address is taken from the initial members in the configuration
      * @throws TransportException if the driver cannot be started or reached, the address cannot be bound, the keys cannot be used, or the longest frame that other
      *     settings allow would not fit
+     * @throws IllegalArgumentException if it would listen beyond loopback with neither TLS nor {@code balsa.security.mode = off}
      */
     public static Transport open(NodeIdentity identity, BalsaConfig config) {
         AeronConfig aeron = config.section(AeronConfig.class);
+        checkLengths(config, aeron);
+        Membership initial = config.cluster().initialMembers();
+        return open(identity, initial, config.limits(), aeron, () -> Credentials.open(config));
+    }
+
+    /**
+     * Throws what {@link #open} would for the settings and the addresses, but opens nothing and does not wait.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public static void check(BalsaConfig config) {
+        AeronConfig aeron = config.section(AeronConfig.class);
+        checkLengths(config, aeron);
+        Membership initial = config.cluster().initialMembers();
+        Member self = Objects.requireNonNull(initial.find(config.cluster().nodeId()));
+        new ListenAddresses(self, initial, new ErrorLog("node " + self.id())).check(aeron);
+    }
+
+    private static void checkLengths(BalsaConfig config, AeronConfig aeron) {
         checkLength("balsa.limits.max-command-length", config.limits().maxCommandLength(), aeron);
         checkLength("balsa.limits.max-result-length", config.limits().maxResultLength(), aeron);
         checkLength("balsa.raft.max-append-bytes", config.raft().maxAppendBytes(), aeron);
-        Membership initial = config.cluster().initialMembers();
-        return open(identity, initial, config.limits(), aeron, () -> Credentials.open(config));
     }
 
     private static void checkLength(String key, int length, AeronConfig config) {

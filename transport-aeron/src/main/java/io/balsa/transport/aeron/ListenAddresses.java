@@ -3,6 +3,7 @@ package io.balsa.transport.aeron;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.config.Address;
+import io.balsa.config.SecurityConfig;
 import io.balsa.spi.TransportException;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -37,13 +38,50 @@ final class ListenAddresses {
         this.localAddressFor = localAddressFor;
     }
 
-    /** As {@link #find}, but first waits while the host name is unknown, or the machine does not have the address. */
+    /** Throws what {@link #await} would for the configuration itself, without waiting. It may run on another machine. */
+    void check(AeronConfig config) {
+        String bindAddress = config.udp().bindAddress();
+        if (!checkOwn(configured(bindAddress), config.security()).isUnresolved()) {
+            requireProtected(find(bindAddress), config.security());
+        }
+    }
+
+    private static InetSocketAddress checkOwn(HostAddress own, SecurityConfig security) {
+        if (own.isNumeric()) {
+            requireWellFormed(own);
+        }
+        InetSocketAddress address;
+        try {
+            address = own.resolveNow();
+        } catch (TransportException e) {
+            // The node's own machine may know the name, but hardly as a loopback address.
+            address = InetSocketAddress.createUnresolved(
+                    Address.parse(own.toString()).host(), own.port());
+        }
+        return requireProtected(List.of(address), security).getFirst();
+    }
+
+    /**
+     * As {@link #find}, but first waits while the host name is unknown, or the machine does not have the address.
+     *
+     * @throws IllegalArgumentException if an address needs TLS
+     */
     List<InetSocketAddress> await(AeronConfig config) {
+        return requireProtected(awaitLocal(config), config.security());
+    }
+
+    private static List<InetSocketAddress> requireProtected(List<InetSocketAddress> found, SecurityConfig security) {
+        found.forEach(address -> security.checkListener("the Raft port", address));
+        return found;
+    }
+
+    private List<InetSocketAddress> awaitLocal(AeronConfig config) {
         String bindAddress = config.udp().bindAddress();
         AeronConfig.LinkConfig links = config.links();
         HostAddress own = configured(bindAddress);
         if (own.isNumeric()) {
-            requireWellFormed(own);
+            // No wait changes a number.
+            checkOwn(own, config.security());
             if (config.driver().mode() == AeronConfig.DriverMode.EXTERNAL) {
                 // That driver may run in another network namespace.
                 return find(bindAddress);
