@@ -1,5 +1,6 @@
 package io.balsa.server.cli;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.JournalException;
@@ -44,7 +45,7 @@ final class RecoveryCopy {
         }
         try (NewDirectory copy = NewDirectory.begin(path);
                 Stream<Path> entries = Files.list(from)) {
-            Files.copy(from, copy.path());
+            PrivateFiles.createDirectory(copy.path());
             for (Path entry : entries.filter(this::belongsToNode).toList()) {
                 copyTree(entry, copy.path());
             }
@@ -66,7 +67,12 @@ final class RecoveryCopy {
     private void copyTree(Path top, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(top, FileVisitOption.FOLLOW_LINKS)) {
             for (Path file : (Iterable<Path>) files::iterator) {
-                Files.copy(file, to.resolve(from.relativize(file)));
+                Path copy = to.resolve(from.relativize(file));
+                if (Files.isDirectory(file)) {
+                    PrivateFiles.createDirectory(copy);
+                } else {
+                    PrivateFiles.copy(file, copy);
+                }
             }
         }
     }

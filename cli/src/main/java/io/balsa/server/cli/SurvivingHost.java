@@ -9,6 +9,7 @@ import io.balsa.internal.membership.Intent;
 import io.balsa.internal.membership.SurvivingLog;
 import io.balsa.internal.membership.Survivors;
 import io.balsa.internal.membership.Timeline;
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.JournalDump;
@@ -110,7 +111,7 @@ final class SurvivingHost {
         if (Files.exists(file)) {
             throw new UserError(file + " exists already; name a new file");
         }
-        Files.write(file, report.encode());
+        PrivateFiles.write(file, report.encode());
         result.report(file);
         command.getOut()
                 .println("nothing was changed; copy " + file

@@ -1,5 +1,6 @@
 package io.balsa.server.cli;
 
+import io.balsa.internal.security.PrivateFiles;
 import java.io.FileDescriptor;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,7 +43,7 @@ final class TailOutput {
     static void save(InputStream state, Path file) throws IOException {
         Path unfinished = Path.of(file + ".unfinished");
         try {
-            Files.copy(state, unfinished, StandardCopyOption.REPLACE_EXISTING);
+            PrivateFiles.write(unfinished, state);
             force(unfinished);
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.client.feed.WholeSnapshot;
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.BufferedInputStream;
@@ -60,7 +61,8 @@ final class SavedState {
                 replayer.writeSnapshot(parts);
             }
             try (InputStream encoded = WholeSnapshot.encode(head, new Content(parts.readBack(), parts));
-                    FileOutputStream out = new FileOutputStream(whole.toFile())) {
+                    FileOutputStream out =
+                            new FileOutputStream(PrivateFiles.replace(whole).toFile())) {
                 encoded.transferTo(out);
                 out.getFD().sync();
             }
@@ -93,7 +95,8 @@ final class SavedState {
 
         Parts(Path path) throws IOException {
             this.path = path;
-            state = new BufferedOutputStream(new FileOutputStream(path.toFile()));
+            state = new BufferedOutputStream(
+                    new FileOutputStream(PrivateFiles.replace(path).toFile()));
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.balsa.journal.backup;
 
 import io.balsa.api.CommandFeed.Checkpoint;
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.chronicle.DirectoryLock;
 import io.balsa.journal.errors.DiskShortage;
 import io.balsa.journal.errors.FileErrors;
@@ -70,6 +71,7 @@ public final class BackupWriter implements Closeable {
         requireBackupOrEmpty(directory);
         DirectoryLock lock = lock(directory);
         try {
+            PrivateFiles.restrictToOwner(directory);
             if (!BackupDirectory.isOne(directory)) {
                 long id = new SecureRandom().nextLong();
                 String name = cursor == null ? "backup-%08x".formatted((int) id) : cursor;
@@ -80,6 +82,8 @@ public final class BackupWriter implements Closeable {
             requireSame(directory, manifest, cluster, isOfHosts, cursor);
             BackupWriter writer = new BackupWriter(directory, lock, manifest, segmentLength);
             writer.recover();
+            // The root of a volume may stay open.
+            writer.groups().forEach(group -> PrivateFiles.restrictToOwner(group.directory()));
             return writer;
         } catch (IOException | RuntimeException failure) {
             lock.close();
@@ -212,7 +216,7 @@ public final class BackupWriter implements Closeable {
                 filesOf(id).deleteAll();
             }
             writer = add(new Manifest.Group(id, name, Checkpoint.of(1), List.of(), 0, 0, 0, 0));
-            Files.createDirectories(writer.directory());
+            PrivateFiles.createDirectories(writer.directory());
             hasNewGroup = true;
         }
         return writer;

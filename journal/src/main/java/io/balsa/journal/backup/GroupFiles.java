@@ -1,5 +1,6 @@
 package io.balsa.journal.backup;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.snapshot.SnapshotCopies;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,7 +87,7 @@ final class GroupFiles {
     Path split(long segment, long offset, long firstIndex, Path directory) throws IOException {
         Path part = directory.resolve(segment(firstIndex).getFileName());
         try (InputStream in = Files.newInputStream(segment(segment));
-                OutputStream out = Files.newOutputStream(part)) {
+                OutputStream out = Files.newOutputStream(PrivateFiles.replace(part))) {
             out.write(header(firstIndex).array());
             in.skipNBytes(offset);
             in.transferTo(out);
@@ -96,7 +97,7 @@ final class GroupFiles {
 
     /** Copies a file from another disk. It appears as a whole, and is durable then. */
     void install(Path file) throws IOException {
-        Path incoming = Files.copy(file, path.resolve(INCOMING));
+        Path incoming = PrivateFiles.copy(file, path.resolve(INCOMING));
         try (FileChannel channel = FileChannel.open(incoming, StandardOpenOption.WRITE)) {
             channel.force(true);
         }

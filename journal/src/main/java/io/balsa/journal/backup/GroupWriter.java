@@ -1,6 +1,7 @@
 package io.balsa.journal.backup;
 
 import io.balsa.api.CommandFeed.Checkpoint;
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.backup.Manifest.Range;
 import io.balsa.journal.snapshot.SnapshotCopies;
 import io.balsa.spi.DamagedSnapshotException;
@@ -108,7 +109,7 @@ public final class GroupWriter {
                     + " is damaged, or belongs to another backup; move it away, and start again");
         }
         if (Files.notExists(files.path)) {
-            Files.createDirectory(files.path);
+            PrivateFiles.createDirectory(files.path);
             GroupFiles.syncDirectory(files.path.toAbsolutePath().resolveSibling(""));
         }
         files.deleteUnfinished();
@@ -286,7 +287,7 @@ public final class GroupWriter {
     private ByteBuffer openTail() throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BUFFER_LENGTH);
         if (tailIndex == 0) {
-            tail = FileChannel.open(files.segment(nextIndex), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            tail = PrivateFiles.open(files.segment(nextIndex), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             hasNewFile = true;
             tailIndex = nextIndex;
             tailLength = GroupFiles.HEADER_LENGTH;

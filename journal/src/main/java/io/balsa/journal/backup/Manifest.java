@@ -1,6 +1,7 @@
 package io.balsa.journal.backup;
 
 import io.balsa.api.CommandFeed.Checkpoint;
+import io.balsa.internal.security.PrivateFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -119,7 +120,7 @@ public record Manifest(long id, String cluster, boolean isOfHosts, String cursor
     /** Durable on return. */
     void write(Path directory) throws IOException {
         Path next = directory.resolve(NEXT);
-        try (FileChannel channel = FileChannel.open(
+        try (FileChannel channel = PrivateFiles.open(
                 next, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
             ByteBuffer bytes = ByteBuffer.wrap(encode());
             while (bytes.hasRemaining()) {

@@ -1,5 +1,6 @@
 package io.balsa.journal.backup;
 
+import io.balsa.internal.security.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -71,7 +72,7 @@ final class ReadLock {
         if (HELD.containsKey(file)) {
             return true;
         }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             return channel.tryLock() == null;
         }
     }

@@ -96,6 +96,10 @@ public final class ChronicleRecordStore implements RecordStore {
     private static ChronicleRecordStore open(
             JournalConfig config, ForceFile forceFile, int nodeId, DirectoryLock lock) {
         try {
+            // A tool that only reads has no node id.
+            if (nodeId != 0) {
+                SegmentFiles.restrict(config.directory());
+            }
             return new ChronicleRecordStore(config, new Syncs(forceFile), lock, nodeId);
         } catch (IOException | RuntimeException failure) {
             lock.close();

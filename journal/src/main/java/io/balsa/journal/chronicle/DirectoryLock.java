@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.errors.DiskShortage;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
@@ -98,7 +99,7 @@ public final class DirectoryLock implements AutoCloseable {
     private static @Nullable DirectoryLock attempt(Path directory) {
         Path key = null;
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             Path real = directory.toRealPath();
             if (!HELD_HERE.add(real)) {
                 return null;
@@ -126,7 +127,7 @@ public final class DirectoryLock implements AutoCloseable {
         Path file = directory.resolve(NAME);
         FileChannel channel = isShared
                 ? FileChannel.open(file, StandardOpenOption.READ)
-                : FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                : PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;
         try {
             lock = channel.tryLock(0, Long.MAX_VALUE, isShared);

@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.errors.DiskShortage;
@@ -321,7 +322,7 @@ final class DiskReserve {
         }
         // Free bytes say nothing about free inodes.
         Path probe = directory.resolve(LOG_FILE + ".new");
-        Files.write(probe, new byte[1]);
+        PrivateFiles.write(probe, new byte[1]);
         Files.delete(probe);
         refusedLength = 0;
         return true;

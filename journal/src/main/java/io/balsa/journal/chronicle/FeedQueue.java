@@ -3,6 +3,7 @@ package io.balsa.journal.chronicle;
 import io.balsa.api.Command;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.Identity;
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.spi.JournalException;
 import java.io.File;
 import java.io.IOException;
@@ -97,6 +98,11 @@ public final class FeedQueue implements AutoCloseable {
         DirectoryLock lock = lock(directory);
         SingleChronicleQueue queue = null;
         try {
+            // Chronicle creates its files by the umask, so the directory decides who reads them.
+            if (!PrivateFiles.restrictToGroup(directory)) {
+                throw new IllegalArgumentException("every user could read the queue in " + directory
+                        + "; name a new directory inside it, or run chmod o= " + directory);
+            }
             queue = builder.build();
             releaseWriteLock(queue);
             return new FeedQueue(directory, lock, queue, freeBytes);
@@ -211,7 +217,8 @@ public final class FeedQueue implements AutoCloseable {
 
     /** Stores where the queue begins, atomically and durably. */
     public void storeStart(Checkpoint start) throws IOException {
-        Path unfinished = Files.writeString(directory.resolve(START_FILE + ".new"), start + "\n");
+        Path unfinished = PrivateFiles.write(
+                directory.resolve(START_FILE + ".new"), (start + "\n").getBytes(StandardCharsets.UTF_8));
         force(unfinished);
         Files.move(unfinished, directory.resolve(START_FILE), StandardCopyOption.ATOMIC_MOVE);
         force(directory);

@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.disk.GradualDeleter;
 import io.balsa.journal.errors.RepeatedWarning;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * costs more than to write the records. They lie in a folder of their own, where recovery does not look. Any thread.
  */
 final class FilePool {
-    private static final String FOLDER = "pool";
+    static final String FOLDER = "pool";
     private static final String SUFFIX = ".used";
 
     private final Path folder;
@@ -165,7 +166,7 @@ final class FilePool {
     Path move(Path file) throws IOException {
         try {
             if (mayKeep(file)) {
-                Files.createDirectories(folder);
+                PrivateFiles.createDirectories(folder);
                 Path moved = Files.move(file, freeName(), StandardCopyOption.ATOMIC_MOVE);
                 recent.rename(file, moved);
                 return moved;

@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.RecordStore;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.CarrierSafeLogger;
@@ -135,7 +136,7 @@ final class MarkFile implements AutoCloseable {
     private MemorySegment map() throws IOException {
         FileChannel opened = channel;
         if (opened == null) {
-            opened = FileChannel.open(
+            opened = PrivateFiles.open(
                     file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
             channel = opened;
         }

@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -57,7 +58,8 @@ public final class NewDirectory implements AutoCloseable {
             requireVacant(place);
             made.discard();
             if (made.isInside) {
-                Files.createDirectories(made.folder);
+                PrivateFiles.restrictToOwner(place);
+                PrivateFiles.createDirectories(made.folder);
                 sync(place);
             }
             return made;
@@ -149,7 +151,7 @@ public final class NewDirectory implements AutoCloseable {
     }
 
     private void moveUp() throws IOException {
-        Files.createFile(folder.resolve(MOVING));
+        PrivateFiles.createFile(folder.resolve(MOVING));
         sync(folder);
         for (Path entry : dataIn(content)) {
             if (!entry.endsWith(IDENTITY)) {

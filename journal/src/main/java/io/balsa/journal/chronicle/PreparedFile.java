@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.security.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
@@ -72,7 +73,7 @@ final class PreparedFile {
      * @param allocates whether space is allocated ahead; if not, the records' own writes do it
      */
     static PreparedFile create(long segment, Path path, long fileLength, boolean allocates) throws IOException {
-        Files.createFile(path);
+        PrivateFiles.createFile(path);
         RandomAccessFile file = null;
         try {
             file = new RandomAccessFile(path.toFile(), "rw");

@@ -3,11 +3,13 @@ package io.balsa.journal.chronicle;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.disk.LinuxCalls;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,9 @@ final class ReserveFile {
     }
 
     private RandomAccessFile open() throws IOException {
+        if (Files.notExists(path)) {
+            PrivateFiles.createFile(path);
+        }
         return new RandomAccessFile(path.toFile(), "rw");
     }
 

@@ -1,6 +1,8 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.errors.FileErrors;
+import io.balsa.journal.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -71,6 +73,17 @@ final class SegmentFiles {
         return String.valueOf(entry.getFileName()).startsWith(LIFE_PREFIX);
     }
 
+    /** Closes a data directory that the operator or an earlier release left open. The root of a volume may belong to root, and stay open. */
+    static void restrict(Path directory) throws IOException {
+        if (!PrivateFiles.restrictToOwner(directory)) {
+            for (Path entry : list(directory)) {
+                if (isLife(entry) || entry.endsWith(FilePool.FOLDER) || SnapshotFiles.isFolder(entry)) {
+                    PrivateFiles.restrictToOwner(entry);
+                }
+            }
+        }
+    }
+
     private static List<Path> list(Path folder) throws IOException {
         try (Stream<Path> paths = Files.list(folder)) {
             return paths.sorted().toList();
@@ -103,8 +116,8 @@ final class SegmentFiles {
     /** Makes the folder of a life. The life before may have ended with names that are not durable yet: they are on return. */
     void beginLife(Path life, byte[] metadata) throws IOException {
         dropMetadata();
-        Files.createDirectories(life);
-        Files.write(life.resolve(METADATA), metadata);
+        PrivateFiles.createDirectories(life);
+        PrivateFiles.write(life.resolve(METADATA), metadata);
         syncFolder(life);
         syncFolder(directory);
         if (!files.isEmpty()) {
@@ -218,7 +231,7 @@ final class SegmentFiles {
 
     void note(String name, byte[] content) throws IOException {
         Path fresh = directory.resolve(name + ".new");
-        try (FileChannel channel = FileChannel.open(
+        try (FileChannel channel = PrivateFiles.open(
                 fresh, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             java.nio.ByteBuffer bytes = java.nio.ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {

@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.errors.FileErrors;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -92,6 +93,7 @@ public final class BackupFile implements Closeable {
     public static void write(Path target, SnapshotHead head, Filling filling) throws IOException {
         requireVacant(target);
         Folder folder = new Folder(target.toAbsolutePath().resolveSibling(""));
+        Files.deleteIfExists(unfinished(target));
         try (SnapshotStore.Writing file = new SnapshotWriter(
                 folder, head, unfinished(target).getFileName().toString(), target, (_, _) -> {})) {
             filling.fill(file);
@@ -148,7 +150,7 @@ public final class BackupFile implements Closeable {
     private static SnapshotHead copy(Path snapshot, Path target) throws IOException {
         Path unfinished = unfinished(target);
         try {
-            Files.copy(snapshot, unfinished, StandardCopyOption.REPLACE_EXISTING);
+            PrivateFiles.copy(snapshot, unfinished);
             SnapshotHead head = SnapshotFiles.requireIntact(unfinished);
             publish(unfinished, target);
             return head;

@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.disk.DiskScheduler;
 import io.balsa.journal.disk.GradualDeleter;
 import java.io.IOException;
@@ -46,7 +47,7 @@ interface FileOperations {
     /** Creates a folder unless it is there, and makes its name durable. */
     default void createFolder(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
-            Files.createDirectories(folder);
+            PrivateFiles.createDirectories(folder);
             try {
                 syncFolder(folder.toAbsolutePath().resolveSibling(""));
             } catch (IOException failure) {
@@ -59,7 +60,7 @@ interface FileOperations {
 
     /** Opens a file for writing, which is created when missing. */
     default FileChannel open(Path file) throws IOException {
-        return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        return PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     }
 
     /** Writes all that remains in the buffer. */

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** The snapshots of a host's groups, in a folder {@code groups/<id>} for each group that ever had one. Any thread. */
 final class GroupFolders {
-    private static final String FOLDER = "groups";
+    static final String FOLDER = "groups";
 
     private final Path path;
     private final FileOperations disk;

@@ -1,5 +1,6 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
@@ -200,7 +201,7 @@ public final class HostBackupFile {
         Copying(Path file, Consumer<String> warnings) throws IOException {
             this.file = file;
             this.warnings = warnings;
-            Files.write(file, buffer(Long.BYTES).putLong(MAGIC).array());
+            PrivateFiles.write(file, buffer(Long.BYTES).putLong(MAGIC).array());
             out = FileChannel.open(file, StandardOpenOption.APPEND);
         }
 

@@ -109,6 +109,11 @@ public final class SnapshotFiles implements SnapshotStore {
         return newestIntact(new Folder(directory.resolve(FOLDER)), report);
     }
 
+    /** Whether an entry of a data directory holds the snapshots of a node, or of a host's groups. */
+    public static boolean isFolder(Path entry) {
+        return entry.endsWith(FOLDER) || entry.endsWith(GroupFolders.FOLDER);
+    }
+
     /** As {@link #newestIntact(Path, Consumer)}, for all groups of a host. Returns those that have one, by id. */
     public static Map<Integer, SnapshotHead> checkGroups(Path directory, Consumer<String> report) throws IOException {
         GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);

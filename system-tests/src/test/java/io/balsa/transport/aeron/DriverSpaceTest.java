@@ -7,10 +7,14 @@ import io.balsa.harness.TestDisk;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.Transport;
 import io.balsa.transport.aeron.AeronConfig.DriverMode;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +70,25 @@ class DriverSpaceTest {
     @Test
     void spareLinksGiveUpTheirSpace() {
         assertThat(runInSmallMemory(CrowdedNode.class, "spares")).contains("closing the spare links");
+    }
+
+    @Tag("thorough")
+    @Test
+    void otherUsersSeeTheReserveOfAPrivateDirectoryWhenSpaceIsScarce() throws IOException {
+        Path small = TestDisk.inMemory(parent.resolve("small"), SmallMemory.MIB).path();
+        MemberReserve reserve = new MemberReserve(5, 7);
+        Set<PosixFilePermission> usual = Files.getPosixFilePermissions(Files.createDirectory(parent.resolve("usual")));
+        try (DriverDirectory directory = DriverDirectory.create(small, "node")) {
+            directory.publishReserve(reserve.encode());
+
+            assertThat(MemberReserve.in(small)).isEqualTo(reserve);
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.path())))
+                    .isEqualTo("rwx------");
+            File[] notices = small.toFile().listFiles(entry -> new File(entry, MemberReserve.FILE).exists());
+            assertThat(notices).hasSize(1);
+            assertThat(Files.getPosixFilePermissions(notices[0].toPath())).isEqualTo(usual);
+        }
+        assertThat(small).isEmptyDirectory();
     }
 
     private String runInSmallMemory(Class<?> main, String argument) {

@@ -1,6 +1,7 @@
 package io.balsa.transport.aeron;
 
 import io.aeron.CommonContext;
+import io.balsa.internal.security.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where an own driver keeps its buffers: a directory that belongs to one transport of one process, and is gone after close.
+ * Only its user may enter it, because Aeron creates the buffers by the umask.
  * What a killed process left is deleted when any transport starts beside it. A running process holds a lock in its directory: the
  * operating system gives it up with the process, and knows of it in every container that shares the directory, where ids of
  * processes mean nothing.
@@ -41,6 +43,8 @@ final class DriverDirectory implements AutoCloseable {
     private final File parentFile;
     private FileChannel lock;
     private @Nullable RandomAccessFile reserve;
+    /** Holds only the reserve, where the clients of other users can read it. Null until space is scarce, because only then do they look. */
+    private @Nullable DriverDirectory notice;
 
     /** Set before the driver starts. */
     boolean isOfClient;
@@ -57,10 +61,14 @@ final class DriverDirectory implements AutoCloseable {
      * @param owner who it is for, the same at every start
      */
     static DriverDirectory create(Path parent, String owner) throws IOException {
-        Files.createDirectories(parent);
+        PrivateFiles.createDirectories(parent);
+        return create(parent, owner, true);
+    }
+
+    private static DriverDirectory create(Path parent, String owner, boolean isPrivate) throws IOException {
         while (true) {
             Path path = parent.resolve(prefix(owner) + ME + NEXT.incrementAndGet());
-            FileChannel lock = lockNew(path);
+            FileChannel lock = lockNew(path, isPrivate);
             if (lock != null) {
                 return new DriverDirectory(path, lock);
             }
@@ -68,11 +76,15 @@ final class DriverDirectory implements AutoCloseable {
     }
 
     /** @return null when another process took the directory for stale before it was locked, or it is there already */
-    private static @Nullable FileChannel lockNew(Path path) throws IOException {
+    private static @Nullable FileChannel lockNew(Path path, boolean isPrivate) throws IOException {
         Path file = path.resolve(LOCK);
         try {
-            Files.createDirectory(path);
-            FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            if (isPrivate) {
+                PrivateFiles.createDirectory(path);
+            } else {
+                Files.createDirectory(path);
+            }
+            FileChannel channel = PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (isLocked(channel) && Files.exists(file)) {
                 return channel;
             }
@@ -116,14 +128,14 @@ final class DriverDirectory implements AutoCloseable {
         for (String buffers : BUFFERS) {
             // For an existing directory, the JDK would throw and catch an exception.
             if (!Files.isDirectory(Path.of(driver(), buffers))) {
-                Files.createDirectories(Path.of(driver(), buffers));
+                PrivateFiles.createDirectories(Path.of(driver(), buffers));
             }
         }
         Path file = path.resolve(LOCK);
         if (Files.exists(file)) {
             return false;
         }
-        FileChannel again = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel again = PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         // Without a lock the worst is that it is deleted once more.
         isLocked(again);
         lock.close();
@@ -149,8 +161,14 @@ final class DriverDirectory implements AutoCloseable {
     /** Writes an encoded {@link MemberReserve}. If that fails, only this node respects it. */
     void publishReserve(byte[] encoded) {
         try {
+            if (notice == null && parentFile.getUsableSpace() < Reservations.PLENTY_BYTES) {
+                notice = create(parent(), "reserve", false);
+                deleteReserve();
+            }
             if (reserve == null) {
-                reserve = new RandomAccessFile(path.resolve(MemberReserve.FILE).toFile(), "rw");
+                Path holder = notice == null ? path : notice.path;
+                reserve =
+                        new RandomAccessFile(holder.resolve(MemberReserve.FILE).toFile(), "rw");
             }
             reserve.seek(0);
             reserve.write(encoded);
@@ -159,14 +177,22 @@ final class DriverDirectory implements AutoCloseable {
         }
     }
 
+    private void deleteReserve() throws IOException {
+        if (reserve != null) {
+            reserve.close();
+            reserve = null;
+        }
+        Files.deleteIfExists(path.resolve(MemberReserve.FILE));
+    }
+
     @Override
     public void close() {
         IoUtil.delete(new File(driver()), true);
         try {
-            if (reserve != null) {
-                reserve.close();
+            deleteReserve();
+            if (notice != null) {
+                notice.close();
             }
-            Files.deleteIfExists(path.resolve(MemberReserve.FILE));
             Files.deleteIfExists(path.resolve(LOCK));
             lock.close();
             Files.deleteIfExists(path);
