@@ -115,7 +115,8 @@ final class RowRun {
     /** Two of three nodes whose snapshots are as long as {@code --mb} says, and whose log was given back up to there. */
     void withLargeState(String settings, Use use) throws Exception {
         long bytes = (long) options.mebibytes() << 20;
-        launch(directory -> options.spec(directory).withState(bytes, settings), Spec.NODES - 1, use);
+        String withoutThird = settings + "\nbalsa.raft.bootstrap-wait = 0s\n";
+        launch(directory -> options.spec(directory).withState(bytes, withoutThird), Spec.NODES - 1, use);
     }
 
     /** Three settled nodes with the default election timeout, unless {@code --set} has another, and a state of {@code --mb}. */
