@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.CapturedLog;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -240,8 +242,13 @@ class HistoryTest {
         startEmpty(THREE, 1);
         cluster.turns(LONG);
         assertThat(node(1).loop.statusValues()).containsEntry("awaits_founders", "2, 3");
-        startEmpty(THREE, 2);
-        cluster.turns(LONG);
+        try (CapturedLog log = new CapturedLog("io.balsa.node")) {
+            startEmpty(THREE, 2);
+            cluster.turns(LONG);
+            Awaitility.await()
+                    .until(() -> !log.containing("node 2 has no data, and waits for node 3 at memory:3:")
+                            .isEmpty());
+        }
         assertThat(cluster.nodes.values()).noneMatch(Node::isLeader);
 
         startEmpty(THREE, 3);

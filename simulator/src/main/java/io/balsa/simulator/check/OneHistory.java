@@ -38,7 +38,7 @@ public final class OneHistory implements StepObserver, NodeObserver {
         origins.put(node.id(), origin);
     }
 
-    /** A member that every file names has a cluster, and answers in time. */
+    /** A member that every file names has a cluster, and answers before any limit on the wait for it. */
     public void forbidFounding() {
         isFoundingForbidden = true;
     }

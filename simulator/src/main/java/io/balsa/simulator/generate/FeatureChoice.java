@@ -103,8 +103,15 @@ final class FeatureChoice {
 
     /** In one plan of four. */
     static Plan withProvisioningMistake(Chance chance, Plan plan) {
-        int mistake = chance.below(4) == 0 ? 1 + chance.below(Parameter.PROVISIONING.most()) : 0;
+        int mistake = chance.below(4) == 0 ? 1 + chance.below(Parameter.EMPTY_MAJORITY - 1) : 0;
         return plan.with(plan.parameters().with(Parameter.PROVISIONING, mistake));
+    }
+
+    /** Unless the plan has another such mistake. */
+    static Plan withEmptyMajority(Chance unused, Plan plan) {
+        return plan.parameters().get(Parameter.PROVISIONING) == 0
+                ? plan.with(plan.parameters().with(Parameter.PROVISIONING, Parameter.EMPTY_MAJORITY))
+                : plan;
     }
 
     /** In one plan of three a session ends after a few election timeouts, so that it does while its client is cut off or waits for a leader. */

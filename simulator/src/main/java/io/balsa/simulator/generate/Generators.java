@@ -71,7 +71,8 @@ public final class Generators {
             of("spare-links", 0.6, FeatureChoice::withSpareLinks),
             of("mixed-limits", 0.1, LimitTrouble::draw),
             exclusive("rollouts", 0.04, Rollouts::draw),
-            exclusive("lasting-overload", 0.055, Overloads::draw));
+            exclusive("lasting-overload", 0.055, Overloads::draw),
+            of("empty-majority", 0.08, FeatureChoice::withEmptyMajority));
 
     private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
 

@@ -86,9 +86,9 @@ public enum Parameter {
     BOOTSTRAP_WAIT_TIMES(1, 0, 20),
     /**
      * A mistake of an operator, played on another cluster after the run. 1: grown by editing the files; 2: restored from different
-     * backups; 3: founded again without one node; 4: restored again without one node; 0: none.
+     * backups; 3: founded again without one node; 4: restored again without one node; 5: a majority starts without its disks; 0: none.
      */
-    PROVISIONING(0, 0, 4),
+    PROVISIONING(0, 0, 5),
     /** Of plans from before 0.7.0, as are the next three. 1: a generated plan with a recovery follows the run. Never drawn. */
     RECOVERY(0, 0, 1),
     /** 1: one with a promotion follows, and one with a mistaken recovery. */
@@ -149,6 +149,9 @@ public enum Parameter {
     OWN_HEARTBEATS(0, 0, 1),
     /** 1: windows, queues and the work of a turn have their default limits, whatever other parameters say, and buffers hold megabytes. */
     DEFAULT_LIMITS(0, 0, 1);
+
+    /** The value of {@link #PROVISIONING} that has a generator of its own. */
+    public static final int EMPTY_MAJORITY = 5;
 
     /** Drawn apart from all others: what else a seed gives does not depend on them. */
     public static final List<Parameter> OF_SNAPSHOTS =

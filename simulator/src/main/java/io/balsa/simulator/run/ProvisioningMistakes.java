@@ -2,6 +2,7 @@ package io.balsa.simulator.run;
 
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
+import io.balsa.config.RaftConfig;
 import io.balsa.simulator.BrokenNodeException;
 import io.balsa.simulator.ClusterCall;
 import io.balsa.simulator.Node;
@@ -41,6 +42,7 @@ final class ProvisioningMistakes {
     private static final int QUIET = 12;
     private static final int PATIENCE = 100;
 
+    private static final long MOST_LATE_MS = 60_000;
     private static final long OPERATOR_STEP_MS = 60_000;
 
     private final Simulation simulation;
@@ -64,14 +66,21 @@ final class ProvisioningMistakes {
     static long play(long seed, Parameters drawn, Consumer<Simulation> onBegin) {
         Chance chance = new Chance(seed).branch(BRANCH);
         int mistake = drawn.get(Parameter.PROVISIONING);
+        int nodes = switch (mistake) {
+            case EDITED_FILES -> 1 + chance.below(2);
+            case Parameter.EMPTY_MAJORITY -> 3 + 2 * chance.below(2);
+            default -> 3;
+        };
         Parameters parameters = Parameters.SIMPLEST
-                .with(Parameter.NODES, mistake == EDITED_FILES ? 1 + chance.below(2) : 3)
+                .with(Parameter.NODES, nodes)
                 .with(Parameter.BOOTSTRAP_WAIT_TIMES, BOOTSTRAP_WAIT)
                 .with(Parameter.SEGMENT_BYTES, 8_192)
                 .with(Parameter.SNAPSHOT_LOG_BYTES, (int) chance.between(2_048, 32_768))
                 .with(Parameter.DELAY_SPREAD_US, drawn.get(Parameter.DELAY_SPREAD_US))
                 .with(Parameter.MAX_SYNC_US, drawn.get(Parameter.MAX_SYNC_US));
-        try (Simulation simulation = new Simulation(seed, parameters.options())) {
+        SimulationOptions options =
+                mistake == Parameter.EMPTY_MAJORITY ? withDefaultWait(parameters) : parameters.options();
+        try (Simulation simulation = new Simulation(seed, options)) {
             onBegin.accept(simulation);
             simulation.tell(() -> "--- another cluster, and a mistake of its operator");
             ProvisioningMistakes play =
@@ -80,10 +89,49 @@ final class ProvisioningMistakes {
                 case EDITED_FILES -> play.growByEditingFiles();
                 case MIXED_RESTORE -> play.restoreFromDifferentBackups();
                 case FOUNDED_TWICE -> play.foundAgainWithoutOneNode();
+                case Parameter.EMPTY_MAJORITY -> play.startMajorityWithoutItsDisks();
                 default -> play.restoreAgainWithoutOneNode();
             }
             return simulation.traceHash();
         }
+    }
+
+    /** The nodes wait for all founders, as those of the product do. */
+    private static SimulationOptions withDefaultWait(Parameters parameters) {
+        SimulationOptions options = parameters.options();
+        RaftConfig raft = options.node().raft();
+        RaftConfig.Changes changes = raft.changes().bootstrapWaitNs(RaftConfig.Changes.USUAL.bootstrapWaitNs());
+        return options.node(
+                options.node().raft(raft.toBuilder().changes(changes).build()));
+    }
+
+    /** The rest is late by up to a minute, and may lack its note of the others' directories. It may also leave again. */
+    private void startMajorityWithoutItsDisks() {
+        write(simulation.nodes(), "the first bootstrap");
+        List<Node> emptied = new ArrayList<>(simulation.nodes());
+        emptied.forEach(Node::stop);
+        pass(1);
+        List<Node> late = new ArrayList<>();
+        for (long left = chance.between(1, emptied.size() / 2); left > 0; left--) {
+            late.add(emptied.remove(chance.below(emptied.size())));
+        }
+        late.stream()
+                .filter(_ -> chance.happens(0.5))
+                .forEach(node -> node.storage().deleteNote("members"));
+        emptied.forEach(Node::wipe);
+        checker.forbidFounding();
+        emptied.forEach(Node::start);
+        simulation.advance(Duration.ofMillis(chance.between(0, MOST_LATE_MS)));
+        cutPowerOfOne(emptied);
+        for (Node node : late) {
+            node.start();
+            pass(chance.below(QUIET));
+        }
+        cutPowerOfOne(simulation.nodes());
+        pass(QUIET);
+        late.forEach(Node::stop);
+        cutPowerOfOne(emptied);
+        pass(QUIET);
     }
 
     /** The new nodes are a majority of their files. The old ones start within the wait, or after it. */

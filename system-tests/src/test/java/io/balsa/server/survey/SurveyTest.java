@@ -57,7 +57,9 @@ class SurveyTest {
             ClusterReport report = new Survey(List.of(config(1)), id -> "3 MiB are left", links).take();
             assertThat(report).isNotNull();
             assertThat(report.summary()).isEqualTo("there is no leader: 1 of 2 members answer, 2 are needed");
-            assertThat(report.members().getFirst().note()).isEqualTo("waits for a leader; it has no data, and waits for member 2 before it begins a new cluster");
+            assertThat(report.members().getFirst().note())
+                    .isEqualTo("waits for a leader; it has no data, and waits for member 2 before it begins a new"
+                            + " cluster");
             assertThat(report.members().getLast().note())
                     .as("little room may not be the reason")
                     .startsWith("does not answer: check that it is running")

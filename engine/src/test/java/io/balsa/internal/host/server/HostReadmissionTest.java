@@ -1,6 +1,7 @@
 package io.balsa.internal.host.server;
 
 import static io.balsa.internal.host.server.TurnedHosts.ADD;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.ClusterOutcome;
@@ -81,6 +82,63 @@ class HostReadmissionTest {
 
         int later = create("later", List.of(4));
         assertThat(hosts.await(hosts.host(4).submit(later, ADD)).asLong()).isOne();
+    }
+
+    @Test
+    void anEmptiedMajorityFoundsNeitherTheCatalogueNorAGroupWhileTheRestIsLate() {
+        hosts.create(GROUPS);
+        addToAll(1, 1);
+        hosts.kill(3);
+        for (int id : List.of(1, 2)) {
+            hosts.wipe(id);
+        }
+        List.of(1, 2).forEach(hosts::start);
+
+        hosts.pass(8_000);
+        assertNothingIsFounded();
+        hosts.start(3);
+        hosts.pass(3_000);
+        assertNothingIsFounded();
+        assertThat(hosts.host(3).summary().replicas()).isEqualTo(GROUPS);
+    }
+
+    private void assertNothingIsFounded() {
+        for (int id : List.of(1, 2)) {
+            assertThat(requireNonNull(hosts.host(id).shard.catalogueLoop())
+                            .raft()
+                            .lastIndex())
+                    .isZero();
+            assertThat(hosts.host(id).summary().replicas()).isZero();
+        }
+        assertThat(hosts.leaders()).containsOnly(0);
+    }
+
+    @Test
+    void anEmptiedMajorityOfAGroupDoesNotFoundItAgainWhileTheCatalogueRuns() {
+        hosts = new TurnedHosts(7, "");
+        int group = create("orders", List.of(5, 6, 7));
+        hosts.await(hosts.host(5).submit(group, ADD));
+        hosts.kill(7);
+        List.of(5, 6).forEach(hosts::wipe);
+        List.of(5, 6).forEach(hosts::start);
+
+        hosts.pass(6_000);
+        assertThat(hosts.leaders()).containsOnly(0);
+        readmit(5);
+        readmit(6);
+        hosts.pass(6_000);
+        assertThat(hosts.leaders()).containsOnly(0);
+    }
+
+    @Test
+    void aNewGroupDoesNotWaitForAFounderThatIsDown() {
+        hosts.create(1);
+        hosts.kill(3);
+        hosts.pass(2_000);
+
+        int group = create("later", List.of(1, 2, 3));
+
+        assertThat(hosts.await(hosts.host(1).submit(group, ADD)).asLong()).isOne();
     }
 
     private int create(String name, List<Integer> on) {
