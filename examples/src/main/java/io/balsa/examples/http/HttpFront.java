@@ -1,5 +1,6 @@
 package io.balsa.examples.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -18,6 +19,9 @@ import io.balsa.typed.TypedClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +36,7 @@ final class HttpFront {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final int CONNECTION_BACKLOG = 1024;
+    private static final int NO_BODY = -1;
     private static final Pattern PATH = Pattern.compile("/accounts/([^/]+)/(\\w+)");
 
     private final TypedClient<Bank.Request, GetBalance, Bank.Reply> bank;
@@ -59,6 +64,8 @@ final class HttpFront {
 
     /** Listens on the loopback address, because this example authenticates no user. */
     static HttpServer start(int port, ReplicatedStateMachine cluster) throws IOException {
+        // Beyond 200 idle connections, the JDK's server closes one right after its response, while the caller may be reusing it.
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxIdleConnections", Integer.toString(Integer.MAX_VALUE));
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         HttpServer server = HttpServer.create(address, CONNECTION_BACKLOG, "/", new HttpFront(cluster)::serve);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
@@ -74,19 +81,28 @@ final class HttpFront {
             }
             byte[] body = (response.text() + "\n").getBytes(UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-            exchange.sendResponseHeaders(response.status(), body.length);
-            exchange.getResponseBody().write(body);
+            if (exchange.getRequestMethod().equals("HEAD")) {
+                exchange.sendResponseHeaders(response.status(), NO_BODY);
+            } else {
+                exchange.sendResponseHeaders(response.status(), body.length);
+                exchange.getResponseBody().write(body);
+            }
         }
     }
 
     private Response route(HttpExchange exchange) {
-        Matcher path = PATH.matcher(exchange.getRequestURI().getPath());
+        Matcher path;
+        try {
+            path = PATH.matcher(pathOf(exchange.getRequestURI()));
+        } catch (CharacterCodingException e) {
+            return new Response(400, "encode the path in UTF-8");
+        }
         if (!path.matches()) {
             return notFound();
         }
         String account = path.group(1);
         return switch (exchange.getRequestMethod() + " " + path.group(2)) {
-            case "GET balance" -> Response.of(() -> bank.askAndWait(new GetBalance(account), TIMEOUT), HttpFront::ok);
+            case "GET balance", "HEAD balance" -> Response.of(() -> bank.askAndWait(new GetBalance(account), TIMEOUT), HttpFront::ok);
             case "POST deposits" ->
                 Response.of(
                         () -> bank.executeAndWait(new Deposit(key(exchange), account, cents(exchange)), TIMEOUT),
@@ -97,6 +113,12 @@ final class HttpFront {
                         HttpFront::withdrawn);
             default -> notFound();
         };
+    }
+
+    /** {@link URI#getPath} replaces invalid UTF-8, so different names would become the same. */
+    private static String pathOf(URI uri) throws CharacterCodingException {
+        String bytes = URLDecoder.decode(uri.getRawPath().replace("+", "%2B"), ISO_8859_1);
+        return UTF_8.newDecoder().decode(ISO_8859_1.encode(bytes)).toString();
     }
 
     private static Response ok(Balance balance) {

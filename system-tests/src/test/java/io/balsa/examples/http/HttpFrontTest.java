@@ -42,9 +42,6 @@ class HttpFrontTest {
     private static final Pattern LEADER = Pattern.compile("is LEADER\\D*(\\d+)");
     private static final int NO_ANSWER = 0;
 
-    /** Beyond 200, the JDK's server closes a connection after its response, although the client may be reusing it. */
-    private static final List<String> FRONT_FLAGS = List.of("-Dsun.net.httpserver.maxIdleConnections=1000");
-
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .proxy(HttpClient.Builder.NO_PROXY)
@@ -95,7 +92,7 @@ class HttpFrontTest {
                 folder.resolve("front.conf"),
                 authority.client("front", Role.WRITE).hocon("require"));
         ports.forEach(
-                port -> fronts.add(Program.java(FRONT_FLAGS, HttpFront.class, port, String.join(",", addresses), tls)));
+                port -> fronts.add(Program.java(HttpFront.class, port, String.join(",", addresses), tls)));
     }
 
     @AfterEach
