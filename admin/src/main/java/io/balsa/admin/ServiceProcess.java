@@ -13,6 +13,7 @@ import io.balsa.internal.platform.ShutdownLog;
 import io.balsa.node.StateMachineException;
 import io.balsa.spi.BeforeIncarnation;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.LogText;
 import io.balsa.spi.Loggers;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.TransportException;
@@ -309,11 +310,11 @@ public final class ServiceProcess {
 
     private static int report(Throwable failure, PrintWriter err) {
         if (failure instanceof StartException || failure instanceof ConfigException || staysDown(failure)) {
-            ShutdownLog.write(() -> describe(failure).lines().forEach(line -> err.println("balsa: " + line)));
+            ShutdownLog.write(() -> describe(failure).lines().forEach(line -> err.println("balsa: " + LogText.escape(line))));
             return failure instanceof StartException start ? start.exitCode : INVALID;
         }
         OutOfMemory.endIfCausedBy(failure);
-        ShutdownLog.write(() -> failure.printStackTrace(err));
+        ShutdownLog.write(() -> LogText.escape(failure).printStackTrace(err));
         return FAILED;
     }
 

@@ -1,5 +1,7 @@
 package io.balsa.spi;
 
+import java.util.Arrays;
+import java.util.ResourceBundle;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +17,9 @@ public final class Loggers {
 
     private Loggers() {}
 
-    /** As {@link System#getLogger(String)}. */
+    /** As {@link System#getLogger(String)}, but the backend gets every line and exception with {@linkplain LogText escapes}. */
     public static System.Logger getLogger(String name) {
-        return NESTED == null ? System.getLogger(name) : NESTED.getLogger(name, Loggers.class.getModule());
+        return new Escaping(NESTED == null ? System.getLogger(name) : NESTED.getLogger(name, Loggers.class.getModule()));
     }
 
     private static System.@Nullable LoggerFinder nested() {
@@ -32,6 +34,45 @@ public final class Loggers {
         } catch (ServiceConfigurationError | LinkageError e) {
             System.getLogger("io.balsa").log(System.Logger.Level.WARNING, "the logging bridge cannot be loaded", e);
             return null;
+        }
+    }
+
+    private record Escaping(System.Logger backend) implements System.Logger {
+        @Override
+        public String getName() {
+            return backend.getName();
+        }
+
+        @Override
+        public boolean isLoggable(Level level) {
+            return backend.isLoggable(level);
+        }
+
+        @Override
+        public void log(
+                Level level, @Nullable ResourceBundle bundle, @Nullable String message, @Nullable Throwable thrown) {
+            if (isLoggable(level)) {
+                backend.log(level, bundle, escape(message), thrown == null ? null : LogText.escape(thrown));
+            }
+        }
+
+        @Override
+        public void log(
+                Level level, @Nullable ResourceBundle bundle, @Nullable String format, Object @Nullable ... parameters) {
+            if (isLoggable(level)) {
+                backend.log(level, bundle, escape(format), parameters == null ? null : escapeAll(parameters));
+            }
+        }
+
+        /** Numbers stay numbers, because the format may say how to print them. */
+        private static Object[] escapeAll(Object[] parameters) {
+            return Arrays.stream(parameters)
+                    .map(value -> value instanceof Number ? value : escape(value))
+                    .toArray();
+        }
+
+        private static String escape(@Nullable Object value) {
+            return LogText.escape(String.valueOf(value));
         }
     }
 }

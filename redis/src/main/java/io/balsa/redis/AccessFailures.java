@@ -1,12 +1,13 @@
 package io.balsa.redis;
 
+import io.balsa.spi.Loggers;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Counts refused clients and logs why. Anyone can cause these lines, so each cause is logged at most once per interval. Any thread. */
 final class AccessFailures {
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final Map<Enum<?>, Tally> byCause = new HashMap<>();

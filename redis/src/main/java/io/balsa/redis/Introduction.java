@@ -6,6 +6,7 @@ import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.RequestEncoder;
 import io.balsa.redis.store.Roster;
 import io.balsa.redis.store.Roster.Introduced;
+import io.balsa.spi.Loggers;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
  * is done.
  */
 final class Introduction implements Runnable {
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** A change of leader explains a few refusals in a row, but not so many. */
     private static final int REFUSALS_BEFORE_WARNING = 20;

@@ -1,6 +1,7 @@
 package io.balsa.redis;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.balsa.spi.Loggers;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 
@@ -9,7 +10,7 @@ import java.lang.management.ManagementFactory;
  * and connections, or its heap has no room for them.
  */
 final class Places {
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
     /** For the files that the journal opens later, for links to other nodes, and for a client that is told there is no place. */
     static final int KEPT_DESCRIPTORS = 32;
 

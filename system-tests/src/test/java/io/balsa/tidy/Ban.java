@@ -44,6 +44,7 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
             new Ban(Ban::isCore, "System.identityHashCode", "it differs between runs: give the object a number"),
             new Ban(Ban::isCore, "System.getLogger", SILENT),
             new Ban(Ban::isCore, "Logger", SILENT),
+            new Ban(Ban::servesCallers, "System.getLogger", "it does not escape a caller's text: use Loggers.getLogger"),
             new Ban(Ban::isLibrary, "System.out", CONSOLE),
             new Ban(Ban::isLibrary, "System.err", CONSOLE),
             new Ban(Ban::needsHarness, "ProcessBuilder", "use io.balsa.harness.Program, in system-tests"),
@@ -54,6 +55,14 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
 
     private static boolean isCore(SourceFile source) {
         return !source.isTest() && source.packageName().startsWith("io.balsa.core");
+    }
+
+    /** The package of the configuration is below that of {@code Loggers}, and quotes only the operator's files. */
+    private static boolean servesCallers(SourceFile source) {
+        return !source.isTest()
+                && !List.of("simulator", "benchmarks", "examples").contains(source.module())
+                && !source.packageName().equals("io.balsa.config")
+                && !source.path().endsWith("Loggers.java");
     }
 
     /** The checks with TLC and with a browser stay in the modules that have those libraries. */

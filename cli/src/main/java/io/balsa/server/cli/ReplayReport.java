@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.internal.replay.Comparison;
 import io.balsa.internal.replay.Replayer;
 import io.balsa.node.StateMachineException;
+import io.balsa.spi.LogText;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
@@ -73,7 +74,7 @@ final class ReplayReport {
             }
             case Object event -> out.println("at index " + index + ", the state machine throws on " + event);
         }
-        causeOf(failure).printStackTrace(out);
+        LogText.escape(causeOf(failure)).printStackTrace(out);
         out.println(
                 replay.failedInput() instanceof Command
                         ? "Fix the state machine, or save the state before that with --to-index " + (index - 1)

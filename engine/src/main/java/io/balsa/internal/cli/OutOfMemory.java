@@ -1,5 +1,6 @@
 package io.balsa.internal.cli;
 
+import io.balsa.spi.LogText;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -32,7 +33,7 @@ public final class OutOfMemory {
             if (before != null) {
                 before.uncaughtException(thread, thrown);
             } else {
-                thrown.printStackTrace();
+                LogText.escape(thrown).printStackTrace();
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.balsa.internal.security;
 
+import io.balsa.spi.LogText;
 import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -148,9 +149,9 @@ public final class TlsFailures {
                 Cause.PLAIN_TEXT_REFUSED, "the peer does not use TLS; give it a certificate and turn TLS on there");
     }
 
-    /** Text from a peer, made safe for one line of a log. */
+    /** Text from a peer, escaped and shortened for one line of a message. */
     public static String printable(@Nullable Object value) {
-        String text = String.valueOf(value).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+        String text = LogText.escape(String.valueOf(value));
         return text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "..." : text;
     }
 }

@@ -4,6 +4,7 @@ import static io.balsa.redis.script.Values.NIL;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.balsa.redis.resp.Real;
+import io.balsa.spi.Loggers;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ final class RedisLibrary {
             .function("acl_check_cmd", RedisLibrary::isPermitted)
             .build();
 
-    private static final System.Logger LOG = System.getLogger("io.balsa.server.script.RedisLibrary");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server.script.RedisLibrary");
     private static final String NO_COMMAND = "Please specify at least one argument for this redis lib call";
     private static final String NO_WORD = "Lua redis lib command arguments must be strings or integers";
     private static final String WRONG_ARGUMENTS = "wrong number or type of arguments";
@@ -143,7 +144,7 @@ final class RedisLibrary {
                     line.add(' ').add(args.bytes(i));
                 }
             }
-            LOG.log(System.Logger.Level.DEBUG, line.finish().toString().replaceAll("\\p{Cntrl}", " "));
+            LOG.log(System.Logger.Level.DEBUG, line.finish().toString());
         }
         return Values.NONE;
     }

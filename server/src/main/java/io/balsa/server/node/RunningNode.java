@@ -14,6 +14,7 @@ import io.balsa.redis.Replicated;
 import io.balsa.redis.ServerConfig;
 import io.balsa.redis.store.KeyValueStore;
 import io.balsa.server.doctor.ConfigChecks;
+import io.balsa.spi.Loggers;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A node with its store and its Redis server. Any thread. */
 public final class RunningNode implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
     /** Steps that closing a node may take, each at most {@code balsa.limits.close-timeout}, and some seconds for the rest. */
     private static final int CLOSE_STEPS = 4;
 
