@@ -102,8 +102,7 @@ class CallersTextInTheLogTest {
     @Test
     void everyWayToEndOrReorderALineIsEscaped() {
         log.log(WARNING, () -> "\r\t\0\u007f\u0085\u009b\u2028\u2029\u202e {it's} C:\\ 日本 😀");
-        assertThat(written())
-                .contains("\\r\\t\\u0000\\u007f\\u0085\\u009b\\u2028\\u2029\\u202e {it's} C:\\ 日本 😀");
+        assertThat(written()).contains("\\r\\t\\u0000\\u007f\\u0085\\u009b\\u2028\\u2029\\u202e {it's} C:\\ 日本 😀");
     }
 
     @Test

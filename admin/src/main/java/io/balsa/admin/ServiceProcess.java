@@ -310,7 +310,8 @@ public final class ServiceProcess {
 
     private static int report(Throwable failure, PrintWriter err) {
         if (failure instanceof StartException || failure instanceof ConfigException || staysDown(failure)) {
-            ShutdownLog.write(() -> describe(failure).lines().forEach(line -> err.println("balsa: " + LogText.escape(line))));
+            ShutdownLog.write(
+                    () -> describe(failure).lines().forEach(line -> err.println("balsa: " + LogText.escape(line))));
             return failure instanceof StartException start ? start.exitCode : INVALID;
         }
         OutOfMemory.endIfCausedBy(failure);

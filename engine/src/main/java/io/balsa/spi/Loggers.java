@@ -19,7 +19,8 @@ public final class Loggers {
 
     /** As {@link System#getLogger(String)}, but the backend gets every line and exception with {@linkplain LogText escapes}. */
     public static System.Logger getLogger(String name) {
-        return new Escaping(NESTED == null ? System.getLogger(name) : NESTED.getLogger(name, Loggers.class.getModule()));
+        return new Escaping(
+                NESTED == null ? System.getLogger(name) : NESTED.getLogger(name, Loggers.class.getModule()));
     }
 
     private static System.@Nullable LoggerFinder nested() {
@@ -58,7 +59,10 @@ public final class Loggers {
 
         @Override
         public void log(
-                Level level, @Nullable ResourceBundle bundle, @Nullable String format, Object @Nullable ... parameters) {
+                Level level,
+                @Nullable ResourceBundle bundle,
+                @Nullable String format,
+                Object @Nullable ... parameters) {
             if (isLoggable(level)) {
                 backend.log(level, bundle, escape(format), parameters == null ? null : escapeAll(parameters));
             }

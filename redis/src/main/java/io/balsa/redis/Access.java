@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Who a connection is, and what it may do under the present users and security mode. Its reader changes the login; any thread may ask.
  *
  * <p>A connection is the user that it authenticated as, otherwise the holder of its client certificate, otherwise the default user if
- * that needs no password and TLS is not required. The role of a certificate limits every user.
+ * that needs no password, TLS is not required, and protected mode does not apply. The role of a certificate limits every user.
  */
 final class Access {
     /** No rule applies to these commands. */
@@ -25,6 +25,10 @@ final class Access {
     private static final Permissions EVERYTHING = new Permissions(Users.INITIAL.defaultUser(), Role.OPERATE);
 
     private final AccessControl control;
+
+    /** Whether the client is on another machine, and protected mode is on. */
+    private final boolean isStranger;
+
     private volatile Login login = new Login(Encryption.UNDECIDED, null, null);
     private volatile Grant grant;
 
@@ -54,8 +58,9 @@ final class Access {
             Permissions permissions,
             @Nullable Denial denial) {}
 
-    Access(AccessControl control) {
+    Access(AccessControl control, boolean isLocal) {
         this.control = control;
+        this.isStranger = !isLocal && control.config().isProtected();
         this.grant = decide(login, control.users(), control.requiresTls(), EVERYTHING);
     }
 
@@ -93,6 +98,22 @@ final class Access {
         return grant().denial == null;
     }
 
+    /** Whether protected mode keeps the connection from being a user without a password. */
+    boolean needsPassword() {
+        return isStranger && login.certificate == null && !control.requiresTls();
+    }
+
+    /** Whether protected mode is why the connection is not authenticated. */
+    boolean isKeptOut() {
+        return Denial.PROTECTED.equals(grant().denial);
+    }
+
+    /** Whether a change of the users can change what the connection may do. */
+    boolean dependsOnUsers() {
+        Login present = login;
+        return present.user != null || present.certificate == null;
+    }
+
     /** Whether the connection has to be closed. */
     boolean isRevoked() {
         Denial denial = grant().denial;
@@ -127,7 +148,7 @@ final class Access {
         return known;
     }
 
-    private static Grant decide(Login login, Users users, boolean requiresTls, Permissions before) {
+    private Grant decide(Login login, Users users, boolean requiresTls, Permissions before) {
         User user;
         Denial denial = null;
         if (login.user != null) {
@@ -139,7 +160,11 @@ final class Access {
             user = Users.INITIAL.defaultUser();
         } else {
             user = users.defaultUser();
-            denial = isOpen(users, requiresTls) ? null : Denial.UNAUTHENTICATED;
+            if (requiresTls || !user.isEnabled() || !user.acceptsAnyPassword()) {
+                denial = Denial.UNAUTHENTICATED;
+            } else if (isStranger) {
+                denial = Denial.PROTECTED;
+            }
         }
         if (requiresTls && login.encryption == Encryption.PLAIN_TEXT) {
             denial = Denial.PLAIN_TEXT;
@@ -149,11 +174,5 @@ final class Access {
                 : login.certificate.identity().role();
         Permissions permissions = before.areOf(user, role) ? before : new Permissions(user, role);
         return new Grant(login, users, requiresTls, permissions, denial);
-    }
-
-    /** Whether a client needs neither a password nor a certificate. */
-    static boolean isOpen(Users users, boolean requiresTls) {
-        User user = users.defaultUser();
-        return !requiresTls && user.isEnabled() && user.acceptsAnyPassword();
     }
 }

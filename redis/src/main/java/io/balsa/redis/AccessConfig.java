@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The settings of {@code balsa.server} for TLS and users.
  *
+ * @param isProtected whether a client on another machine always needs a password or a certificate
  * @param maxUnauthenticated connections at a time that have yet to complete their handshake or to authenticate
  * @param maxUnauthenticatedBytes of an incomplete request, and of unread replies, of one such connection
  * @param authenticationTimeoutNs after which such a connection is closed
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record AccessConfig(
         ClientCertificates clientCertificates,
+        boolean isProtected,
         int maxUnauthenticated,
         int maxUnauthenticatedBytes,
         long authenticationTimeoutNs,
@@ -21,6 +23,7 @@ public record AccessConfig(
     /** The defaults of {@code reference.conf}. */
     static final AccessConfig DEFAULT = new AccessConfig(
             ClientCertificates.OPTIONAL,
+            true,
             256,
             16 * 1024,
             TimeUnit.SECONDS.toNanos(10),

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** AUTH [user] password, and the same option of HELLO. */
 final class AuthCommand {
-    static final String HELLO_NEEDS_AUTH =
+    private static final String HELLO_NEEDS_AUTH =
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass>"
                     + " option can be used to authenticate the client and select the RESP protocol version at the same"
                     + " time";
@@ -26,6 +26,7 @@ final class AuthCommand {
         UNKNOWN_USER,
         DISABLED,
         NO_PASSWORD_UNDER_TLS,
+        PROTECTED_MODE,
         WRONG_PASSWORD
     }
 
@@ -60,15 +61,32 @@ final class AuthCommand {
         }
         User user = control.users().find(name == null ? Users.DEFAULT : new String(name, ISO_8859_1));
         if (name == null && user != null && user.acceptsAnyPassword()) {
-            return NO_PASSWORD;
+            return call.access.needsPassword() ? keepOut(call) : NO_PASSWORD;
         }
         Cause cause = logIn(call, user, password);
         if (cause == null) {
             return null;
         }
-        control.failures()
+        report(call, cause, user);
+        return cause == Cause.PROTECTED_MODE ? Denial.PROTECTED.reply() : WRONG_PASSWORD;
+    }
+
+    /** The error for a HELLO that neither has authenticated nor does so. Most clients send it first. */
+    static String refuseHello(Call call) {
+        return call.access.isKeptOut() ? keepOut(call) : HELLO_NEEDS_AUTH;
+    }
+
+    /** Logs that protected mode has refused the client. @return the error */
+    static String keepOut(Call call) {
+        report(call, Cause.PROTECTED_MODE, null);
+        return Denial.PROTECTED.reply();
+    }
+
+    private static void report(Call call, Cause cause, @Nullable User user) {
+        call.node
+                .access()
+                .failures()
                 .report(AccessFailures.Kind.PASSWORD, cause, call.session.remoteAddress, explain(cause, user));
-        return WRONG_PASSWORD;
     }
 
     private static @Nullable Cause logIn(Call call, @Nullable User user, byte[] password) {
@@ -77,6 +95,9 @@ final class AuthCommand {
             boolean isDefault = user.name().equals(Users.DEFAULT);
             if (isDefault && control.requiresTls()) {
                 return Cause.NO_PASSWORD_UNDER_TLS;
+            }
+            if (call.access.needsPassword()) {
+                return Cause.PROTECTED_MODE;
             }
             // That proves nothing, so the connection must not keep its access when the default user gets a password.
             call.access.logIn(isDefault ? null : user);
@@ -108,6 +129,9 @@ final class AuthCommand {
             case NO_PASSWORD_UNDER_TLS ->
                 "user default has no password, so it is closed while balsa.security.mode is require; give it one, or"
                         + " use another user or a client certificate";
+            case PROTECTED_MODE ->
+                "it is on another machine, and has neither a password nor a certificate; give it one (see"
+                        + " docs/redis/redis-users.md), or let everyone in with balsa.server.protected-mode = off";
             case WRONG_PASSWORD -> "wrong password for user " + name;
         };
     }

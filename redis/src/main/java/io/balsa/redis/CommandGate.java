@@ -1,5 +1,6 @@
 package io.balsa.redis;
 
+import io.balsa.api.Identity.Role;
 import io.balsa.api.Reason;
 import io.balsa.redis.resp.Arguments;
 import java.util.Set;
@@ -10,6 +11,9 @@ final class CommandGate {
     /** Commands without keys, outside the categories {@code @read} and {@code @write}, that reach the store. */
     private static final Set<String> REACH_THE_STORE =
             Set.of("publish", "subscribe", "psubscribe", "time", "config|set");
+
+    /** Commands that work without a leader, besides CLUSTER and those that concern only the connection. */
+    private static final Set<String> NEED_NO_LEADER = Set.of("info", "role", "unsubscribe", "punsubscribe");
 
     private final Call call;
     private final UsersLease lease;
@@ -34,7 +38,7 @@ final class CommandGate {
             call.refuse(moved);
             return false;
         }
-        if (lease.covers(call.session.lastReadNs) || !reachesStore(spec, words)) {
+        if (lease.covers(call.session.lastReadNs) || !needsLease(spec, words)) {
             return true;
         }
         Reason reason = renewLease();
@@ -57,11 +61,12 @@ final class CommandGate {
         if (denial == null) {
             return true;
         }
+        String reply = denial.equals(Denial.PROTECTED) ? AuthCommand.keepOut(call) : denial.reply();
         if (isExec(spec)) {
             call.transaction.end();
-            call.error("EXECABORT Transaction discarded because of: " + denial.reply());
+            call.error("EXECABORT Transaction discarded because of: " + reply);
         } else {
-            call.refuse(denial.reply());
+            call.refuse(reply);
         }
         if (denial.endsConnection()) {
             call.leave();
@@ -69,16 +74,28 @@ final class CommandGate {
         return false;
     }
 
-    /** Other commands concern only this node. They work without a leader, so that a cluster can be diagnosed. */
-    private boolean reachesStore(CommandSpec spec, Arguments words) {
+    private boolean needsLease(CommandSpec spec, Arguments words) {
         if (call.transaction.isOpen()) {
             return isExec(spec);
         }
         CommandCategories.Entry command = CommandCategories.find(spec, words);
         return command != null
-                && (spec.keys() != CommandSpec.Keys.NONE
-                        || command.categories().contains("keyspace")
-                        || REACH_THE_STORE.contains(command.name()));
+                && (reachesStore(spec, command) || call.access.dependsOnUsers() && !needsNoLeader(command));
+    }
+
+    private static boolean reachesStore(CommandSpec spec, CommandCategories.Entry command) {
+        return spec.keys() != CommandSpec.Keys.NONE
+                || command.categories().contains("keyspace")
+                || REACH_THE_STORE.contains(command.name());
+    }
+
+    /** Clients must be able to connect and to find another node, and operators to diagnose a cluster. */
+    private static boolean needsNoLeader(CommandCategories.Entry command) {
+        return command.role() == Role.READ
+                && (command.categories().contains("connection")
+                        || command.categories().contains("transaction")
+                        || command.name().startsWith("cluster|")
+                        || NEED_NO_LEADER.contains(command.name()));
     }
 
     /** Commands that arrived together fail together, and do not each wait for a leader. */

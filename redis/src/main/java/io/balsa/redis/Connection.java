@@ -8,6 +8,7 @@ import io.balsa.redis.resp.ReplyWriter;
 import io.balsa.redis.resp.RequestLimits;
 import io.balsa.redis.resp.RequestParser;
 import io.balsa.redis.resp.TooLarge;
+import io.balsa.spi.Loggers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -15,7 +16,7 @@ import java.util.concurrent.CancellationException;
 
 /** One client: a reader that parses and carries out, and a {@link ReplySender}, each on a virtual thread. */
 final class Connection {
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
     private static final byte[] NOTHING = {};
 
     private final ClientSocket socket;
@@ -36,7 +37,8 @@ final class Connection {
     private boolean hasReceived;
     private ByteBuffer input = ByteBuffer.allocate(0);
 
-    Connection(SocketChannel channel, Node node, Session session) {
+    /** @param isLocal whether the client is on this machine */
+    Connection(SocketChannel channel, Node node, Session session, boolean isLocal) {
         this.socket = new ClientSocket(channel);
         this.node = node;
         this.session = session;
@@ -44,7 +46,7 @@ final class Connection {
         parser = new RequestParser(
                 new RequestLimits(config.maxArguments(), config.maxValueLength(), config.maxRequestLength()));
         queue = new ReplyQueue(config.maxPipeline(), config.outputBufferBytes(), node.memory());
-        access = new Access(node.access());
+        access = new Access(node.access(), isLocal);
         sender = new ReplySender(socket, queue, node.redirection());
         subscriber = new Subscriber(
                 node.subscriptions(),

@@ -87,7 +87,7 @@ final class ConnectionCommands {
         } else if (user > 0) {
             error = AuthCommand.authenticate(call, words.copy(user), words.copy(user + 1));
         } else if (!call.access.isAuthenticated()) {
-            error = AuthCommand.HELLO_NEEDS_AUTH;
+            error = AuthCommand.refuseHello(call);
         }
         if (error != null) {
             call.error(error);

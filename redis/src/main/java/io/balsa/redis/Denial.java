@@ -22,6 +22,12 @@ record Denial(String reply, String atExec, String inScript) {
 
     static final Denial UNAUTHENTICATED = of("NOAUTH Authentication required.");
 
+    static final Denial PROTECTED = of("DENIED this node is in protected mode: a client on another machine needs a"
+        + " password or a certificate. Send AUTH if you have a password. To set one, connect on the node's own machine"
+        + " or in its container, and send ACL SETUSER default >PASSWORD. To let everyone who reaches this port read"
+        + " and write all data, add balsa.server.protected-mode = off to the node's file, and restart it. See"
+        + " docs/redis/redis-users.md");
+
     /** The connection is closed after it. */
     static final Denial REVOKED = of("NOAUTH the user of this connection was deleted or disabled");
 

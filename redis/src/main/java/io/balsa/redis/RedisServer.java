@@ -8,8 +8,10 @@ import io.balsa.redis.store.Keyspace;
 import io.balsa.redis.store.Occupancy;
 import io.balsa.redis.store.Roster;
 import io.balsa.spi.HelperThreads;
+import io.balsa.spi.Loggers;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
@@ -28,7 +30,7 @@ import jdk.net.ExtendedSocketOptions;
 
 /** Listens for Redis clients. Any thread. */
 public final class RedisServer implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
     private static final int BACKLOG = 1024;
     private static final int KEEP_ALIVE_PROBES = 3;
     private static final long SWEEP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -254,7 +256,8 @@ public final class RedisServer implements AutoCloseable {
             Session session =
                     new Session(id, text((InetSocketAddress) channel.getRemoteAddress()), text((InetSocketAddress)
                             channel.getLocalAddress()));
-            Connection connection = new Connection(channel, node, session);
+            Connection connection = new Connection(
+                    channel, node, session, isLocal(channel.socket().getInetAddress()));
             node.statistics().connections.incrementAndGet();
             node.clients().add(connection);
             connection.start();
@@ -266,6 +269,14 @@ public final class RedisServer implements AutoCloseable {
             node.clients().release();
             closeQuietly(channel);
         }
+    }
+
+    /**
+     * A port on one network address cannot be reached over loopback, so that address counts too. Otherwise the machine's own addresses do
+     * not, because rootless containers forward every client of a published port from there.
+     */
+    private boolean isLocal(InetAddress client) {
+        return client.isLoopbackAddress() || client.equals(address().getAddress());
     }
 
     /** At most once a minute. The accepting thread. */

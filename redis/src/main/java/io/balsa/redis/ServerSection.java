@@ -64,6 +64,7 @@ public final class ServerSection implements ConfigSection<ServerConfig> {
         }
         return new AccessConfig(
                 in.choice("client-certificates", AccessConfig.ClientCertificates.class),
+                in.flag("protected-mode"),
                 in.integer("max-unauthenticated", 1, 1_000_000),
                 (int) in.bytes("max-unauthenticated-bytes", KIB, 64 * MIB),
                 in.durationNs("authentication-timeout", 10 * MS, HOUR),

@@ -20,7 +20,13 @@ public final class Served implements AutoCloseable {
 
     /** Hashes are cheap, and no limit of time passes during a test. */
     static final AccessConfig ACCESS = new AccessConfig(
-            ClientCertificates.OPTIONAL, 256, 16 * 1024, TimeUnit.HOURS.toNanos(1), TimeUnit.HOURS.toNanos(1), 1000);
+            ClientCertificates.OPTIONAL,
+            true,
+            256,
+            16 * 1024,
+            TimeUnit.HOURS.toNanos(1),
+            TimeUnit.HOURS.toNanos(1),
+            1000);
 
     final OneNode node = new OneNode();
     volatile RedisServer server;

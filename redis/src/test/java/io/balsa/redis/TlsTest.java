@@ -147,6 +147,13 @@ class TlsTest {
     }
 
     @Test
+    void aCertificateAdministersANodeThatCannotConfirmItsUsers() throws IOException {
+        Served served = serve("require");
+        served.node.congested.set(Integer.MAX_VALUE);
+        assertThat(connect(served, Role.OPERATE).ask("client list")).contains("user=app");
+    }
+
+    @Test
     void aReaderCannotWriteInAnyWay() throws IOException {
         Served served = serve("require");
         Conversation writer = connect(served, Role.WRITE);
@@ -229,6 +236,7 @@ class TlsTest {
         AccessConfig usual = Served.ACCESS;
         AccessConfig strict = new AccessConfig(
                 ClientCertificates.REQUIRED,
+                true,
                 usual.maxUnauthenticated(),
                 usual.maxUnauthenticatedBytes(),
                 usual.authenticationTimeoutNs(),

@@ -14,7 +14,8 @@ class UnauthenticatedClientsTest {
 
     private static Served withPassword(int count, long timeoutNs) throws IOException {
         Served served = new Served(
-                new AccessConfig(ClientCertificates.OPTIONAL, count, BYTES, timeoutNs, HOURS.toNanos(1), 1000), null);
+                new AccessConfig(ClientCertificates.OPTIONAL, true, count, BYTES, timeoutNs, HOURS.toNanos(1), 1000),
+                null);
         assertThat(served.say("acl setuser default >secret")).isEqualTo("+OK\r\n");
         return served;
     }

@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** AUTH and ACL beyond the transcript {@code users.txt}: passwords, open connections, transactions and nodes that lag. */
 class UsersTest {
@@ -282,6 +284,23 @@ class UsersTest {
         assertThat(served.node.store.keyspace().keys()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"client list", "bgsave", "acl list", "config get *", "script flush", "pubsub channels"})
+    void aRestartedNodeIsNotAdministeredBeforeItKnowsTheUsers(String command) throws IOException {
+        admin.ask("acl setuser default >secret");
+        served.node.pause();
+        served.node.staleUsers = Users.INITIAL;
+        served.restart();
+        await().until(() -> served.node.waitingQueries() == 1);
+
+        Conversation early = connect();
+        assertThat(early.ask("info raft")).contains("node_id:1");
+        early.send(command);
+        await().until(() -> served.node.waitingQueries() == 2);
+        served.node.paused = false;
+        assertThat(early.receive()).isEqualTo(NOAUTH);
+    }
+
     @Test
     void aNodeThatLagsRefusesARemovedPassword() throws IOException {
         logIn("");
@@ -296,6 +315,7 @@ class UsersTest {
         AccessConfig usual = Served.ACCESS;
         AccessConfig impatient = new AccessConfig(
                 usual.clientCertificates(),
+                usual.isProtected(),
                 usual.maxUnauthenticated(),
                 usual.maxUnauthenticatedBytes(),
                 usual.authenticationTimeoutNs(),
@@ -308,6 +328,9 @@ class UsersTest {
             await().until(() -> client.ask("set a 2"), reply -> reply.matches("-BUSY .*nothing was written"));
             assertThat(client.askAll("multi", "flushall", "exec")).startsWith("-BUSY");
             assertThat(client.ask("auth default x")).startsWith("-BUSY");
+            assertThat(client.ask("client list")).startsWith("-BUSY");
+            assertThat(client.ask("client setname a")).isEqualTo("+OK");
+            assertThat(client.ask("cluster myid")).doesNotStartWith("-");
             assertThat(client.ask("info raft")).contains("node_id:1");
             cutOff.node.congested.set(0);
             assertThat(client.ask("exists a")).isEqualTo(":1");

@@ -44,7 +44,10 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
             new Ban(Ban::isCore, "System.identityHashCode", "it differs between runs: give the object a number"),
             new Ban(Ban::isCore, "System.getLogger", SILENT),
             new Ban(Ban::isCore, "Logger", SILENT),
-            new Ban(Ban::servesCallers, "System.getLogger", "it does not escape a caller's text: use Loggers.getLogger"),
+            new Ban(
+                    Ban::servesCallers,
+                    "System.getLogger",
+                    "it does not escape a caller's text: use Loggers.getLogger"),
             new Ban(Ban::isLibrary, "System.out", CONSOLE),
             new Ban(Ban::isLibrary, "System.err", CONSOLE),
             new Ban(Ban::needsHarness, "ProcessBuilder", "use io.balsa.harness.Program, in system-tests"),

@@ -64,8 +64,10 @@ final class HttpFront {
 
     /** Listens on the loopback address, because this example authenticates no user. */
     static HttpServer start(int port, ReplicatedStateMachine cluster) throws IOException {
-        // Beyond 200 idle connections, the JDK's server closes one right after its response, while the caller may be reusing it.
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxIdleConnections", Integer.toString(Integer.MAX_VALUE));
+        // Beyond 200 idle connections, the JDK's server closes one right after its response, while the caller may be
+        // reusing it.
+        System.getProperties()
+                .putIfAbsent("sun.net.httpserver.maxIdleConnections", Integer.toString(Integer.MAX_VALUE));
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         HttpServer server = HttpServer.create(address, CONNECTION_BACKLOG, "/", new HttpFront(cluster)::serve);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
@@ -102,7 +104,8 @@ final class HttpFront {
         }
         String account = path.group(1);
         return switch (exchange.getRequestMethod() + " " + path.group(2)) {
-            case "GET balance", "HEAD balance" -> Response.of(() -> bank.askAndWait(new GetBalance(account), TIMEOUT), HttpFront::ok);
+            case "GET balance", "HEAD balance" ->
+                Response.of(() -> bank.askAndWait(new GetBalance(account), TIMEOUT), HttpFront::ok);
             case "POST deposits" ->
                 Response.of(
                         () -> bank.executeAndWait(new Deposit(key(exchange), account, cents(exchange)), TIMEOUT),

@@ -91,8 +91,7 @@ class HttpFrontTest {
         Path tls = Files.writeString(
                 folder.resolve("front.conf"),
                 authority.client("front", Role.WRITE).hocon("require"));
-        ports.forEach(
-                port -> fronts.add(Program.java(HttpFront.class, port, String.join(",", addresses), tls)));
+        ports.forEach(port -> fronts.add(Program.java(HttpFront.class, port, String.join(",", addresses), tls)));
     }
 
     @AfterEach

@@ -34,7 +34,8 @@ class HttpRequestsTest {
 
     private final class Caller implements AutoCloseable {
         private final Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        private final BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+        private final BufferedReader in =
+                new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
 
         Caller() throws IOException {}
 
@@ -77,7 +78,9 @@ class HttpRequestsTest {
     @Test
     void namesThatAreNotUtf8ShareNoAccount() throws IOException {
         try (Caller caller = new Caller()) {
-            assertThat(caller.ask("POST", "J%F6rg/deposits?cents=5")).startsWith("400 ").contains("UTF-8");
+            assertThat(caller.ask("POST", "J%F6rg/deposits?cents=5"))
+                    .startsWith("400 ")
+                    .contains("UTF-8");
             assertThat(caller.ask("POST", "J%FCrg/withdrawals?cents=5")).startsWith("400 ");
             assertThat(caller.ask("POST", "J%C3%B6rg/deposits?cents=7")).isEqualTo("200 7");
             assertThat(caller.ask("GET", "J\u00f6rg/balance")).startsWith("400 ");
