@@ -46,7 +46,7 @@ public final class Visualize {
     @Option(
             names = "--address",
             paramLabel = "HOST",
-            description = "the address to listen on (default 127.0.0.1). Anyone who can reach it can use the page")
+            description = "the address to listen on (default 127.0.0.1). Anyone who can reach it can play simulations; journals need the printed link")
     private String address = VisualizerLink.DEFAULT_ADDRESS;
 
     @Parameters(
@@ -127,11 +127,10 @@ public final class Visualize {
                 throw new IllegalArgumentException("show either journals or a run");
             }
             err.println("reading the journals; long ones take some seconds");
-            run = "journals";
             film = filmOfJournals();
         }
         try (Site site = open(portNumber, film)) {
-            out.println("open " + VisualizerLink.of(address, site.port(), run));
+            out.println("open " + VisualizerLink.of(address, site.port(), film.isEmpty() ? run : site.journalsRun()));
             new CountDownLatch(1).await();
         }
     }

@@ -74,7 +74,7 @@ public final class Site implements AutoCloseable {
     /**
      * Begins to serve.
      *
-     * @param journals the film of real nodes, which is the run {@code journals}
+     * @param journals the film of real nodes, which is the run {@link #journalsRun}
      * @throws IOException when nobody can listen there
      */
     public static Site open(InetSocketAddress address, String journals) throws IOException {
@@ -86,6 +86,11 @@ public final class Site implements AutoCloseable {
     /** Where it listens. */
     public int port() {
         return server.getAddress().getPort();
+    }
+
+    /** The run that shows the journals. Its name is the key to them, and differs at each start. */
+    public String journalsRun() {
+        return films.journalsRun();
     }
 
     private void handle(HttpExchange exchange) throws IOException {

@@ -110,8 +110,11 @@ class PlanRun {
 
 /** What real nodes wrote down. */
 class JournalRun {
-  text = 'journals';
   isOpen = false;
+
+  constructor(text) {
+    this.text = text;
+  }
 
   can() {
     return false;
@@ -127,6 +130,6 @@ class JournalRun {
 }
 
 export function runOf(text) {
-  if (text.trim() === 'journals') return new JournalRun();
+  if (text.trim().startsWith('journals')) return new JournalRun(text.trim());
   return text.trimStart().startsWith('seed=') ? new PlanRun(text) : new ScenarioRun(text);
 }

@@ -382,7 +382,7 @@ class PageTest {
     void longLogsAreSeenAsAWhole() throws IOException {
         site.close();
         site = Site.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), longLogs());
-        browser.goTo(home() + "#run=journals&event=99999");
+        browser.goTo(home() + "#run=" + site.journalsRun() + "&event=99999");
         awaitText(browser, "#logs thead", "150000");
         assertThat(browser.text("#logs tbody tr:nth-child(2)")).doesNotContain("e1");
         browser.click("#logs tbody tr:nth-child(2) th button");

@@ -70,6 +70,21 @@ class SiteTest {
         assertThat(ask("POST /film", host() + "Origin: null\r\n", run)).startsWith("HTTP/1.1 403");
     }
 
+    /** Another user of the machine can reach the port, but cannot read the data directories. */
+    @Test
+    void showsJournalsOnlyToWhoeverHasThePrintedLink() throws IOException {
+        String otherKey = site.journalsRun();
+        site.close();
+        site = Site.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "{\"said\":\"a secret\"}");
+        for (String guess : new String[] {"journals", "journals-", otherKey}) {
+            assertThat(ask("POST /film", host(), guess))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("open the link that balsa visualize has printed")
+                    .doesNotContain("a secret", site.journalsRun());
+        }
+        assertThat(ask("POST /film", host(), site.journalsRun())).contains("a secret");
+    }
+
     /** A name that somebody else made to lead to this machine. */
     @Test
     void refusesForeignNames() throws IOException {
