@@ -25,6 +25,10 @@ import org.awaitility.core.ConditionFactory;
 /** One rolling upgrade of three members, with a rollback under a hold, under load from a client of each build. */
 final class Rollout {
     private static final List<Integer> IDS = List.of(1, 2, 3);
+    /** Not a loopback address, so that the members need what those of a real cluster do. {@code .ci/upgrade} provides it. */
+    private static final String ADDRESS = "192.0.2.1:";
+
+    private static final String PLAIN_TEXT = "balsa.security.mode = off";
     private static final int SIGTERM_EXIT = 143;
     private static final Duration UPGRADE_WAIT = Duration.ofSeconds(2);
     /** The first cluster version at which a voter can be demoted. */
@@ -67,12 +71,20 @@ final class Rollout {
         hostGroups = isOfHosts ? List.of("a", "b") : List.of();
         groups = isOfHosts ? hostGroups : List.of(TicketClient.NO_GROUP);
         files = LocalCluster.create("upgrade", IDS.size(), SETTINGS, List.of(), isSecure);
+        for (int id : IDS) {
+            Files.writeString(file(id), Files.readString(file(id)).replace("127.0.0.1:", ADDRESS));
+        }
+    }
+
+    private Path file(int id) {
+        return files.folder().resolve("node" + id + ".conf");
     }
 
     /** Returns a line for the report, which begins with "ok" or "FAILED". */
     String run() throws IOException, InterruptedException {
         try {
             start();
+            checkFiles();
             step = "holding the upgrade on the old cluster";
             groups.forEach(group -> assertThat(ask(member(1), "hold " + group)).isEqualTo("true"));
             for (int id : IDS) {
@@ -122,7 +134,7 @@ final class Rollout {
         String tls = """
             balsa.security { mode = require, certificate = "%1$s/admin.pem", key = "%1$s/admin.key", authorities = "%1$s/ca.pem" }
             """.formatted(files.folder().resolve("certs"));
-        String addresses = String.join(",", files.peerAddresses());
+        String addresses = String.join(",", files.peerAddresses()).replace("127.0.0.1:", ADDRESS);
         for (Build build : List.of(old, current)) {
             Object[] arguments = {build.name(), files.name(), addresses, isSecure ? tls : "", hostGroups};
             clients.put(build.name(), build.start(TicketClient.class, arguments));
@@ -131,7 +143,22 @@ final class Rollout {
     }
 
     private void start(int id, Build build) {
-        members.put(id, build.start(TicketMember.class, files.folder().resolve("node" + id + ".conf"), hostGroups));
+        members.put(id, build.start(TicketMember.class, file(id), hostGroups));
+    }
+
+    /** The first step of the manual: the new build checks each file, and names the line that one without TLS lacks. */
+    private void checkFiles() throws IOException {
+        step = "checking the files with the new build";
+        for (int id : IDS) {
+            String[] check = {"config", "check", "--config", file(id).toString()};
+            StringWriter out = new StringWriter();
+            if (!isSecure) {
+                assertThat(Operator.execute(out, check)).as(out::toString).isNotZero();
+                assertThat(out.toString()).contains(PLAIN_TEXT);
+                Files.writeString(file(id), PLAIN_TEXT + "\n", StandardOpenOption.APPEND);
+            }
+            assertThat(Operator.execute(out, check)).as(out::toString).isZero();
+        }
     }
 
     /** The other build starts from a snapshot and a log of this one, and then leads. */
@@ -251,7 +278,7 @@ final class Rollout {
 
     private int execute(StringWriter out, String... words) {
         List<String> command = new ArrayList<>(List.of(words));
-        command.addAll(List.of("--config", files.folder().resolve("node1.conf").toString()));
+        command.addAll(List.of("--config", file(1).toString()));
         if (isSecure) {
             Path admin = files.folder().resolve("certs/admin");
             command.addAll(List.of("--cert", admin + ".pem", "--key", admin + ".key"));

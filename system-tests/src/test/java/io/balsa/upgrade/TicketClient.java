@@ -90,11 +90,18 @@ final class TicketClient {
             List<Tickets.Ticket> batch = IntStream.range(first, first + IN_FLIGHT)
                     .mapToObj(number -> new Tickets.Ticket(name, number))
                     .toList();
-            var calls = batch.stream()
+            var calls = batch.subList(0, IN_FLIGHT - 1).stream()
                     .map(ticket -> tickets.submit(ticket, CALL_TIMEOUT))
                     .toList();
-            for (int i = 0; i < IN_FLIGHT; i++) {
+            // A command and a query that outwait a restart must never fail.
+            var patient = tickets.submit(batch.getLast(), TIMEOUT);
+            for (int i = 0; i < calls.size(); i++) {
                 settle(batch.get(i), calls.get(i).join());
+            }
+            requireAppliedOnce(batch.getLast(), patient.join(), patient.join());
+            String summary = tickets.queryAndWait(name, TIMEOUT).result();
+            if (!summary.equals(Tickets.summaryOf(first + IN_FLIGHT))) {
+                throw new IllegalStateException("after ticket " + batch.getLast() + ", a query says " + summary);
             }
             acknowledged = first + IN_FLIGHT;
             LockSupport.parkNanos(PAUSE.toNanos());
@@ -110,6 +117,11 @@ final class TicketClient {
         if (outcome instanceof TypedOutcome.NotAppended) {
             outcome = tickets.submitAndWait(ticket, TIMEOUT);
         }
+        requireAppliedOnce(ticket, first, outcome);
+    }
+
+    private static void requireAppliedOnce(
+            Tickets.Ticket ticket, TypedOutcome<String> first, TypedOutcome<String> outcome) {
         if (!(outcome instanceof TypedOutcome.Applied<String> applied
                 && applied.result().equals("1"))) {
             throw new IllegalStateException(ticket + " was not applied exactly once: " + first + ", then " + outcome);

@@ -46,7 +46,8 @@ public final class Visualize {
     @Option(
             names = "--address",
             paramLabel = "HOST",
-            description = "the address to listen on (default 127.0.0.1). Anyone who can reach it can play simulations; journals need the printed link")
+            description = "the address to listen on (default 127.0.0.1). Anyone who can reach it can play simulations;"
+                    + " journals need the printed link")
     private String address = VisualizerLink.DEFAULT_ADDRESS;
 
     @Parameters(

@@ -38,7 +38,8 @@ final class Films {
                 throw new IllegalArgumentException("no journals were given: balsa visualize DIRECTORY...");
             }
             if (!MessageDigest.isEqual(run.strip().getBytes(UTF_8), journalsRun.getBytes(UTF_8))) {
-                throw new IllegalArgumentException("to see the journals, open the link that balsa visualize has printed");
+                throw new IllegalArgumentException(
+                        "to see the journals, open the link that balsa visualize has printed");
             }
             return journals;
         }
