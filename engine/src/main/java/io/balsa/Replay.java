@@ -3,6 +3,7 @@ package io.balsa;
 import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.Identity;
+import io.balsa.api.ResultNotice;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
@@ -257,9 +258,16 @@ public final class Replay {
         /** Before {@link StateMachine#apply}. A retry that the replicas did not apply again is left out. */
         default void onCommand(Command command) {}
 
-        /** After {@link StateMachine#apply}, with the result that it wrote, even one that was too long for its caller. A text that says
-         * so replaces one that is also longer than 16 MiB. */
+        /** After {@link StateMachine#apply}, with the result that it wrote, even one that was too long for its caller. */
         default void onResult(Command command, DirectBuffer result) {}
+
+        /**
+         * In place of {@link #onResult} for a result that is longer than both 16 MiB and the {@linkplain Replay#config configured} limit. By default
+         * it calls that method with a buffer that throws an {@link IllegalStateException} at every access.
+         */
+        default void onResultTooLong(Command command, long length) {
+            onResult(command, ResultNotice.unreadable(command.index(), length));
+        }
 
         /** The state machine sent a message to an open session, while it processed the input at that index. */
         default void onMessage(long session, DirectBuffer message, long index) {}
@@ -285,7 +293,12 @@ public final class Replay {
 
         @Override
         public void onResult(Command command, DirectBuffer result, boolean isCompared) {
-            listener.onResult(command, result);
+            long missingLength = ResultNotice.lengthIn(command.index(), result, 0, result.capacity());
+            if (missingLength == ResultNotice.NONE) {
+                listener.onResult(command, result);
+            } else {
+                listener.onResultTooLong(command, missingLength);
+            }
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.balsa.api;
 
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Receives an {@link Outcome} without allocation. Exactly one method is called for each accepted command, on the event loop: return
@@ -21,13 +20,14 @@ public interface OutcomeHandler {
 
     /**
      * Called in place of {@link #onApplied} for a command that was applied, but whose {@linkplain Outcome.Applied#isResultTooLong result is too
-     * long}. By default it calls that method, with an ASCII text that says so as the result.
+     * long}. By default it calls that method with a buffer that throws an {@link IllegalStateException} at every access, so a handler that
+     * reads results must override this one.
      *
      * @param length of the result that was not sent, in bytes
      */
     default void onResultTooLong(long correlationId, long index, long length) {
-        byte[] notice = ResultNotice.of(index, length);
-        onApplied(correlationId, index, new UnsafeBuffer(notice), 0, notice.length);
+        onApplied(correlationId, index, ResultNotice.unreadable(index, length), 0, (int)
+                Math.min(length, Integer.MAX_VALUE));
     }
 
     /** See {@link Outcome.NotAppended}. */

@@ -2,6 +2,7 @@ package io.balsa.api;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.lang.reflect.Proxy;
 import org.agrona.DirectBuffer;
 
 /**
@@ -62,6 +63,18 @@ public final class ResultNotice {
                 && digits.length() <= MAX_DIGITS
                 && digits.chars().allMatch(digit -> digit >= '0' && digit <= '9');
         return isNumber ? Long.parseLong(digits) : NONE;
+    }
+
+    /** Stands for the missing result where a buffer is required. Any bytes, and even an empty buffer, could pass for a result. */
+    public static DirectBuffer unreadable(long index, long resultLength) {
+        Object identity = new Object();
+        return (DirectBuffer) Proxy.newProxyInstance(
+                DirectBuffer.class.getClassLoader(), new Class<?>[] {DirectBuffer.class}, (_, method, arguments) -> {
+                    if (method.getDeclaringClass() == Object.class) {
+                        return method.invoke(identity, arguments);
+                    }
+                    throw error(index, resultLength);
+                });
     }
 
     /** For a caller that reads the missing result. Not an {@link OutcomeException}, which callers take as a reason to retry. */

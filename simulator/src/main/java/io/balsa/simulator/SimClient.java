@@ -7,6 +7,7 @@ import io.balsa.api.Member;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
+import io.balsa.api.ResultNotice;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.CallStream;
 import io.balsa.internal.client.PendingCalls;
@@ -320,6 +321,14 @@ public final class SimClient implements OutcomeHandler {
             byte[] copy = new byte[length];
             result.getBytes(offset, copy);
             end(operation, new Outcome.Applied(index, TERM_UNTOLD, copy));
+        }
+    }
+
+    @Override
+    public void onResultTooLong(long correlationId, long index, long length) {
+        Operation operation = take(correlationId);
+        if (operation != null) {
+            end(operation, new Outcome.Applied(index, TERM_UNTOLD, ResultNotice.of(index, length)));
         }
     }
 

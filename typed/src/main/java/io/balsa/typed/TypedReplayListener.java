@@ -2,6 +2,7 @@ package io.balsa.typed;
 
 import io.balsa.Replay;
 import io.balsa.api.Command;
+import io.balsa.api.ResultNotice;
 import org.agrona.DirectBuffer;
 
 /**
@@ -48,6 +49,11 @@ public abstract class TypedReplayListener<C, R> implements Replay.Listener {
         onOutcome(
                 protocol.decodeResult(entry.index(), entry.term(), DualCodec.copy(result, 0, result.capacity())),
                 entry);
+    }
+
+    @Override
+    public final void onResultTooLong(Command entry, long length) {
+        onOutcome(protocol.decodeResult(entry.index(), entry.term(), ResultNotice.of(entry.index(), length)), entry);
     }
 
     @Override

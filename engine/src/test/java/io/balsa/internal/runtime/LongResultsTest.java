@@ -115,7 +115,7 @@ class LongResultsTest {
     }
 
     @Test
-    void aHandlerIsToldByItsOwnMethodOrElseGetsANotice() {
+    void aHandlerIsToldByItsOwnMethodOrElseCannotReadTheResult() {
         resultsHave(LIMIT + 1);
         List<String> heard = new ArrayList<>();
         OutcomeHandler aware = new Unaware(heard) {
@@ -131,7 +131,7 @@ class LongResultsTest {
         cluster.until("two outcomes", () -> heard.size() == 2);
 
         assertThat(heard.getFirst()).isEqualTo("1 has 257 bytes");
-        assertThat(heard.getLast()).contains("applied", "balsa.limits.max-result-length", "257");
+        assertThat(heard.getLast()).startsWith("257 bytes: the command was applied at index");
     }
 
     private static boolean isReply(UnsafeBuffer frame) {
@@ -147,7 +147,11 @@ class LongResultsTest {
 
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
-            heard.add(result.getStringWithoutLengthAscii(offset, length));
+            try {
+                heard.add("read " + result.getLong(offset));
+            } catch (IllegalStateException e) {
+                heard.add(length + " bytes: " + e.getMessage());
+            }
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.balsa.internal.host.server;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
+import io.balsa.api.ResultNotice;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.catalogue.Place;
@@ -85,6 +86,11 @@ final class LocalCatalogue {
             byte[] bytes = new byte[length];
             result.getBytes(offset, bytes);
             complete(new Outcome.Applied(index, 0, bytes));
+        }
+
+        @Override
+        public void onResultTooLong(long correlationId, long index, long length) {
+            complete(new Outcome.Applied(index, 0, ResultNotice.of(index, length)));
         }
 
         @Override
