@@ -341,7 +341,7 @@ public final class RaftHost implements AutoCloseable {
 
         /**
          * Makes a new state machine for a replica that starts here, usually by the group's type. Required. Called on several background threads
-         * at once, with the hosts that the group was created on. If it throws, or returns an instance that it has returned before,
+         * at once, with the hosts that the group was created on. If it throws, or returns an instance that was used before,
          * that replica is {@linkplain Status#stopped stopped}.
          */
         public Builder stateMachines(Function<Group, ? extends StateMachine> factory) {

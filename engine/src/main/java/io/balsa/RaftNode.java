@@ -27,10 +27,10 @@ import io.balsa.internal.runtime.ReplicaAssembly;
 import io.balsa.internal.runtime.ShardThreads;
 import io.balsa.internal.runtime.StatusDetails;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.internal.statemachine.UsedInstances;
 import io.balsa.metrics.NodeMetrics;
 import io.balsa.node.Counters;
 import io.balsa.spi.Journal;
-import io.balsa.spi.Loggers;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import java.time.Duration;
@@ -52,8 +52,6 @@ import org.jspecify.annotations.Nullable;
  * incomplete future throw {@link IllegalStateException}, and {@link #close} returns at once.
  */
 public final class RaftNode extends CallMethods implements ReplicatedStateMachine, AutoCloseable {
-    private static final System.Logger LOG = Loggers.getLogger(RaftNode.class.getName());
-
     private final NodeHandle threads;
     private final @Nullable BalsaConfig config;
     private final long lastIndexAtStart;
@@ -197,8 +195,6 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
         private RaftListener listener = new RaftListener() {};
         private @Nullable MessageListener messages;
         private boolean isOrdered;
-        /** What the last node that this started was given. */
-        private @Nullable Service used;
 
         private Builder(BalsaConfig config) {
             this.config = config;
@@ -264,15 +260,20 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
          * Opens the journal and the transport, and starts the node. Does not wait for the cluster: the node joins it in the background, and
          * calls wait until it has.
          *
-         * @throws IllegalStateException if a required part is missing, or the JVM has too little memory
+         * @throws IllegalStateException if a required part is missing, the state machine was used before, or the JVM has too little memory
          * @throws RuntimeException when journal or transport cannot be opened; nothing is left open
          */
         public RaftNode start() {
-            return Libraries.explaining(this::warmUpAndOpen);
+            StateMachine machine = required(stateMachine, "stateMachine");
+            return UsedInstances.claim(
+                    machine,
+                    "node " + config.cluster().nodeId(),
+                    ".stateMachine(...) needs a new instance before each start(), which applies the log to it",
+                    () -> Libraries.explaining(() -> warmUpAndOpen(machine)));
         }
 
-        private RaftNode warmUpAndOpen() {
-            Service service = Service.of(required(stateMachine, "stateMachine"), config.sessions());
+        private RaftNode warmUpAndOpen(StateMachine machine) {
+            Service service = Service.of(machine, config.sessions());
             var openJournal = required(journal, "journal");
             var openTransport = required(transport, "transport");
             AdminModule.warnIfMissing(config);
@@ -280,9 +281,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
             DirectMemory.check(config);
             WarmUpParticipants.warmMember(WarmUpParticipants.Kind.NODES, config, warmUp, stateMachine);
             try {
-                RaftNode node = Interrupts.without(() -> open(openJournal, openTransport, service));
-                used = service;
-                return node;
+                return Interrupts.without(() -> open(openJournal, openTransport, service));
             } catch (OutOfMemoryError e) {
                 throw DirectMemory.notFound(e);
             }
@@ -322,12 +321,6 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
                             opened.snapshots(),
                             config.snapshots(),
                             WaitingThreads.named("balsa-snapshots-" + identity.nodeId()));
-            if (service.isUsed(used) && setup.restored() == null) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "this state machine has the state of the node that its builder started before, and the whole"
-                                + " log is applied to it again: give .stateMachine(...) a new one before each start()");
-            }
             long lastIndex = opened.recovered().lastIndex();
             return new RaftNode(NodeThreads.start(config, setup, events, messages, isOrdered), config, lastIndex);
         }

@@ -17,6 +17,7 @@ import io.balsa.internal.replay.LiveReplay;
 import io.balsa.internal.replay.Observer;
 import io.balsa.internal.replay.Replayer;
 import io.balsa.internal.replay.StoredInput;
+import io.balsa.internal.statemachine.UsedInstances;
 import io.balsa.node.StateMachineException;
 import io.balsa.spi.LogSource;
 import java.io.IOException;
@@ -145,15 +146,11 @@ public final class Replay {
      * @throws StateMachineException if it throws, as it would on a replica; the listener has seen that input last
      * @throws IOException if the source is damaged or has a gap before the stop, a snapshot cannot be restored, or the thread is interrupted while it reads
      * @throws IllegalArgumentException if the source has no such group, or does not reach back to the given index or time
-     * @throws IllegalStateException if {@link #committedUpTo} is needed
+     * @throws IllegalStateException if {@link #committedUpTo} is needed, or the state machine was used before
      * @throws CommandFeed.FeedException if the feed fails, or the cluster compacts its log faster than it is replayed
      */
     public Result run(StateMachine stateMachine) throws IOException {
-        Input input = source == null
-                ? new FeedInput(Objects.requireNonNull(feed))
-                : new StoredInput(Groups.find(source, group, toTimeMs, _ -> {}).log(), committedIndex);
-        try (Replayer replayer =
-                new Replayer(stateMachine, limits, input, new Bounds(fromIndex, toIndex, toTimeMs), observer)) {
+        try (Replayer replayer = claim(stateMachine, () -> newReplayer(stateMachine))) {
             if (condition != null) {
                 replayer.stopWhen(condition);
             }
@@ -170,6 +167,17 @@ public final class Replay {
                     replayer.stateHash(),
                     replayer.hasReachedStop());
         }
+    }
+
+    private Replayer newReplayer(StateMachine stateMachine) throws IOException {
+        Input input = source == null
+                ? new FeedInput(Objects.requireNonNull(feed))
+                : new StoredInput(Groups.find(source, group, toTimeMs, _ -> {}).log(), committedIndex);
+        return new Replayer(stateMachine, limits, input, new Bounds(fromIndex, toIndex, toTimeMs), observer);
+    }
+
+    private static <T> T claim(StateMachine stateMachine, UsedInstances.Start<T, IOException> start) throws IOException {
+        return UsedInstances.claim(stateMachine, "a replay", "each run or follow needs a new instance", start);
     }
 
     /**
@@ -191,7 +199,8 @@ public final class Replay {
             throw new IllegalStateException(
                     "follow starts at the saved state and has no end; leave out fromIndex, toIndex, toTime and until");
         }
-        return new Live(new LiveReplay(feed, file, stateMachine, limits, observer));
+        CommandFeed followed = feed;
+        return new Live(claim(stateMachine, () -> new LiveReplay(followed, file, stateMachine, limits, observer)));
     }
 
     /** A replay that {@linkplain #follow follows} a running cluster. It ends with its feed. Not thread safe. */

@@ -60,30 +60,4 @@ class FailuresAreLoggedTest {
             assertThat(line.getThrown().getStackTrace()[0].getMethodName()).isEqualTo("query");
         });
     }
-
-    @Test
-    void aStateMachineThatIsGivenItsLogTwiceIsLogged() {
-        MemoryDisk disk = new MemoryDisk();
-        RaftNode.Builder builder = RaftNode.builder(new ThreadedCluster("").config(1, 1))
-                .journal((identity, config) -> new MemoryJournal(disk))
-                .transport((identity, config) -> new RingNetwork().open(1))
-                .stateMachine(new RaftNodeTest.CountingService());
-        Logger logger = Logger.getLogger(RaftNode.class.getName());
-        logger.addHandler(handler);
-        try {
-            builder.start().close();
-            try (RaftNode node = builder.start()) {
-                assertThat(node.submitAndWait(RaftNodeTest.CountingService.ONE, PATIENCE)
-                                .asLong())
-                        .isEqualTo(1);
-            }
-            assertThat(lines).isEmpty();
-            builder.start().close();
-            assertThat(lines)
-                    .singleElement()
-                    .satisfies(line -> assertThat(line.getMessage()).contains("give .stateMachine(...) a new one"));
-        } finally {
-            logger.removeHandler(handler);
-        }
-    }
 }

@@ -92,11 +92,6 @@ public final class Service {
         return service;
     }
 
-    /** Whether this one's state machine was given commands or timers by another node before. @param used what that node had; null for none */
-    public boolean isUsed(@Nullable Service used) {
-        return used != null && used.stateMachine == stateMachine && used.effects.hasEverBegun();
-    }
-
     /** Where messages to sessions go; nowhere unless told. Before the first entry. */
     public void sendTo(Outbox where) {
         effects.outbox = where;

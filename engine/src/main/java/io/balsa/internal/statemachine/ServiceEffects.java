@@ -52,10 +52,6 @@ final class ServiceEffects implements Effects {
         return isApplying ? message.index() : 0;
     }
 
-    boolean hasEverBegun() {
-        return message.index() > 0;
-    }
-
     @Override
     public boolean declareSchema(StateMachineSchema schema) {
         return service.schemas().declare(schema);
