@@ -12,6 +12,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.config.FeedAccessConfig;
+import io.balsa.config.ReplayConfig;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.DirectMemory;
@@ -317,6 +318,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
                     .admission(config.section(AdmissionConfig.class), null)
                     .feedAccess(config.section(FeedAccessConfig.class))
                     .divergenceChecks(config.section(DivergenceConfig.class), null)
+                    .replayGuard(config.section(ReplayConfig.class))
                     .restoreFrom(
                             opened.snapshots(),
                             config.snapshots(),

@@ -176,7 +176,8 @@ public final class Replay {
         return new Replayer(stateMachine, limits, input, new Bounds(fromIndex, toIndex, toTimeMs), observer);
     }
 
-    private static <T> T claim(StateMachine stateMachine, UsedInstances.Start<T, IOException> start) throws IOException {
+    private static <T> T claim(StateMachine stateMachine, UsedInstances.Start<T, IOException> start)
+            throws IOException {
         return UsedInstances.claim(stateMachine, "a replay", "each run or follow needs a new instance", start);
     }
 

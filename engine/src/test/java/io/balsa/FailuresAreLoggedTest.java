@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
-import io.balsa.internal.runtime.RingNetwork;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
-import io.balsa.testing.MemoryDisk;
-import io.balsa.testing.MemoryJournal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

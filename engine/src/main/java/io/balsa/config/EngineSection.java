@@ -20,6 +20,7 @@ record EngineSection<T extends Record>(String path, Class<T> type, Function<Sect
             new EngineSection<>("balsa.snapshots", SnapshotConfig.class, EngineSection::snapshots),
             new EngineSection<>("balsa.sessions", SessionConfig.class, EngineSection::sessions),
             new EngineSection<>("balsa.divergence", DivergenceConfig.class, EngineSection::divergence),
+            new EngineSection<>("balsa.divergence", ReplayConfig.class, ReplayConfig::read),
             new EngineSection<>("balsa.security", SecurityConfig.class, SecurityConfig::read),
             new EngineSection<>("balsa.security", FeedAccessConfig.class, FeedAccessConfig::read),
             new EngineSection<>("balsa.warm-up", WarmUpConfig.class, WarmUpConfig::read),

@@ -1,6 +1,9 @@
 package io.balsa.node;
 
-/** The state machine threw while it applied a command. The node stops: a replica never skips a command. */
+/**
+ * The state machine threw while it applied a command, or replayed the log with other results than before the node's restart. The node stops: a
+ * replica never skips a command.
+ */
 public final class StateMachineException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -18,7 +21,13 @@ public final class StateMachineException extends RuntimeException {
         this.index = index;
     }
 
-    /** The log index at which it threw. */
+    /** @hidden Internal, not part of the API. */
+    public StateMachineException(long index, String message) {
+        super(message);
+        this.index = index;
+    }
+
+    /** The log index at which it threw, or by which the replay differed. */
     public long index() {
         return index;
     }

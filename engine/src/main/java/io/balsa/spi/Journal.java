@@ -2,6 +2,7 @@ package io.balsa.spi;
 
 import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public interface Journal extends AutoCloseable {
     /** What {@link #spareBytes} returns while the disk has room. */
     long UNLIMITED = Long.MAX_VALUE;
+
+    /** @hidden Internal, not part of the API. */
+    int REPLAY_RECORD_LENGTH = 248;
 
     /** What the journal held when it was opened. Constant. */
     Recovered recovered();
@@ -179,6 +183,24 @@ public interface Journal extends AutoCloseable {
 
     /** Blocks until every note is durable. Called before the event loop starts, because the loop must not block. */
     default void awaitNotes() {}
+
+    /**
+     * {@link #REPLAY_RECORD_LENGTH} bytes in which a replica records what it has computed; zeros at first. A write survives the end of the
+     * process, and may be lost or torn by a power cut. Any thread; may block.
+     *
+     * @return null if this journal keeps none, or has no room for it
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable MutableDirectBuffer replayRecord(int groupId) {
+        return null;
+    }
+
+    /**
+     * Frees the {@link #replayRecord} of a deleted group. Does not block.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void dropReplayRecord(int groupId) {}
 
     /** The snapshots beside the log; null when this journal keeps none. */
     default @Nullable SnapshotStore snapshots() {

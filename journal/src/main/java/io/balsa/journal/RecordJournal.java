@@ -21,6 +21,7 @@ import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -438,6 +439,16 @@ public final class RecordJournal implements Journal {
     @Override
     public boolean hasKeptNotes() {
         return notes.isDone();
+    }
+
+    @Override
+    public @Nullable MutableDirectBuffer replayRecord(int groupId) {
+        return store.replayRecord(groupId);
+    }
+
+    @Override
+    public void dropReplayRecord(int groupId) {
+        store.dropReplayRecord(groupId);
     }
 
     @Override

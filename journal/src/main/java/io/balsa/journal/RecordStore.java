@@ -131,6 +131,14 @@ public interface RecordStore extends AutoCloseable {
     /** Notes how far the stream is known to be durable. Cheap, may be lost by a power cut, never torn. Any thread, one at a time. */
     void mark(long position) throws IOException;
 
+    /** As {@link io.balsa.spi.Journal#replayRecord}. */
+    default @Nullable MutableDirectBuffer replayRecord(int groupId) {
+        return null;
+    }
+
+    /** As {@link io.balsa.spi.Journal#dropReplayRecord}. */
+    default void dropReplayRecord(int groupId) {}
+
     /** The second copy of term and vote; any other length than {@link #VOTE_COPY_LENGTH} for none. */
     default byte[] voteCopy() throws IOException {
         return new byte[0];

@@ -29,6 +29,7 @@ final class CheckTaker {
     private final GuardedStateMachine machine;
     private final Checks checks;
     private final Votes votes;
+    private final ReplayGuard replay;
     /** Null while checks are off. */
     private @Nullable StateHasher hasher;
 
@@ -47,11 +48,12 @@ final class CheckTaker {
     private boolean isRestored;
     private boolean isHashOwed;
 
-    CheckTaker(LoopContext context, GuardedStateMachine machine, Checks checks, Votes votes) {
+    CheckTaker(LoopContext context, GuardedStateMachine machine, Checks checks, Votes votes, ReplayGuard replay) {
         this.context = context;
         this.machine = machine;
         this.checks = checks;
         this.votes = votes;
+        this.replay = replay;
     }
 
     void start(long checkIntervalNs, StateHasher stateHasher, long appliedIndex) {
@@ -117,6 +119,10 @@ final class CheckTaker {
             // A group that was never written to has nothing to compare.
             return;
         }
+        if (machine.service().isUnverified()) {
+            // Two members with a changed rule would outvote the third before they stop.
+            return;
+        }
         if (index > checks.newestIndex()) {
             checks.add(from, index, machine.digest(), machine.digestCoversCommands());
             votes.forgetBefore(checks.oldestIndex());
@@ -125,7 +131,9 @@ final class CheckTaker {
         }
         if (isHashOwed && mayHash && hasher != null && hasher.isReady()) {
             isHashOwed = false;
-            checks.setStateHash(hasher.hash(index, tasks));
+            long hash = hasher.hash(index, tasks);
+            checks.setStateHash(hash);
+            replay.onStateHash(index, hash);
             unsent = Math.max(unsent, 1);
         }
     }

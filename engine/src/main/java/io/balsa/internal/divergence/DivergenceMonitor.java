@@ -44,6 +44,7 @@ public final class DivergenceMonitor implements LoopPart {
     private static final int DISPUTE_INTERVALS = 2;
 
     public final Resolution resolution = new Resolution();
+    public final ReplayGuard replay;
 
     private final CheckReportDecoder report = new CheckReportDecoder();
     private final Checks checks = new Checks();
@@ -99,7 +100,8 @@ public final class DivergenceMonitor implements LoopPart {
         this.disputeNote = new Note(journal, Dispute.NOTE);
         this.lineage = new Lineage(journal, context.raft().envelope().nodeId());
         this.votes = new Votes(context.raft(), lineage);
-        this.taker = new CheckTaker(context, machine, checks, votes);
+        this.replay = new ReplayGuard(context, machine, journal);
+        this.taker = new CheckTaker(context, machine, checks, votes, replay);
         this.decisions = new Decisions(journal);
     }
 
@@ -107,6 +109,7 @@ public final class DivergenceMonitor implements LoopPart {
     public void repairWith(Snapshots given) {
         snapshots = given;
         taker.tasks = given.tasks();
+        replay.hashWith(given.tasks());
     }
 
     /** Whether the content of the {@link #NOTE} says that the node is fenced. */
@@ -180,6 +183,7 @@ public final class DivergenceMonitor implements LoopPart {
     public void onRestored(SnapshotHead head) {
         appliedIndex = head.index();
         taker.onRestored(head);
+        replay.onInstalled(head.index());
         isRestored = true;
         lineage.onRestored(head);
         if (!service.isFenced()) {
@@ -201,6 +205,7 @@ public final class DivergenceMonitor implements LoopPart {
 
     /** The id for a snapshot of the present state, which is at that index. It names the snapshot's author. */
     public long newSnapshotId(long index, long random) {
+        replay.onSnapshot();
         return lineage.newSnapshotId(index, random);
     }
 
@@ -210,6 +215,7 @@ public final class DivergenceMonitor implements LoopPart {
     }
 
     private void onHashFinished(long index, long hash) {
+        replay.onStateHash(index, hash);
         int position = checks.find(index);
         if (parts != null && position >= 0) {
             checks.setStateHash(position, hash);
@@ -221,6 +227,13 @@ public final class DivergenceMonitor implements LoopPart {
     private void checkEndOfLog() {
         if (!service.isFenced() && service.isBetweenEntries()) {
             taker.check(appliedIndex, true);
+        }
+    }
+
+    /** After the last turn of a clean stop. The next start compares its state with this one. */
+    public void beforeClose() {
+        if (replay.isRecording()) {
+            checkEndOfLog();
         }
     }
 
@@ -239,6 +252,7 @@ public final class DivergenceMonitor implements LoopPart {
         }
         hasNews |= decisions.pollStored();
         fenceIfOverruled(on);
+        replay.poll(service.isFenced() || isUndecided());
         if (service.isFenced()) {
             repair(on, nowNs);
         }

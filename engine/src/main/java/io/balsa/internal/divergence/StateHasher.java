@@ -100,6 +100,11 @@ final class StateHasher {
                 && (shared == null || !shared.isExhausted(nowNs()));
     }
 
+    /** Whether another thread is finishing a hash. */
+    boolean isRunning() {
+        return isRunning;
+    }
+
     /** Whether no state hashes are to be expected, so that only results can be compared. */
     boolean isAbsent() {
         return isDisabled || (inspector == null && hasReturnedZero && !hasReturnedHash);

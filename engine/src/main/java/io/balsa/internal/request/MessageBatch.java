@@ -4,6 +4,7 @@ import io.balsa.codec.MessagesEncoder;
 import io.balsa.codec.MessagesEncoder.MessageEncoder;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.wire.Envelope;
+import java.util.function.BooleanSupplier;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,10 @@ final class MessageBatch {
         this.clientLink = clientLink;
         this.channel = new ReplyChannel(context, Requester.CLIENT, clientLink, queueBytes);
         this.message = messages.wrap(frame, Envelope.LENGTH).messageCount(0);
+    }
+
+    void holdWhile(BooleanSupplier condition) {
+        channel.isHeld = condition;
     }
 
     /** The client heard of the messages up to that number, perhaps from another node. */

@@ -4,6 +4,7 @@ import io.balsa.internal.client.RecordQueue;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.Transport;
+import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -22,6 +23,9 @@ final class ReplyChannel {
 
     /** Of the buffer in which the owner encodes frames, if that is long. */
     private int encoderBytes;
+
+    /** While it is true, frames wait as if the transport had no room. */
+    BooleanSupplier isHeld = () -> false;
 
     private long waitingSinceNs;
     private long lostBytes;
@@ -142,6 +146,9 @@ final class ReplyChannel {
     }
 
     private boolean offer(DirectBuffer frame, int offset, int length) {
+        if (isHeld.getAsBoolean()) {
+            return false;
+        }
         return memberId == 0
                 ? transport.reply(clientLink, frame, offset, length)
                 : transport.send(memberId, frame, offset, length);

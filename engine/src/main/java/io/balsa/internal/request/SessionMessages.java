@@ -151,6 +151,7 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     private MessageBatch add(long link, long session) {
         MessageBatch batch = new MessageBatch(session, link, context, service.messageQueueBytes());
+        batch.holdWhile(service::isUnverified);
         if (byLink.isEmpty()) {
             byLink = new Long2ObjectHashMap<>();
             bySession = new Long2ObjectHashMap<>();

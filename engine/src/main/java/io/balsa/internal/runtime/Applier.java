@@ -68,6 +68,9 @@ final class Applier implements LoopPart, CommittedEntries {
     /** Last index of the last entry that is applied whole. {@link #appliedIndex} is beyond it while a batch is applied in several turns. */
     private long wholeIndex;
 
+    /** As {@link #wholeIndex}, but it stays behind while the state is unverified. */
+    private long verifiedIndex;
+
     /** Commands that this turn may still apply. */
     private int quota;
 
@@ -103,6 +106,7 @@ final class Applier implements LoopPart, CommittedEntries {
                 ? restored.index()
                 : service.isDiscarded() ? 0 : context.raft().firstIndex() - 1;
         this.wholeIndex = appliedIndex;
+        this.verifiedIndex = appliedIndex;
         this.clusterTimeMs = restored == null ? 0 : restored.clusterTimeMs();
         onRestored();
         if (restored != null) {
@@ -138,6 +142,12 @@ final class Applier implements LoopPart, CommittedEntries {
     /** Last index of the last entry that is applied whole. */
     long wholeIndex() {
         return wholeIndex;
+    }
+
+    /** The last index whose entry and events feed readers may get. */
+    long publishedIndex() {
+        verifiedIndex = service.isUnverified() ? verifiedIndex : wholeIndex;
+        return Math.min(verifiedIndex, reportedIndex());
     }
 
     /** Highest time stamp of the entries that the state machine reflects. */
@@ -321,6 +331,9 @@ final class Applier implements LoopPart, CommittedEntries {
             appliedIndex += results.count();
             quota -= results.count();
             commands += entry.isCommand() || entry.isOnce() ? results.count() : 0;
+            if (service.remaining() == 0) {
+                divergence.replay.onApplied(entry);
+            }
             answer(results);
             if (service.remaining() > 0 && (quota <= 0 || !share.allowsAnother())) {
                 return false;
@@ -336,10 +349,10 @@ final class Applier implements LoopPart, CommittedEntries {
         return !isResumed;
     }
 
-    /** @return false while timers are still to fire, or if this replica is too old for the entry */
+    /** @return false while timers are still to fire or the verdict on a replay is awaited, or if this replica is too old for the entry */
     private boolean begin() {
         UnknownEntryException.checkType(entry);
-        if (!service.schemas().canApply(entry)) {
+        if (!service.schemas().canApply(entry) || !divergence.replay.admits(entry)) {
             return false;
         }
         divergence.beforeEntry(entry);
@@ -360,6 +373,7 @@ final class Applier implements LoopPart, CommittedEntries {
         }
         if (refusal != null) {
             quota--;
+            divergence.replay.onApplied(entry);
             if (isAwaited()) {
                 answers.notAppended(pending.removeFirst(requester), refusal);
             }

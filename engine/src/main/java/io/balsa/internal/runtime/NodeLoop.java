@@ -256,7 +256,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         flushReplies();
         upkeep += transport.flush();
         parts.watchLag(nowNs);
-        upkeep += parts.feed.poll(Math.min(parts.applier.wholeIndex(), parts.applier.reportedIndex()));
+        upkeep += parts.feed.poll(parts.applier.publishedIndex());
         endTurn(nowNs);
     }
 
@@ -489,6 +489,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
             pendingCalls.end(ending, clock.nowNs());
             if (inGoodOrder) {
                 ending.step("tell the clients", this::notifyRequesters);
+                ending.step("hash the last state", divergence()::beforeClose);
             }
             ending.step("close the journal", journal::close);
             ending.step("close the transport", transport::close);

@@ -305,7 +305,7 @@ final class NodeSnapshots
         offers.keepLogFrom(applier.divergence.isUndecided() ? 0 : cursors.neededFrom());
 
         requests.beginOrRefuse(taker, service, applier.appliedIndex(), lost != null);
-        if (context.raft().isTermDurable() && backfills.isIdle() && skippedTo == 0) {
+        if (context.raft().isTermDurable() && backfills.isIdle() && skippedTo == 0 && !service.isUnverified()) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
             taker.poll(nowNs, turnPercent(), applier.appliedIndex());

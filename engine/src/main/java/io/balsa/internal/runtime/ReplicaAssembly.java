@@ -8,6 +8,7 @@ import io.balsa.config.DivergenceConfig;
 import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.config.ReplayConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.core.Surroundings;
 import io.balsa.internal.divergence.HashBudget;
@@ -27,6 +28,7 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.Transport;
 import java.util.concurrent.Executor;
+import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,8 @@ public final class ReplicaAssembly {
 
     private @Nullable DivergenceConfig divergence;
     private @Nullable HashBudget hashBudget;
+    private @Nullable MutableDirectBuffer replayRecord;
+    private int replayAcceptance;
     private @Nullable Latencies sharedLatencies;
     private @Nullable TransferWindows windows;
     private long transferWindowBytes = SnapshotConfig.DEFAULT_TRANSFER_WINDOW_BYTES;
@@ -162,6 +166,13 @@ public final class ReplicaAssembly {
         return this;
     }
 
+    /** With {@link #divergenceChecks}, also compares the replay of the log with the previous run. Maps a file now. */
+    public ReplicaAssembly replayGuard(ReplayConfig config) {
+        replayRecord = journal.replayRecord(identity.groupId());
+        replayAcceptance = config.acceptance();
+        return this;
+    }
+
     /**
      * Restores the newest snapshot now, which reads a file and runs the embedder's code, and has the replica take further ones.
      *
@@ -190,6 +201,11 @@ public final class ReplicaAssembly {
         FrameFit.check(transport.maxFrameLength(), limits);
         NodeLoop loop = new NodeLoop(this);
         if (divergence != null) {
+            if (replayRecord != null) {
+                loop.divergence()
+                        .replay
+                        .start(replayRecord, replayAcceptance, divergence, loop.parts.applier.appliedIndex());
+            }
             loop.divergence().start(divergence, hashBudget);
         }
         return loop;

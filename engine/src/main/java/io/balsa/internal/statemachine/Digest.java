@@ -5,6 +5,7 @@ import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running hash of what the state machine has produced: results, messages and fired timers.
@@ -13,7 +14,7 @@ import org.agrona.DirectBuffer;
  * depend on where it is cut, and the effects, which are interleaved with the blocks, have a hash of their own. Allocates nothing. Loop
  * thread.
  */
-final class Digest {
+public final class Digest {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     /** Of CRC32C, with the coefficient of x^0 in the highest bit. */
@@ -31,14 +32,25 @@ final class Digest {
 
     private long laterBytes;
 
+    /** Gets the same input, and begins anew at each entry, so that a replay can take it up after any. Null in that one itself. */
+    private final @Nullable Digest ofEntry;
+
     Digest(boolean coversResults) {
+        this(coversResults, new Digest(coversResults, null));
+    }
+
+    private Digest(boolean coversResults, @Nullable Digest ofEntry) {
         this.coversResults = coversResults;
+        this.ofEntry = ofEntry;
     }
 
     /** Adds the compared results in the buffer, each with its length. */
     void addResults(ResultBuffer block) {
         if (!coversResults) {
             return;
+        }
+        if (ofEntry != null) {
+            ofEntry.addResults(block);
         }
         byte[] bytes = Objects.requireNonNull(block.bytes().byteArray());
         if (block.isCut() && !block.endsExcluded()) {
@@ -87,24 +99,46 @@ final class Digest {
     }
 
     void addMessage(long session, DirectBuffer message, int offset, int length) {
+        // Two independent chains in one pass take the time of one.
         long hash = mix(mix(effects, session), length);
+        long alone = mix(session, length);
         int end = offset + length;
         int at = offset;
         for (; end - at >= Long.BYTES; at += Long.BYTES) {
-            hash = mix(hash, message.getLong(at, ByteOrder.LITTLE_ENDIAN));
+            long word = message.getLong(at, ByteOrder.LITTLE_ENDIAN);
+            hash = mix(hash, word);
+            alone = mix(alone, word);
         }
         for (; at < end; at++) {
             hash = mix(hash, message.getByte(at));
+            alone = mix(alone, message.getByte(at));
         }
         effects = hash;
+        addToEntry(alone);
     }
 
     void addTimer(long timer, long index) {
         effects = mix(mix(effects, timer), index);
+        addToEntry(timer);
     }
 
     void addEviction(long session) {
         effects = mix(effects, -session);
+        addToEntry(-session);
+    }
+
+    private void addToEntry(long effect) {
+        if (ofEntry != null) {
+            ofEntry.effects = mix(ofEntry.effects, effect);
+        }
+    }
+
+    /** The digest of what was added since the last call, whatever {@link #reset} did meanwhile. */
+    long takeEntry() {
+        Digest entry = Objects.requireNonNull(ofEntry);
+        long value = entry.value();
+        entry.reset();
+        return value;
     }
 
     long value() {
@@ -118,7 +152,7 @@ final class Digest {
         effects = 0;
     }
 
-    static long mix(long hash, long value) {
+    public static long mix(long hash, long value) {
         long mixed = (hash + value + 1) * MULTIPLIER;
         return mixed ^ (mixed >>> Integer.SIZE);
     }

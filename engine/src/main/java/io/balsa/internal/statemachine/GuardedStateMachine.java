@@ -305,6 +305,13 @@ public final class GuardedStateMachine {
                 : Digest.mix(service.digest.value(), service.timers().hash());
     }
 
+    /** As {@link #digest}, for what was produced since the last call of this method. */
+    public long takeEntryDigest() {
+        return service.digest == null
+                ? 0
+                : Digest.mix(service.digest.takeEntry(), service.timers().hash());
+    }
+
     /** Whether a command was applied since {@link #resetDigest}. */
     public boolean digestCoversCommands() {
         return digestCoversCommands;

@@ -57,6 +57,7 @@ public final class Service {
     private boolean isDiscarded;
     private boolean isFenced;
     private boolean isPaused;
+    private boolean isUnverified;
     private int clusterVersion;
     private int assumedVersion;
     private boolean hasKeptLog;
@@ -161,14 +162,30 @@ public final class Service {
         isPaused = paused;
     }
 
-    /** Whether the state is that after a whole command, so that a read may see it. */
+    /**
+     * Whether the state comes from a replay that may still turn out to differ from the previous run. No read, snapshot, message, event or check may
+     * show it.
+     */
+    public boolean isUnverified() {
+        return isUnverified;
+    }
+
+    public void setUnverified(boolean unverified) {
+        isUnverified = unverified;
+    }
+
+    /** Whether a read may be answered now. A halted replica refuses it, and its replay may never end. */
     public boolean isReadable() {
+        return isBetweenCommands() && (!isUnverified || isHalted());
+    }
+
+    private boolean isBetweenCommands() {
         return !isDiscarded && !isPaused && !isFiring();
     }
 
     /** Whether the state is that after a whole entry, so that a snapshot may see it (Rule 38). */
     public boolean isBetweenEntries() {
-        return isReadable() && remaining == 0;
+        return isBetweenCommands() && remaining == 0;
     }
 
     /** Commands of the entry that has begun which are still to be applied. */

@@ -47,6 +47,7 @@ public final class ChronicleRecordStore implements RecordStore {
     private final DiskReserve reserve;
     private final SegmentFiles files;
     private final MarkFile mark;
+    private final ReplayFile replays;
     private final Map<Long, PreparedFile> unforced = new ConcurrentHashMap<>();
     private final RewrittenFiles rewritten;
     private volatile long currentSegment;
@@ -152,6 +153,7 @@ public final class ChronicleRecordStore implements RecordStore {
         this.reserve = new DiskReserve(config, pool, syncs);
         this.files = new SegmentFiles(config.directory(), syncs, pool);
         this.mark = new MarkFile(config.directory(), syncs);
+        this.replays = new ReplayFile(config.directory());
         this.firstLength = CycleWriter.firstLength(config.segmentSize(), nodeId);
     }
 
@@ -451,6 +453,16 @@ public final class ChronicleRecordStore implements RecordStore {
     }
 
     @Override
+    public @Nullable MutableDirectBuffer replayRecord(int groupId) {
+        return replays.record(groupId);
+    }
+
+    @Override
+    public void dropReplayRecord(int groupId) {
+        replays.drop(groupId);
+    }
+
+    @Override
     public long bootId() {
         return MarkFile.bootId();
     }
@@ -494,6 +506,7 @@ public final class ChronicleRecordStore implements RecordStore {
     private void closeAll() {
         try (lock;
                 mark;
+                replays;
                 rewritten) {
             deleter.close();
             closeFiles();

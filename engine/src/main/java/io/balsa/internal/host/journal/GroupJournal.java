@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -262,6 +263,11 @@ final class GroupJournal implements Journal {
     }
 
     @Override
+    public @Nullable MutableDirectBuffer replayRecord(int groupId) {
+        return shared.underlying().replayRecord(groupId);
+    }
+
+    @Override
     public GroupRepair repair() {
         return repair;
     }
@@ -403,6 +409,7 @@ final class GroupJournal implements Journal {
 
     void delete() {
         isDeleted = true;
+        shared.underlying().dropReplayRecord(id);
         close();
         snapshots = null; // Its damage listener leads to the state machine.
         countLiveBytes();

@@ -12,6 +12,7 @@ import io.balsa.config.DivergenceConfig;
 import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.config.ReplayConfig;
 import io.balsa.core.Condition;
 import io.balsa.core.Raft;
 import io.balsa.core.Surroundings;
@@ -225,7 +226,7 @@ public final class Replica extends RunQueue.Item {
         listeners = isCatalogue() ? null : shard.groupListeners.apply(spec);
         Service service = Service.of(stateMachine.get(), config.sessions());
         RaftConfig raft = isCatalogue() ? config.raft() : shard.groupConfig;
-        return new ReplicaAssembly(
+        ReplicaAssembly assembly = new ReplicaAssembly(
                         identity(),
                         initialMembers,
                         raft,
@@ -243,6 +244,8 @@ public final class Replica extends RunQueue.Item {
                 .sharedLatencies(shard.latencies)
                 .divergenceChecks(config.section(DivergenceConfig.class), shard.hashBudget)
                 .restoreFrom(store, config.snapshots(), shard.setup.background());
+        // The catalogue's rules are not the embedder's.
+        return isCatalogue() ? assembly : assembly.replayGuard(config.section(ReplayConfig.class));
     }
 
     /** The limit on results is meant for the embedder's state machines. The hosts need the results of the catalogue. */
