@@ -39,6 +39,7 @@ class TarballHelpTest {
         manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, classPath);
         Path jar = Files.createDirectory(home.resolve("lib")).resolve("classes.jar");
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+        Files.copy(ROOT.resolve("distribution/src/main/tarball/lib/aot-cache.sh"), jar.resolveSibling("aot-cache.sh"));
     }
 
     private String balsa(int exitCode, String argument) {

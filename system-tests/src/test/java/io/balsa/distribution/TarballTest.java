@@ -12,8 +12,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -85,27 +83,6 @@ class TarballTest {
         assertThat(balsa("--version").assertExit(0)).startsWith("balsa " + VERSION + "\n");
         assertThat(balsa("simulate", "--help").assertExit(0)).contains("--seeds");
         assertThat(balsa("bench", "jmh").assertExit(2)).contains("run ./balsa bench in a checkout");
-    }
-
-    @Tag("thorough")
-    @Test
-    void theLauncherIgnoresACacheThatIsOlderThanAJar() throws Exception {
-        Path cache = Files.writeString(home().resolve("lib/balsa.aot"), "of another JDK");
-        try {
-            Files.setLastModifiedTime(cache, FileTime.from(Instant.now().plusSeconds(60)));
-            assertThat(jvmFlags()).contains("AOTCache=");
-
-            Files.setLastModifiedTime(cache, FileTime.from(Instant.EPOCH));
-            assertThat(jvmFlags()).contains("ExitOnOutOfMemoryError").doesNotContain("AOTCache=");
-        } finally {
-            Files.delete(cache);
-        }
-    }
-
-    private static String jvmFlags() throws Exception {
-        return Program.of(home().resolve("bin/balsa"), "--version")
-                .env("BALSA_JAVA_OPTS", "-XX:+PrintCommandLineFlags")
-                .run(0);
     }
 
     @Tag("thorough")

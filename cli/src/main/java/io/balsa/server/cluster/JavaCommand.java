@@ -9,16 +9,9 @@ import org.jspecify.annotations.NullMarked;
 /** The command line that starts this very program again: the same java, the same flags, the same class path. */
 @NullMarked
 public final class JavaCommand {
-    /** What is about this process alone: its memory, and what owns a file or a port. */
-    private static final List<String> NOT_INHERITED = List.of(
-            "-Xmx",
-            "-Xms",
-            "-javaagent",
-            "-agentlib",
-            "-agentpath",
-            "-XX:+HeapDump",
-            "-XX:AOTCacheOutput",
-            "-Dsurefire");
+    /** What is about this process alone: its memory, what owns a file or a port, and its AOT cache, which fits only its own flags and jars. */
+    private static final List<String> NOT_INHERITED =
+            List.of("-Xmx", "-Xms", "-javaagent", "-agentlib", "-agentpath", "-XX:+HeapDump", "-XX:AOT", "-Dsurefire");
 
     private JavaCommand() {}
 

@@ -10,12 +10,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Parameters;
 
-/** {@code balsa train}: what the launcher runs once, so that later starts need not load, link and profile from nothing. */
+/** {@code balsa train}: writes an AOT cache, so that later starts need not load, link and profile from nothing. */
 @Command(
         name = "train",
         description = {
             "Runs two nodes under load and writes a cache for -XX:AOTCache.",
-            "./balsa does this by itself. In the tarball, run bin/balsa train lib/balsa.aot."
+            "The launcher uses lib/balsa.aot in the tarball, and server/target/balsa-server.aot in a checkout."
         },
         hidden = true,
         mixinStandardHelpOptions = true)
@@ -27,11 +27,22 @@ final class TrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        makeRoom();
         Training.run(List.of("-XX:AOTCacheOutput=" + file.toAbsolutePath()), LOAD);
         if (!Files.exists(file)) {
-            throw new IOException(
-                    "the JVM wrote no cache to " + file + "; check that its directory exists and has free space");
+            throw new IOException("the JVM wrote no cache to " + file + "; check that its directory has free space");
         }
         return ExitCode.OK;
+    }
+
+    /** The JVM that writes the cache ends as usual if it cannot, so only a new file shows that it did. */
+    private void makeRoom() throws IOException {
+        try {
+            Files.deleteIfExists(file);
+            Files.delete(Files.createFile(file));
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot replace " + file + "; its directory must exist, and this user must be able to write it", e);
+        }
     }
 }

@@ -57,37 +57,24 @@ class DeploymentTest {
 
         assertThat(output)
                 .containsSubsequence(
-                        "all members are healthy", "the counter is 5\n", "upgrades are held", "the counter is 0\n")
-                .doesNotContain("the training failed");
-        List.of(1, 2, 3).forEach(id -> assertThat(usesCache(id)).isTrue());
-        assertThat(machines.on(1, "ls /opt/my-service")).containsOnlyOnce(".aot");
+                        "all members are healthy", "the counter is 5\n", "upgrades are held", "the counter is 0\n");
+        assertThat(machines.on(1, "ls /opt/my-service")).isEqualTo("my-service.jar\nservice.sh\n");
     }
 
+    /** {@link AotCacheTest} has the caches that do not fit. */
     @Test
-    void aCacheThatDoesNotFitOnlyCostsTime() throws IOException {
+    void aCacheIsMadeOnRequestBesideTheRunningNode() throws IOException {
         boot(WORKSTATION, 1);
         type("echo '" + alone(1, "10.0.0.1:9001").replace("balsa.node.address = \"\", ", "") + "' >> deploy/node.conf");
         type(block("deploying", "tarball=") + block("deploying", "balsa cert"));
         type(block("deploying", "install_node()").replaceAll("install_node [23] .*", ""));
-        assertThat(usesCache(1)).isTrue();
-        machines.on(1, "cp /opt/my-service/*.aot good.aot");
+        assertThat(usesCache(1)).isFalse();
 
-        for (String damage : List.of(
-                "head -c 20000000 good.aot > $cache",
-                "java -XX:AOTCacheOutput=$cache -cp my-service.jar NoSuchClass || [ -s $cache ]",
-                "mv $cache other.aot")) {
-            machines.on(1, "cache=$(ls /opt/my-service/*.aot); systemctl stop balsa; rm $cache; cp good.aot $cache");
-            machines.on(1, damage + "; systemctl start balsa");
-            machines.awaitReady(1);
-            assertThat(usesCache(1)).as(damage).isFalse();
-        }
-
-        project.patch("Counter", block("deploying", "highestVersion"));
-        project.save(block("deploying", "class Shop"));
-        type(PACKAGE + "; scp target/my-service.jar root@10.0.0.1:");
-        machines.on(1, "cp good.aot $cache; install -m 644 my-service.jar /opt/my-service; systemctl restart balsa");
+        // The stand-in for systemd adds this option.
+        machines.on(1, "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1\n" + block("start-time", "service.sh train"));
         machines.awaitReady(1);
-        assertThat(usesCache(1)).as("the cache of the previous jar").isFalse();
+
+        assertThat(usesCache(1)).isTrue();
     }
 
     private boolean usesCache(int machine) {
@@ -99,7 +86,7 @@ class DeploymentTest {
         deploy(WORKSTATION, 1, 2, 3);
         type(block("deploying", "backup="));
         project.patch("Counter", block("deploying", "highestVersion"));
-        assertThat(type(block("deploying", "release_node()"))).contains("the training failed");
+        type(block("deploying", "release_node()"));
         machines.on(1, "echo broken > my-service.jar; install my-service.jar /opt/my-service; systemctl restart balsa");
         assertThat(machines.exitCode(1)).isEqualTo(1);
 
@@ -374,9 +361,8 @@ class DeploymentTest {
         deploy();
     }
 
-    /** Follows the page until the counter is 5. Every training is killed, which saves time and must not matter. */
+    /** Follows the page until the counter is 5. */
     private void deploy() throws IOException {
-        type("sed -i 's/KILL 150/KILL 0.1/' deploy/service.sh");
         for (String step : List.of("tarball=", "balsa cert", "install_node()")) {
             type(block("deploying", step));
         }

@@ -15,7 +15,7 @@ import java.util.List;
  * in the test resources stand in for docker, ssh, scp, sudo and systemctl. Everything ends with the test.
  */
 final class Machines {
-    /** One script may train three AOT caches, for each of which {@code service.sh} allows five minutes. */
+    /** One script may install three nodes, or train an AOT cache, for which {@code service.sh} allows five minutes. */
     private static final Duration LONGEST_SCRIPT = Duration.ofMinutes(20);
 
     private static final Path SCRIPTS = ManualPage.ROOT.resolve("system-tests/src/test/resources/machine");
