@@ -59,6 +59,7 @@ final class Archives {
                 List.of(new PromotedSiteData(archive), new LearnerData(archive), new RaisedData(archive));
             case "data-c6eab04" -> QuotaData.allOf(archive);
             case "data-9f6443b" -> LockersData.allOf(archive);
+            case "data-0f8411f" -> ExchangeData.allOf(archive);
             default ->
                 throw new IOException("this archive is unknown; write a Dataset from its README, and add it to "
                         + Archives.class.getName());
