@@ -6,18 +6,21 @@ import io.balsa.typed.internal.table.Shapes;
 import java.io.InputStream;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.TreePMap;
 
 /** A table copies byte arrays, so it must compare them by their content. */
@@ -41,22 +44,106 @@ class TableContentTest {
 
     record Labelled(Caseless label, byte[] content) {}
 
-    /** As under the source launcher, where a class has no file. */
-    @Test
-    void aRowWhoseClassFileCannotBeReadIsComparedByContent() throws Exception {
+    /** Reflection cannot tell this {@code equals} from a generated one. */
+    record Named(String name, byte[] content) {
+        @Override
+        public final boolean equals(Object other) {
+            return other instanceof Named named && name.equalsIgnoreCase(named.name);
+        }
+
+        @Override
+        public final int hashCode() {
+            return name.length();
+        }
+    }
+
+    /** A class without a location, as from an AOT cache or under the source launcher. */
+    private static Constructor<?> withoutClassFile(Class<?> type) throws Exception {
         byte[] code;
-        try (InputStream in = File.class.getResourceAsStream("TableContentTest$File.class")) {
+        try (InputStream in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
             code = Objects.requireNonNull(in).readAllBytes();
         }
         Constructor<?> row = new ClassLoader() {
-            final Class<?> type = defineClass(File.class.getName(), code, 0, code.length);
-        }.type.getDeclaredConstructor(String.class, byte[].class);
+            final Class<?> copy = defineClass(type.getName(), code, 0, code.length);
+        }.copy.getDeclaredConstructors()[0];
         row.setAccessible(true);
-        Table<Long, Object> table = new Table<>(Map.of(1L, row.newInstance("a", new byte[] {1})));
+        return row;
+    }
 
-        assertThat(table.values().removeAll(List.of(row.newInstance("a", new byte[] {1}))))
-                .isTrue();
-        assertThat(table).isEmpty();
+    @ParameterizedTest
+    @ValueSource(classes = {File.class, Named.class})
+    void noResultDependsOnTheClassFile(Class<?> type) throws Exception {
+        // The results of 0.9.0 with the class file, which a cluster computes too while it is upgraded.
+        List<Object> expected = type == File.class
+                ? List.of(true, false, false, 1 ^ (31 * 97 + 32), false, true)
+                : List.of(true, true, true, 1 ^ 1, true, true);
+
+        assertThat(resultsWith(type.getDeclaredConstructor(String.class, byte[].class)))
+                .isEqualTo(expected);
+        assertThat(resultsWith(withoutClassFile(type))).isEqualTo(expected);
+    }
+
+    /** Its generated {@code equals} needs several stack frames for each component of each level. */
+    record Link(
+            Optional<Link> next,
+            long a,
+            long b,
+            long c,
+            long d,
+            long e,
+            long f,
+            long g,
+            long h,
+            long i,
+            long j,
+            long k,
+            long l,
+            long m,
+            long n,
+            long o,
+            long p,
+            long q,
+            long r,
+            long s,
+            long t,
+            long u,
+            long v,
+            long w,
+            long x) {}
+
+    @Test
+    void deepRowsWithoutAClassFileAreComparedOnASmallStack() throws Exception {
+        Constructor<?> link = withoutClassFile(Link.class);
+        Table<Long, Object> table = new Table<>(Map.of(1L, chain(link, 0)));
+        FutureTask<List<Boolean>> found = new FutureTask<>(
+                () -> List.of(table.containsValue(chain(link, 1)), table.containsValue(chain(link, 0))));
+
+        Thread.ofPlatform().stackSize(256 * 1024).start(found);
+
+        assertThat(found.get()).containsExactly(false, true);
+    }
+
+    private static Object chain(Constructor<?> link, long innermost) throws Exception {
+        Object[] components = new Object[link.getParameterCount()];
+        Arrays.fill(components, innermost);
+        components[0] = Optional.empty();
+        for (int level = 1; level < 120; level++) {
+            Object inner = link.newInstance(components);
+            Arrays.fill(components, 0L);
+            components[0] = Optional.of(inner);
+        }
+        return link.newInstance(components);
+    }
+
+    private static List<Object> resultsWith(Constructor<?> row) throws Exception {
+        Table<Long, Object> table = new Table<>(Map.of(1L, row.newInstance("a", new byte[] {1})));
+        return List.of(
+                table.containsValue(row.newInstance("a", new byte[] {1})),
+                table.containsValue(row.newInstance("A", new byte[] {1})),
+                table.containsValue(row.newInstance("a", new byte[] {2})),
+                table.hashCode(),
+                new Table<>(table).remove(1L, row.newInstance("A", new byte[] {2})),
+                table.values().removeAll(List.of(row.newInstance("a", new byte[] {1}))));
     }
 
     record Case(Supplier<Table<Long, Object>> tables, IntFunction<Object> rows) {

@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Reads class files, because reflection cannot tell a record's generated members from written ones. Where a file is not at hand, no member counts as plain. */
+/**
+ * Reads class files, because reflection cannot tell a record's generated members from written ones. Where a file is not at hand, as for a
+ * class from an AOT cache, no member counts as plain. So replicas may get different answers: use one only to skip work whose result is known.
+ */
 public final class ClassFiles {
     private ClassFiles() {}
 
@@ -58,22 +61,13 @@ public final class ClassFiles {
                         List.of("load 0", "GETFIELD " + each.getName(), "return")));
     }
 
-    /** Whether {@code equals} is the one that the compiler generates. Without a class file, a final one is taken for it. */
+    /** Whether {@code equals} is the one that the compiler generates. */
     public static boolean hasPlainEquals(Class<?> record) {
-        boolean isFinal;
-        try {
-            isFinal = record.getMethod("equals", Object.class).accessFlags().contains(AccessFlag.FINAL);
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException(e);
-        }
-        List<MethodModel> methods = isFinal ? methodsOf(record) : List.of();
-        return methods.isEmpty()
-                ? isFinal
-                : hasCode(
-                        methods,
-                        "equals",
-                        MethodType.methodType(boolean.class, Object.class),
-                        List.of("load 0", "load 1", "INVOKEDYNAMIC", "return"));
+        return hasCode(
+                methodsOf(record),
+                "equals",
+                MethodType.methodType(boolean.class, Object.class),
+                List.of("load 0", "load 1", "INVOKEDYNAMIC", "return"));
     }
 
     private static boolean hasCode(List<MethodModel> methods, String name, MethodType type, List<String> expected) {

@@ -4,6 +4,7 @@ import io.balsa.typed.internal.model.ClassFiles;
 import io.balsa.typed.internal.model.Records;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
@@ -27,12 +28,26 @@ record Content(@Nullable Object value) {
         }
     };
 
-    private static final ClassValue<Boolean> HAS_PLAIN_EQUALS = new ClassValue<>() {
+    private static final ClassValue<Equals> EQUALS = new ClassValue<>() {
         @Override
-        protected Boolean computeValue(Class<?> type) {
-            return ClassFiles.hasPlainEquals(type);
+        protected Equals computeValue(Class<?> type) {
+            try {
+                if (!Modifier.isFinal(type.getMethod("equals", Object.class).getModifiers())) {
+                    return Equals.WRITTEN;
+                }
+            } catch (NoSuchMethodException e) {
+                throw new LinkageError("equals", e);
+            }
+            return ClassFiles.hasPlainEquals(type) ? Equals.GENERATED : Equals.EITHER;
         }
     };
+
+    /** The {@code equals} of a record. Without its class file a generated one is {@code EITHER}, so both must give the same results. */
+    private enum Equals {
+        GENERATED,
+        WRITTEN,
+        EITHER
+    }
 
     @Override
     public boolean equals(@Nullable Object other) {
@@ -61,14 +76,34 @@ record Content(@Nullable Object value) {
             case byte[] bytes -> second instanceof byte[] others && Arrays.equals(bytes, others);
             case Record _
             when first.getClass() == second.getClass() ->
-                areAllEqual(partsOf(first), partsOf(second))
-                        || (!HAS_PLAIN_EQUALS.get(first.getClass()) && first.equals(second));
+                areAllEqual(partsOf(first), partsOf(second)) || equalsByOwnRule(first, second);
             case List<?> list -> second instanceof List<?> others && areAllEqual(list, others);
             case Optional<?> _ -> second instanceof Optional && areAllEqual(partsOf(first), partsOf(second));
             case Map.Entry<?, ?> _ -> second instanceof Map.Entry && areAllEqual(partsOf(first), partsOf(second));
             case Map<?, ?> map -> second instanceof Map<?, ?> other && haveEqualRows(map, other);
             default -> first.equals(second);
         };
+    }
+
+    /** For records with a component that differs, which a generated {@code equals} never finds equal. */
+    private static boolean equalsByOwnRule(Object record, @Nullable Object other) {
+        return switch (EQUALS.get(record.getClass())) {
+            case GENERATED -> false;
+            case WRITTEN -> record.equals(other);
+            case EITHER -> {
+                try {
+                    yield record.equals(other);
+                } catch (StackOverflowError generatedEqualsOfADeepRecord) {
+                    yield false;
+                }
+            }
+        };
+    }
+
+    /** A generated {@code equals} compares arrays by identity, so it finds a record unequal to a copy with other arrays. */
+    private static boolean answersForItsArrays(Object record) {
+        Equals kind = EQUALS.get(record.getClass());
+        return kind == Equals.WRITTEN || (kind == Equals.EITHER && equalsByOwnRule(record, ImmutableValues.of(record)));
     }
 
     private static boolean areAllEqual(Collection<?> first, Collection<?> second) {
@@ -126,7 +161,7 @@ record Content(@Nullable Object value) {
         }
         for (Object part : partsOf(value)) {
             if (holdsBytes(part)) {
-                return !(value instanceof Record) || HAS_PLAIN_EQUALS.get(value.getClass());
+                return !(value instanceof Record) || !answersForItsArrays(value);
             }
         }
         return false;

@@ -70,7 +70,7 @@ final class ImmutableValues {
     }
 
     /** The value itself if it cannot change, or else an equal one that shares no mutable part with it. */
-    private static @Nullable Object of(@Nullable Object value) {
+    static @Nullable Object of(@Nullable Object value) {
         return switch (value) {
             case Record record -> ofRecord(record);
             case Optional<?> optional
