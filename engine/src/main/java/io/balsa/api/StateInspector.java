@@ -2,8 +2,6 @@ package io.balsa.api;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Collection;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -26,9 +24,9 @@ public interface StateInspector {
      */
     PendingHash beginHash(BooleanSupplier isOutOfTime);
 
-    /** The outermost collections and arrays of the state that can change, each once. Two groups must not share one. */
-    default Collection<Object> mutableParts() {
-        return List.of();
+    /** Calls {@link StateMachine#stateHash} of the inspected state machine, and keeps it from writing to a table. */
+    default long ownHashOf(StateMachine machine) {
+        return machine.stateHash();
     }
 
     /** A node takes the snapshots directly, with no wrapper that could hide {@link StateSnapshot#pausing}. */

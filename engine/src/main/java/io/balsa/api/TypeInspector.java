@@ -25,7 +25,7 @@ public interface TypeInspector {
     @Nullable
     String findConflictWith(String writer);
 
-    /** Describes a mutable object that the state holds twice; null if there is none. Visits all mutable parts. */
+    /** Describes a mutable object that the state holds twice, and what to do; null if there is none. Visits all mutable parts. */
     @Nullable
     String findAliasedPart();
 }

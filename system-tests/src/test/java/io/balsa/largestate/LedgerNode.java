@@ -30,7 +30,7 @@ final class LedgerNode<S> extends TypedStateMachine<LedgerNode.Change, Long, Lon
 
     private static final Product PRODUCT = new Product("x".repeat(1000));
 
-    private final AtomicBoolean altersRow = new AtomicBoolean();
+    private final transient AtomicBoolean altersRow = new AtomicBoolean();
     private final Function<S, Map<Long, Account>> accountsOf;
 
     sealed interface Change {}

@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import io.balsa.api.Effects;
+import io.balsa.typed.internal.table.ReadOnlyScope;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -40,7 +41,8 @@ final class ReadOnlyCheck implements Effects {
     }
 
     private void requireUnchanged(String method, long before, @Nullable Throwable cause) {
-        String write = stateHash.getAsLong() == before ? lastEffect : "changed the state";
+        boolean hasWritten = cause instanceof ReadOnlyScope.RefusedWriteException || stateHash.getAsLong() != before;
+        String write = hasWritten ? "changed the state" : lastEffect;
         if (write != null) {
             throw new AssertionError(method + "() " + write + ", but must only read. Move that to apply()", cause);
         }

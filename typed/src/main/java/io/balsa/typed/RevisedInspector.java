@@ -4,7 +4,6 @@ import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Collection;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -43,12 +42,12 @@ final class RevisedInspector implements StateInspector {
         if (plainFormat != 0) {
             return plain.beginHash(isOutOfTime);
         }
-        return new Finished(machine.stateHash());
+        return new Finished(ownHashOf(machine));
     }
 
     @Override
-    public Collection<Object> mutableParts() {
-        return plain.mutableParts();
+    public long ownHashOf(StateMachine of) {
+        return plain.ownHashOf(of);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import io.balsa.api.StateInspector;
+import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.typed.internal.state.FrozenCopy;
@@ -12,6 +13,7 @@ import io.balsa.typed.internal.state.SizeProbe;
 import io.balsa.typed.internal.state.StateHash;
 import io.balsa.typed.internal.state.TableFinder;
 import io.balsa.typed.internal.table.Loan;
+import io.balsa.typed.internal.table.ReadOnlyScope;
 import io.balsa.typed.internal.table.Tables;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -19,8 +21,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.Collection;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -52,39 +52,53 @@ final class StateKeeper<S> implements StateInspector {
     private volatile boolean isCopyRefused;
     private volatile boolean isStreamingRefused;
 
-    /**
-     * @param hasOwnHash whether the application overrides {@code stateHash()}
-     * @throws IllegalArgumentException if a snapshot cannot hold the present state
-     */
+    /** @param hasOwnHash whether the application overrides {@code stateHash()} */
     StateKeeper(DualCodec<S> codec, Supplier<S> state, boolean hasOwnHash) {
         this.codec = codec;
         this.state = state;
         this.root = codec.isBuiltIn() ? Part.of(codec.type) : null;
         this.hasOwnHash = hasOwnHash;
         this.hidesTables = root != null && codec.writesBinary && FrozenCopy.hidesTables(root);
-        try {
-            checkInitialState();
-        } catch (IOException e) {
-            throw new IllegalArgumentException("a snapshot cannot hold the initial state: " + e.getMessage(), e);
-        }
+    }
+
+    /** Otherwise commands would wait while the first snapshot loads and links its code. */
+    void prepareSnapshots() {
         if (root != null
                 && hidesTables
                 && FrozenCopy.declaresTable(root)
                 && !SizeProbe.mutablePartsExceed(root, state.get(), LOOP_BYTES)) {
-            // Otherwise commands would wait while the first snapshot loads and links its code.
             snapshot(() -> null).close();
         }
     }
 
-    private void checkInitialState() throws IOException {
-        codec.write(state.get(), OutputStream.nullOutputStream());
-        if (root != null) {
-            ReadBack readBack = new ReadBack(root, Long.MAX_VALUE, !codec.writesBinary);
-            readBack.expect(state.get());
-            if (readBack.hasUnusualCollection()) {
-                readBack.compare(codec.read(new ByteArrayInputStream(codec.encode(state.get()))));
-            }
+    /**
+     * A copy that shares nothing mutable with an initial state, because other state machines may get the same object.
+     *
+     * @throws IllegalArgumentException if a snapshot cannot hold it
+     */
+    S copyOfInitial(S initial) {
+        try {
+            return checkedCopyOf(initial);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("a snapshot cannot hold the initial state: " + e.getMessage(), e);
         }
+    }
+
+    private S checkedCopyOf(S initial) throws IOException {
+        if (root == null) {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            codec.write(initial, bytes);
+            return codec.read(new ByteArrayInputStream(bytes.toByteArray()));
+        }
+        codec.write(initial, OutputStream.nullOutputStream());
+        ReadBack readBack = new ReadBack(root, Long.MAX_VALUE, !codec.writesBinary);
+        readBack.expect(initial);
+        if (readBack.isSuspect()) {
+            readBack.compare(codec.read(new ByteArrayInputStream(codec.encode(initial))));
+        }
+        S copy = FrozenCopy.independentOf(root, initial);
+        readBack.requireSameHash(copy);
+        return copy;
     }
 
     @Override
@@ -98,8 +112,10 @@ final class StateKeeper<S> implements StateInspector {
     }
 
     @Override
-    public Collection<Object> mutableParts() {
-        return root == null ? List.of() : Sharing.mutableParts(root, state.get());
+    public long ownHashOf(StateMachine machine) {
+        try (var _ = ReadOnlyScope.open("stateHash")) {
+            return machine.stateHash();
+        }
     }
 
     @Override

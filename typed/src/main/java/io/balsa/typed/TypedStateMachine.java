@@ -9,10 +9,13 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TypeInspector;
 import io.balsa.internal.client.DeclaredReplies;
+import io.balsa.typed.internal.state.FieldCheck;
+import io.balsa.typed.internal.table.ReadOnlyScope;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command that cannot be decoded changes nothing, and its caller receives {@link TypedOutcome.Rejected}. The schema of the types is
  * stored with the data, and a node whose types cannot read that data refuses to start.
+ *
+ * <p>A snapshot holds only {@link #state}. So a subclass is refused if another of its fields is not final, or holds a mutable collection, array
+ * or counter, unless that field is {@code transient}.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -47,11 +53,14 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     private @Nullable Effects effects;
     private boolean hashesState;
+    /** Until {@link #attach}, which copies the state again if a subclass has assigned another. */
+    private @Nullable S copiedState;
 
     /**
-     * Creates a state machine in its initial state.
+     * Creates a state machine with its own copy of an initial state.
      *
-     * @throws IllegalArgumentException if the protocol's codecs do not support the state's type, or a snapshot cannot hold the initial state
+     * @throws IllegalArgumentException if the protocol's codecs do not support the state's type, a snapshot cannot hold the initial state, or
+     *     the subclass has a mutable field that is not {@code transient}
      */
     protected TypedStateMachine(Protocol<C, Q, R> protocol, Class<S> stateType, S initialState) {
         this(protocol, StateType.of(stateType), initialState);
@@ -64,12 +73,15 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
      */
     @SuppressWarnings("this-escape") // the keeper reads only the field state
     protected TypedStateMachine(Protocol<C, Q, R> protocol, StateType<S> stateType, S initialState) {
+        FieldCheck.checkTypes(getClass(), TypedStateMachine.class);
         this.protocol = protocol;
         this.commandGate = protocol.newGate(stateType);
         this.stateType = stateType;
         DualCodec<S> stateCodec = protocol.stateCodec(stateType.current, stateType.revisions.last());
-        this.state = initialState;
         this.keeper = new StateKeeper<>(stateCodec, () -> state, overridesStateHash());
+        this.state = keeper.copyOfInitial(initialState);
+        this.copiedState = state;
+        keeper.prepareSnapshots();
         this.previewed = overrides("prefetch") ? new PreviewedCommands<>(commandGate, this::prefetch) : null;
     }
 
@@ -114,7 +126,10 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
      */
     protected void prefetch(C command) {}
 
-    /** Answers a read. Must not change the state. The answer is encoded at once, so it may refer to mutable parts of the state. It may be null. */
+    /**
+     * Answers a read. Must not change the state: a write to a {@link Table} or an assignment to {@link #state} fails the query, and changes
+     * nothing. The answer is encoded at once, so it may refer to mutable parts of the state. It may be null.
+     */
     protected abstract R query(Q query);
 
     /** Answers a read for a caller. Override it to authorize reads; by default it calls {@link #query(Object)}. */
@@ -221,7 +236,15 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public final void attach(Effects attached) {
+        if (effects == null) {
+            FieldCheck.checkValues(this, TypedStateMachine.class);
+            if (state != copiedState) {
+                state = keeper.copyOfInitial(state);
+            }
+            copiedState = null;
+        }
         effects = keeper.isUnderTest() ? new ReadOnlyCheck(attached, keeper::fingerprint, this::overrides) : attached;
         commandGate.attach(attached);
     }
@@ -279,7 +302,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     @Override
     public final boolean freesSpace(DirectBuffer bytes, int offset, int length) {
         C command = decodeOrNull(bytes, offset, length);
-        return command != null && freesSpace(command);
+        return command != null && readOnly("freesSpace", () -> freesSpace(command));
     }
 
     private @Nullable C decodeOrNull(DirectBuffer bytes, int offset, int length) {
@@ -308,19 +331,48 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
             Protocol.writeRejection(commandGate.queryRejection(protocol.queries, e, bytes, offset, length), result);
             return;
         }
-        R answer;
-        if (effects instanceof ReadOnlyCheck check) {
-            answer = check.call("query", () -> query(query, caller));
-            DeclaredReplies.check(query, answer);
-        } else {
-            answer = query(query, caller);
+        // Not through readOnly(), whose lambda would be allocated.
+        S before = state;
+        try (ReadOnlyScope scope = ReadOnlyScope.open("query")) {
+            R answer = answer(query, caller);
+            requireUnassigned(before, scope);
+            protocol.writeResult(answer, null, bytes, offset, length, result);
+        } finally {
+            state = before;
         }
-        protocol.writeResult(answer, null, bytes, offset, length, result);
+    }
+
+    private R answer(Q query, @Nullable Identity caller) {
+        if (effects instanceof ReadOnlyCheck check) {
+            R answer = check.call("query", () -> query(query, caller));
+            DeclaredReplies.check(query, answer);
+            return answer;
+        }
+        return query(query, caller);
+    }
+
+    /** Runs a method that not every replica runs. A write to a table throws, and so does an assignment to the state, which is undone. */
+    private <T extends @Nullable Object> T readOnly(String method, Supplier<T> body) {
+        S before = state;
+        try (ReadOnlyScope scope = ReadOnlyScope.open(method)) {
+            T result = body.get();
+            requireUnassigned(before, scope);
+            return result;
+        } finally {
+            state = before;
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void requireUnassigned(S before, ReadOnlyScope scope) {
+        if (state != before) {
+            throw scope.refusal("the state");
+        }
     }
 
     @Override
     public final StateSnapshot snapshot() {
-        return keeper.snapshot(this::copyForSnapshot);
+        return keeper.snapshot(() -> this.<@Nullable S>readOnly("copyForSnapshot", this::copyForSnapshot));
     }
 
     @Override

@@ -58,7 +58,7 @@ class PrefetchTest {
     record Book(Table<Long, Long> totals, Table<UUID, Account> accounts, Table<Owned, Integer> owned, long changes) {}
 
     private static class Plain extends TypedStateMachine<Change, String, String, Book> {
-        final List<Change> applied = new ArrayList<>();
+        final transient List<Change> applied = new ArrayList<>();
 
         Plain() {
             super(PROTOCOL, Book.class, new Book(new Table<>(), new Table<>(), new Table<>(), 0));
@@ -98,7 +98,7 @@ class PrefetchTest {
     }
 
     private static final class Helpful extends Plain {
-        final List<Change> hinted = new ArrayList<>();
+        final transient List<Change> hinted = new ArrayList<>();
 
         @Override
         protected void prefetch(Change change) {
@@ -108,8 +108,8 @@ class PrefetchTest {
     }
 
     private static final class Erratic extends Plain {
-        private final SplittableRandom random;
-        private int faults;
+        private final transient SplittableRandom random;
+        private transient int faults;
 
         Erratic(SplittableRandom random) {
             this.random = random;

@@ -32,11 +32,12 @@ class Scripted<S> extends TypedStateMachine<Scripted.Request, String, String, S>
     private static final Protocol<Request, String, String> BINARY_PROTOCOL =
             Protocol.binary(Request.class, String.class, String.class);
 
-    private BiFunction<S, Long, S> onStep = (before, _) -> before;
-    private Function<S, @Nullable S> copy = _ -> null;
+    private transient BiFunction<S, Long, S> onStep = (before, _) -> before;
+    private transient Function<S, @Nullable S> copy = _ -> null;
 
     Scripted(Format format, Class<S> type, S initial) {
         super(format.protocol(), type, initial);
+        state = initial; // in place of its copy, so that a test without a node can change the object that it passed
     }
 
     Scripted<S> onStep(BiFunction<S, Long, S> next) {

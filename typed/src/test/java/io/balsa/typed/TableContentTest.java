@@ -76,7 +76,7 @@ class TableContentTest {
         // The results of 0.9.0 with the class file, which a cluster computes too while it is upgraded.
         List<Object> expected = type == File.class
                 ? List.of(true, false, false, 1 ^ (31 * 97 + 32), false, true)
-                : List.of(true, true, true, 1 ^ 1, true, true);
+                : List.of(true, true, true, 0, true, true);
 
         assertThat(resultsWith(type.getDeclaredConstructor(String.class, byte[].class)))
                 .isEqualTo(expected);

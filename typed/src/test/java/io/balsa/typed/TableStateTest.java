@@ -134,7 +134,8 @@ class TableStateTest {
 
         changeAroundSnapshots(format, new Tabled(rows), rows);
         changeAroundSnapshots(format, new Reading(rows), rows);
-        changeAroundSnapshots(format, new Nesting(new TreeMap<>(Map.of("a", Optional.of(rows))), List.of(rows)), rows);
+        changeAroundSnapshots(
+                format, new Nesting(new TreeMap<>(Map.of("a", Optional.of(rows))), List.of(new Table<>(rows))), rows);
     }
 
     @SuppressWarnings("unchecked")

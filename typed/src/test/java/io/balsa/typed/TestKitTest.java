@@ -104,7 +104,7 @@ class TestKitTest {
     @Test
     void aFieldThatShowsOnlyInMessagesIsReported() {
         Supplier<StateMachine> maker = () -> new Scripted<>(Format.BINARY, Long.class, 0L) {
-            private int sent;
+            private transient int sent;
 
             @Override
             protected String apply(Request request, Command entry) {

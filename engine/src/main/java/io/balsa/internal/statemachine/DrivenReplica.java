@@ -254,8 +254,7 @@ public final class DrivenReplica implements Outbox {
     private static void requireNoAliases(OfflineApplier replica) {
         if (replica.service.stateMachine().typeInspector() instanceof TypeInspector types
                 && types.findAliasedPart() instanceof String alias) {
-            throw new AssertionError(alias + ". A restore makes two of it, so a restarted replica would diverge at its"
-                    + " next change. Keep it in one place and refer to it by a key, copy it, or make it immutable");
+            throw new AssertionError(alias);
         }
     }
 

@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Identity;
 import io.balsa.api.Reason;
 import io.balsa.api.StateInspector;
+import io.balsa.api.StateMachine;
 import io.balsa.codec.CommandOrder;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.eventloop.TimeBudget;
@@ -332,10 +333,16 @@ public final class GuardedStateMachine {
     /** Throws what the embedder's code throws. */
     public long stateHash() {
         try {
-            return service.stateMachine().stateHash();
+            return ownHashOf(service.stateMachine());
         } finally {
             interrupts.putAside();
         }
+    }
+
+    static long ownHashOf(StateMachine machine) {
+        return machine.stateInspector() instanceof StateInspector inspector
+                ? inspector.ownHashOf(machine)
+                : machine.stateHash();
     }
 
     public @Nullable StateInspector stateInspector() {

@@ -107,7 +107,7 @@ public final class OfflineApplier {
     public static long stateHash(StateMachine of) {
         StateInspector inspector = of.stateInspector();
         return inspector == null || inspector.hashFormat() == 0
-                ? of.stateHash()
+                ? GuardedStateMachine.ownHashOf(of)
                 : inspector.beginHash(() -> false).finish();
     }
 

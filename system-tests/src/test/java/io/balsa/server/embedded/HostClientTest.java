@@ -3,9 +3,6 @@ package io.balsa.server.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.balsa.RaftClient;
 import io.balsa.RaftHost;
 import io.balsa.RaftHostClient;
@@ -29,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
@@ -39,7 +35,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** One client and many groups, over real UDP and real journals. */
 @Timeout(180)
@@ -61,8 +56,11 @@ class HostClientTest {
     record Text(List<String> lines) {}
 
     private static final class Lines extends TypedStateMachine<String, String, Boolean, Text> {
+        static final Protocol<String, String, Boolean> PROTOCOL =
+                Protocol.binary(String.class, String.class, Boolean.class);
+
         Lines(List<String> lines) {
-            super(Protocol.binary(String.class, String.class, Boolean.class), Text.class, new Text(lines));
+            super(PROTOCOL, Text.class, new Text(lines));
         }
 
         @Override
@@ -210,7 +208,6 @@ class HostClientTest {
                 .stateMachines(group -> switch (group.type()) {
                     case "shared-instance" -> sharedInstance;
                     case "shared-list" -> new Lines(sharedList);
-                    case "immutable" -> new Lines(List.of());
                     default -> new Counter();
                 })
                 .start();
@@ -248,30 +245,23 @@ class HostClientTest {
     }
 
     @Test
-    void aSharedInstanceIsRefusedAndASharedCollectionIsLogged() throws IOException {
+    void aSharedInstanceIsRefusedAndASharedInitialStateIsCopied() throws IOException {
         addresses = List.of("127.0.0.1:" + FreePorts.udp(1).getFirst());
         RaftHost host = start(1);
         hosts.add(host);
-        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.host");
-        ListAppender<ILoggingEvent> logged = new ListAppender<>();
-        logged.list = new CopyOnWriteArrayList<>();
-        logged.start();
-        logger.addAppender(logged);
-        try {
-            for (String type : List.of("shared-instance", "shared-list", "immutable")) {
-                host.createGroup(type + "-1", type)
-                        .thenCompose(group -> host.node(group.name()))
-                        .join();
-                host.createGroup(type + "-2", type).join();
-            }
-
-            assertThatThrownBy(host.node("shared-instance-2")::join).hasMessageContaining("a new instance");
-            assertThat(host.node("shared-list-2").join().isStopped()).isFalse();
-            assertThat(host.node("immutable-2").join().isStopped()).isFalse();
-        } finally {
-            logger.detachAppender(logged);
+        for (String type : List.of("shared-instance", "shared-list")) {
+            host.createGroup(type + "-1", type)
+                    .thenCompose(group -> host.node(group.name()))
+                    .join();
+            host.createGroup(type + "-2", type).join();
         }
-        assertThat(logged.list)
-                .anyMatch(event -> event.getFormattedMessage().contains("shared-list-2 shares a mutable ArrayList"));
+        var first = Lines.PROTOCOL.client(host.node("shared-list-1").join());
+        var second = Lines.PROTOCOL.client(host.node("shared-list-2").join());
+
+        assertThat(first.submitAndWait("secret", PATIENCE).result()).isTrue();
+
+        assertThat(first.queryAndWait("secret", PATIENCE).result()).isTrue();
+        assertThat(second.queryAndWait("secret", PATIENCE).result()).isFalse();
+        assertThatThrownBy(host.node("shared-instance-2")::join).hasMessageContaining("a new instance");
     }
 }

@@ -88,9 +88,9 @@ class WarmUpTest {
     WarmUpTest() throws IOException {}
 
     private static class Sum extends TypedStateMachine<Add, Get, Long, Long> {
-        final AtomicLong calls = new AtomicLong();
-        volatile boolean sawTls;
-        volatile long term;
+        final transient AtomicLong calls = new AtomicLong();
+        transient volatile boolean sawTls;
+        transient volatile long term;
 
         Sum() {
             super(PROTOCOL, Long.class, 0L);

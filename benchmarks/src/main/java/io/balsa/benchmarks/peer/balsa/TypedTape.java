@@ -15,7 +15,7 @@ final class TypedTape extends TypedStateMachine<TypedTape.Append, String, Long, 
     private final Tape tape;
 
     /** The newest commands. Like the open orders of a book, they survive young collections and then become garbage. */
-    private final Append[] retained;
+    private final transient Append[] retained;
 
     @SuppressWarnings("ArrayRecordComponent")
     record Append(long token, byte[] rest) {}

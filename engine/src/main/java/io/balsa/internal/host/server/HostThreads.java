@@ -55,13 +55,12 @@ public final class HostThreads {
         name = "host " + id + " of " + identity.clusterName();
         ListenerThread listener = ShardThreads.listener(identity, config, application.listener());
         Clocks clocks = Clocks.ofSystem();
-        InstanceGuard instances = new InstanceGuard();
         shard = new Shard(new HostSetup(
                 config,
                 SharedJournal.open(journal, Shard.journalSettings(host)),
                 journal.recovered().incarnation(),
                 transport,
-                spec -> instances.requireNew(application.stateMachines().apply(spec), spec.name()),
+                spec -> InstanceGuard.requireNew(application.stateMachines().apply(spec), spec.name()),
                 groupId -> groupId == Catalogue.GROUP_ID ? listener : SILENT,
                 clocks,
                 WaitingThreads.named("balsa-background-" + id, host.backgroundThreads()),

@@ -1,25 +1,20 @@
 package io.balsa.internal.host.server;
 
-import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
-import io.balsa.spi.CarrierSafeLogger;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Modifier;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses a state machine that another replica of this host has or had, because it holds that replica's data. Any thread but the shard. */
+/** Refuses a state machine that another replica of a host in this process has or had, because it holds that replica's data. Any thread but the shard. */
 final class InstanceGuard {
-    private static final System.Logger LOG = new CarrierSafeLogger(Shard.LOGGER);
+    private static final Map<Instance, String> GROUP_NAMES = new ConcurrentHashMap<>();
+    private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
 
-    private final Set<Class<?>> warnedClasses = ConcurrentHashMap.newKeySet();
-    private final Map<Instance, String> groupNames = new ConcurrentHashMap<>();
-    private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
+    private InstanceGuard() {}
 
     /** Compared by identity, because two new state machines may be equal. Weak, so that a deleted group leaves nothing behind. */
     private static final class Instance extends WeakReference<Object> {
@@ -44,30 +39,17 @@ final class InstanceGuard {
     }
 
     /** @throws IllegalStateException unless the state machine is new, or has no fields */
-    StateMachine requireNew(@Nullable StateMachine machine, String group) {
+    static StateMachine requireNew(@Nullable StateMachine machine, String group) {
         if (machine == null) {
             throw new IllegalStateException(".stateMachines(...) returned null for group " + group);
         }
-        while (collected.poll() instanceof Instance gone) {
-            groupNames.remove(gone);
+        while (COLLECTED.poll() instanceof Instance gone) {
+            GROUP_NAMES.remove(gone);
         }
-        String owner = groupNames.putIfAbsent(new Instance(machine, collected), group);
+        String owner = GROUP_NAMES.putIfAbsent(new Instance(machine, COLLECTED), group);
         if (owner != null && hasFields(machine.getClass())) {
             throw new IllegalStateException("group " + group + " was given the state machine of group " + owner
                     + "; .stateMachines(...) must return a new instance for each call");
-        }
-        StateInspector inspector = machine.stateInspector();
-        for (Object part : inspector == null ? List.of() : inspector.mutableParts()) {
-            owner = groupNames.putIfAbsent(new Instance(part, collected), group);
-            // Only a warning: the part may be a constant, or be copied before each change.
-            if (owner != null && warnedClasses.add(machine.getClass())) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "the initial state of group " + group + " shares a mutable "
-                                + part.getClass().getSimpleName() + " with that of group " + owner
-                                + "; if a command changes it, the groups corrupt each other. Make a new state for each"
-                                + " state machine");
-            }
         }
         return machine;
     }

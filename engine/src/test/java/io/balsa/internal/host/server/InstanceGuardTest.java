@@ -11,8 +11,6 @@ import org.junit.jupiter.api.Test;
 
 /** Groups may share a state machine only if it cannot hold data. */
 class InstanceGuardTest {
-    private final InstanceGuard guard = new InstanceGuard();
-
     /** For a group that serves only as a log. */
     private static class Stateless implements StateMachine {
         @Override
@@ -37,15 +35,15 @@ class InstanceGuardTest {
 
     @Test
     void anInstanceWithoutFieldsMayBeShared() {
-        StateMachine shared = guard.requireNew(new Stateless(), "a");
+        StateMachine shared = InstanceGuard.requireNew(new Stateless(), "a");
 
-        assertThat(guard.requireNew(shared, "b")).isSameAs(shared);
+        assertThat(InstanceGuard.requireNew(shared, "b")).isSameAs(shared);
     }
 
     @Test
     void anInstanceWithAnInheritedFieldIsRefused() {
-        StateMachine shared = guard.requireNew(new DerivedCounter(), "a");
+        StateMachine shared = InstanceGuard.requireNew(new DerivedCounter(), "a");
 
-        assertThatThrownBy(() -> guard.requireNew(shared, "b")).hasMessageContaining("a new instance");
+        assertThatThrownBy(() -> InstanceGuard.requireNew(shared, "b")).hasMessageContaining("a new instance");
     }
 }

@@ -47,6 +47,12 @@ final class CollectionClasses {
         return CATEGORIES.get(value.getClass());
     }
 
+    /** Whether nothing can be changed through an object of this class. */
+    static boolean isReadOnly(Class<?> type) {
+        Category category = CATEGORIES.get(type);
+        return category == Category.IMMUTABLE || category == Category.READ_ONLY_VIEW;
+    }
+
     private static Category categorize(Class<?> type) {
         String name = type.getName();
         if (IMMUTABLE.matcher(name).matches() || isImmutableInLibrary(name)) {

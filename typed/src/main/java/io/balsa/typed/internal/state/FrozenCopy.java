@@ -11,20 +11,23 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Copies a state that has tables, for a snapshot. It shares their pages and the immutable parts, and copies the rest. Event loop. */
+/** Copies a state that has tables for a snapshot, or an initial state. It shares pages and immutable parts, and copies the rest. */
 public final class FrozenCopy {
     /** Copying more would hold up heartbeats, so such a state is written like any other large mutable one. */
     private static final int MAX_ITEMS = 500_000;
 
     private static final int PRIMITIVES_PER_ITEM = 16;
 
-    private final Loan loan;
+    /** Null for a copy that is kept. */
+    private final @Nullable Loan loan;
+
     private long items;
 
-    private FrozenCopy(Loan loan) {
+    private FrozenCopy(@Nullable Loan loan) {
         this.loan = loan;
     }
 
@@ -37,6 +40,12 @@ public final class FrozenCopy {
         FrozenCopy copier = new FrozenCopy(loan);
         Object copy = copier.copy(root, state);
         return copier.isTooLarge() ? null : (S) copy;
+    }
+
+    /** A copy of any size that shares nothing mutable with the state, and may be changed. */
+    @SuppressWarnings("unchecked")
+    public static <S> S independentOf(Part root, S state) {
+        return (S) Objects.requireNonNull(new FrozenCopy(null).copy(root, state));
     }
 
     public static boolean declaresTable(Part root) {
@@ -58,15 +67,15 @@ public final class FrozenCopy {
     }
 
     private boolean isTooLarge() {
-        return items > MAX_ITEMS;
+        return loan != null && items > MAX_ITEMS;
     }
 
     private @Nullable Object copy(Part part, @Nullable Object value) {
-        if (value == null || part.isImmutable) {
+        if (value == null || part.isImmutable || (loan == null && Sharing.isImmutable(part, value))) {
             return value;
         }
         if (part.isTable()) {
-            return Tables.copyOf(value, loan);
+            return loan == null ? Tables.copyOf(value) : Tables.copyOf(value, loan);
         }
         if (part.kind == Part.Kind.SEALED) {
             return copy(part.child(part.variantOf(value)), value);

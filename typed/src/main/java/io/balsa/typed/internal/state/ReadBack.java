@@ -32,6 +32,7 @@ public final class ReadBack {
 
     private final boolean omitsIgnored;
     private @Nullable StateHash original;
+    private @Nullable String alias;
 
     /**
      * @param largeBytes the estimated heap size up to which a value is decoded whole
@@ -51,11 +52,15 @@ public final class ReadBack {
     /** Notes the state itself, if a copy of it is written, while it cannot change. */
     public void expectCopyOf(Object state) {
         original = new StateHash(unusual, Long.MAX_VALUE).addDeferring(root, state);
+        alias = Aliases.find(root, state);
     }
 
     /** Notes the value that is about to be written, while it cannot change. */
     public void expect(Object value) throws IOException {
         written.add(root, value, StateHash.ROOT);
+        if (original == null) {
+            alias = Aliases.find(root, value);
+        }
         for (Map.Entry<Long, StateHash.Large> entry : written.large.entrySet()) {
             StateHash.Large large = entry.getValue();
             if (large.part().isTable()) {
@@ -79,9 +84,9 @@ public final class ReadBack {
         return !written.large.isEmpty();
     }
 
-    /** Whether the state has a collection that comes back different unless a constructor rebuilds it. */
-    public boolean hasUnusualCollection() {
-        return !unusual.isEmpty();
+    /** Whether the state holds a mutable object twice, or a collection that comes back different unless a constructor rebuilds it. */
+    public boolean isSuspect() {
+        return alias != null || !unusual.isEmpty();
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -138,6 +143,11 @@ public final class ReadBack {
         requireSame();
     }
 
+    /** Throws unless a copy, which the constructors of its records have built, equals the expected value. */
+    public void requireSameHash(Object copy) throws IOException {
+        requireEqual(written, StateHash.begin(root, copy));
+    }
+
     /** Compares a large state. */
     public void compareInPieces(PartReader reader) throws IOException {
         read(reader, root, StateHash.ROOT);
@@ -192,6 +202,9 @@ public final class ReadBack {
     }
 
     private void requireSame() throws IOException {
+        if (alias != null) {
+            throw new IOException(alias);
+        }
         unusual.removeAll(unusualRestored);
         if (!unusual.isEmpty()) {
             throw new IOException(String.join(", and ", unusual)

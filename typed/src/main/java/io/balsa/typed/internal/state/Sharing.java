@@ -1,10 +1,7 @@
 package io.balsa.typed.internal.state;
 
 import java.lang.reflect.Array;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether another thread may read a value while the event loop changes the state. Skips whatever is immutable by its type. */
@@ -22,32 +19,6 @@ public final class Sharing {
      */
     public static @Nullable String findShared(Part part, Object state, Object copy) {
         return find(part, state, copy, true);
-    }
-
-    /** The outermost collections and arrays of a value that can change, each once. A byte array counts as a constant. */
-    public static Set<Object> mutableParts(Part part, Object value) {
-        Set<Object> found = Collections.newSetFromMap(new IdentityHashMap<>());
-        collect(part, value, found);
-        return found;
-    }
-
-    private static void collect(Part part, @Nullable Object value, Set<Object> found) {
-        if (part.isImmutable || value == null || part.kind == Part.Kind.LEAF) {
-            return;
-        }
-        if (part.kind == Part.Kind.SEALED) {
-            collect(part.child(part.variantOf(value)), value, found);
-        } else if (part.mayBeMutable() && isShared(value, value, true)) {
-            found.add(value);
-        } else if (!part.hasImmutableItems) {
-            Iterator<?> items = part.items(value);
-            for (int i = 0; items.hasNext(); i++) {
-                Object item = items.next();
-                if (!part.ignores(i)) {
-                    collect(part.child(i), item, found);
-                }
-            }
-        }
     }
 
     private static @Nullable String find(

@@ -18,9 +18,6 @@ public final class Hints {
 
     private static final ThreadLocal<@Nullable Hints> RUNNING = new ThreadLocal<>();
 
-    /** Spares a process without hints the thread local. Not volatile, because it matters only to a thread that has set it. */
-    private static boolean isUsed;
-
     private final @Nullable Lookahead[] tables = new Lookahead[MAX_TABLES];
     private int count;
     private int command;
@@ -36,14 +33,8 @@ public final class Hints {
 
     /** Until {@link #end}, this thread's tables take hints and refuse writes. Follows {@link #clear}. */
     public void begin() {
-        markUsed();
+        ReadOnlyScope.open("prefetch");
         RUNNING.set(this);
-    }
-
-    private static void markUsed() {
-        if (!isUsed) {
-            isUsed = true;
-        }
     }
 
     /** Names the command that gives its hints now, or later the one that is applied. The numbers rise in both phases. */
@@ -54,6 +45,7 @@ public final class Hints {
     /** Finds the rows. */
     public void end() {
         RUNNING.set(null);
+        ReadOnlyScope.closeCurrent();
         command = 0;
         for (int i = 0; i < count; i++) {
             table(i).descend();
@@ -80,11 +72,6 @@ public final class Hints {
         } else {
             lookahead.addObject(key);
         }
-    }
-
-    /** Whether this thread is between {@link #begin} and {@link #end}. */
-    static boolean areRunning() {
-        return isUsed && RUNNING.get() != null;
     }
 
     int command() {

@@ -23,6 +23,13 @@ public final class Tables {
         return copy;
     }
 
+    /** An independent copy. Takes constant time. */
+    public static Object copyOf(Object table) {
+        Object copy = Container.TABLE.newMap();
+        treeOf(copy).share(treeOf(table));
+        return copy;
+    }
+
     /** Adds a key to the {@link Hints} that this thread is running, if any. */
     public static void prefetch(Object table, Object key) {
         Hints.add(treeOf(table), key);

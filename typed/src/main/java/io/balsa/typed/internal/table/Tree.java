@@ -54,8 +54,8 @@ final class Tree {
     @Nullable
     Lookahead lookahead;
 
-    /** Such a tree is no part of the state. It may be a constant of a class that the hint was the first to use. */
-    private final boolean isMadeInHint = Hints.areRunning();
+    /** In that scope, this tree is no part of the state. It may be a constant of a class that a query was the first to use. */
+    private final long madeIn = ReadOnlyScope.currentId();
 
     /** The last epoch whose pages another tree may have. */
     private long sharedEpoch;
@@ -73,14 +73,17 @@ final class Tree {
 
     /** Replaces the rows by those of another tree, in constant time. */
     void share(Tree source) {
-        refuseInHint();
+        ReadOnlyScope.requireWritable(madeIn);
         if (source.borrowed != null) {
             source.borrowed.makePermanent();
         }
-        source.sharedEpoch = source.epoch++;
-        source.lent = null;
-        sharedEpoch = source.sharedEpoch;
-        epoch = source.epoch;
+        // Several threads may copy one constant, such as an initial state.
+        synchronized (source) {
+            source.sharedEpoch = source.epoch++;
+            source.lent = null;
+            sharedEpoch = source.sharedEpoch;
+            epoch = source.epoch;
+        }
         lent = null;
         root = source.root;
         layout = source.layout;
@@ -137,19 +140,11 @@ final class Tree {
     }
 
     void clear() {
-        refuseInHint();
+        ReadOnlyScope.requireWritable(madeIn);
         root = EMPTY;
         size = 0;
         hash = 0;
         modifications++;
-    }
-
-    /** Replicas run different hints, so a write in one would make them diverge. */
-    private void refuseInHint() {
-        // A tree gets its positions after the hints, and loses them before the next.
-        if (lookahead == null && Hints.areRunning() && !isMadeInHint) {
-            throw new UnsupportedOperationException("a Table cannot be changed in prefetch(): change it in apply()");
-        }
     }
 
     /** Before the first row. */
@@ -305,7 +300,7 @@ final class Tree {
      */
     @Nullable
     Object store(Cursor found, Object key, @Nullable Object old, @Nullable Object value) {
-        refuseInHint();
+        ReadOnlyScope.requireWritable(madeIn);
         stores++;
         if (!found.isFound()) {
             return add(found.copy(), key, value);
@@ -498,7 +493,7 @@ final class Tree {
 
     /** Removes the row at a cursor. */
     void remove(Cursor found) {
-        refuseInHint();
+        ReadOnlyScope.requireWritable(madeIn);
         if (size == 1) {
             clear();
             return;

@@ -52,11 +52,13 @@ class RestoredSizeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void emptyCollectionsHaveNoArrays(boolean inPieces) throws IOException {
-        Empty empty =
-                new Empty(new ArrayList<>(), new LinkedHashSet<>(), new LinkedHashMap<>(), "", new Copying(List.of()));
+        List<Empty> all = new ArrayList<>();
+        for (int i = 0; i < ROWS; i++) {
+            all.add(new Empty(
+                    new ArrayList<>(), new LinkedHashSet<>(), new LinkedHashMap<>(), "", new Copying(List.of())));
+        }
 
-        assertThat(bytesPerRow(new Empties(new ArrayList<>(Collections.nCopies(ROWS, empty))), inPieces))
-                .isBetween(200L, 280L);
+        assertThat(bytesPerRow(new Empties(all), inPieces)).isBetween(200L, 280L);
     }
 
     private static Rows rowsWith(int elements) {
