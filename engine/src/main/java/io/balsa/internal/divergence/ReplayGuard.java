@@ -14,7 +14,6 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.Recovered;
 import java.util.Comparator;
-import java.util.stream.Stream;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -76,20 +75,21 @@ public final class ReplayGuard {
     }
 
     /**
-     * Before {@link DivergenceMonitor#start}, which may clear the notes of the previous run.
+     * Before the first entry.
      *
      * @param bytes from {@link Journal#replayRecord}
      * @param acceptance {@code balsa.divergence.accept-changed-replay}
      * @param restoredIndex the last index that the state reflects
+     * @param hadDiverged whether the previous run was fenced or in a dispute, so that this start may be its repair
      */
-    public void start(MutableDirectBuffer bytes, int acceptance, DivergenceConfig config, long restoredIndex) {
+    public void start(MutableDirectBuffer bytes, int acceptance, DivergenceConfig config, long restoredIndex, boolean hadDiverged) {
         ReplayRecord stored = new ReplayRecord(bytes);
         StateHasher hasher = new StateHasher(context, machine, config, null, this::onHashFinished);
         boolean isOn = config.checkIntervalNs() > 0;
         code = mix(mix(0, service.codeVersion()), config.comparesResults() ? 1 : 0);
         hashFormat = hasher.format;
         index = restoredIndex;
-        if (!isOn || !stored.isOf(code) || acceptance > stored.acceptance() || service.isDiscarded() || hadDiverged()) {
+        if (!isOn || !stored.isOf(code) || acceptance > stored.acceptance() || service.isDiscarded() || hadDiverged) {
             stored.reset(code, Math.max(acceptance, stored.acceptance()));
             stored.setSuspect(false);
         }
@@ -100,12 +100,6 @@ public final class ReplayGuard {
         } else {
             takeUpBase(verification);
         }
-    }
-
-    /** A restart is how such a replica is repaired. The record says so too, but a power cut may have lost that. */
-    private boolean hadDiverged() {
-        return Stream.of(DivergenceMonitor.NOTE, DivergenceMonitor.DISPUTE_NOTE)
-                .anyMatch(name -> journal.note(name) instanceof byte[] note && DivergenceMonitor.isFenceNote(note));
     }
 
     /** Only within the log that the journal has: a lost entry may never come back, and reads would wait for it. */

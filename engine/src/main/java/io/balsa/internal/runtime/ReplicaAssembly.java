@@ -11,6 +11,7 @@ import io.balsa.config.RaftConfig;
 import io.balsa.config.ReplayConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.core.Surroundings;
+import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.membership.History;
@@ -28,6 +29,7 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.Transport;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -204,10 +206,16 @@ public final class ReplicaAssembly {
             if (replayRecord != null) {
                 loop.divergence()
                         .replay
-                        .start(replayRecord, replayAcceptance, divergence, loop.parts.applier.appliedIndex());
+                        .start(replayRecord, replayAcceptance, divergence, loop.parts.applier.appliedIndex(), hadDiverged());
             }
             loop.divergence().start(divergence, hashBudget);
         }
         return loop;
+    }
+
+    /** The replay record says so too, but a power cut may have lost that. Before the checks start, which may clear the notes. */
+    private boolean hadDiverged() {
+        return Stream.of(DivergenceMonitor.NOTE, DivergenceMonitor.DISPUTE_NOTE)
+                .anyMatch(name -> journal.note(name) instanceof byte[] note && DivergenceMonitor.isFenceNote(note));
     }
 }
