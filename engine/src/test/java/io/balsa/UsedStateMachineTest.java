@@ -68,6 +68,23 @@ class UsedStateMachineTest {
         }
     }
 
+    @Test
+    void aHostThatStartsAgainStopsAGroupWhoseStateMachineIsUsed() throws Exception {
+        RaftHost.Builder builder = RaftHost.builder(new ThreadedCluster("").config(1, 1))
+                .journal((_, _) -> new MemoryJournal(disk))
+                .transport((_, _) -> new RingNetwork().open(1))
+                .stateMachines(_ -> counter);
+        try (RaftHost host = builder.start()) {
+            host.createGroup("a", "counter").get();
+            assertThat(host.node("a").get().submitAndWait(HUNDRED, PATIENCE).asLong())
+                    .isEqualTo(100);
+        }
+
+        try (RaftHost host = builder.start()) {
+            assertThatThrownBy(() -> host.node("a").get()).hasStackTraceContaining("a new instance");
+        }
+    }
+
     private RaftNode.Builder node() {
         return RaftNode.builder(new ThreadedCluster("").config(1, 1))
                 .journal((_, _) -> new MemoryJournal(disk))

@@ -82,7 +82,12 @@ public final class ReplayGuard {
      * @param restoredIndex the last index that the state reflects
      * @param hadDiverged whether the previous run was fenced or in a dispute, so that this start may be its repair
      */
-    public void start(MutableDirectBuffer bytes, int acceptance, DivergenceConfig config, long restoredIndex, boolean hadDiverged) {
+    public void start(
+            MutableDirectBuffer bytes,
+            int acceptance,
+            DivergenceConfig config,
+            long restoredIndex,
+            boolean hadDiverged) {
         ReplayRecord stored = new ReplayRecord(bytes);
         StateHasher hasher = new StateHasher(context, machine, config, null, this::onHashFinished);
         boolean isOn = config.checkIntervalNs() > 0;

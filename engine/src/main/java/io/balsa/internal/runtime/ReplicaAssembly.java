@@ -206,7 +206,12 @@ public final class ReplicaAssembly {
             if (replayRecord != null) {
                 loop.divergence()
                         .replay
-                        .start(replayRecord, replayAcceptance, divergence, loop.parts.applier.appliedIndex(), hadDiverged());
+                        .start(
+                                replayRecord,
+                                replayAcceptance,
+                                divergence,
+                                loop.parts.applier.appliedIndex(),
+                                hadDiverged());
             }
             loop.divergence().start(divergence, hashBudget);
         }

@@ -71,6 +71,18 @@ public final class UsedInstances {
         }
     }
 
+    /** As {@link #claim}, for what the factory of a host has returned. */
+    public static StateMachine claimForGroup(@Nullable StateMachine machine, String group) {
+        if (machine == null) {
+            throw new IllegalStateException(".stateMachines(...) returned null for group " + group);
+        }
+        return claim(
+                machine,
+                "group " + group,
+                ".stateMachines(...) must return a new instance for each call",
+                () -> machine);
+    }
+
     private static boolean hasFields(@Nullable Class<?> type) {
         return type != null
                 && (Stream.of(type.getDeclaredFields()).anyMatch(field -> !Modifier.isStatic(field.getModifiers()))

@@ -13,6 +13,7 @@ import io.balsa.internal.runtime.FrameFit;
 import io.balsa.internal.runtime.ListenerThread;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.ShardThreads;
+import io.balsa.internal.statemachine.UsedInstances;
 import io.balsa.spi.Journal;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
@@ -60,7 +61,7 @@ public final class HostThreads {
                 SharedJournal.open(journal, Shard.journalSettings(host)),
                 journal.recovered().incarnation(),
                 transport,
-                spec -> InstanceGuard.requireNew(application.stateMachines().apply(spec), spec.name()),
+                spec -> UsedInstances.claimForGroup(application.stateMachines().apply(spec), spec.name()),
                 groupId -> groupId == Catalogue.GROUP_ID ? listener : SILENT,
                 clocks,
                 WaitingThreads.named("balsa-background-" + id, host.backgroundThreads()),

@@ -1,4 +1,4 @@
-package io.balsa.internal.host.server;
+package io.balsa.internal.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Groups may share a state machine only if it cannot hold data. */
-class InstanceGuardTest {
+class UsedInstancesTest {
     /** For a group that serves only as a log. */
     private static class Stateless implements StateMachine {
         @Override
@@ -35,15 +35,15 @@ class InstanceGuardTest {
 
     @Test
     void anInstanceWithoutFieldsMayBeShared() {
-        StateMachine shared = InstanceGuard.requireNew(new Stateless(), "a");
+        StateMachine shared = UsedInstances.claimForGroup(new Stateless(), "a");
 
-        assertThat(InstanceGuard.requireNew(shared, "b")).isSameAs(shared);
+        assertThat(UsedInstances.claimForGroup(shared, "b")).isSameAs(shared);
     }
 
     @Test
     void anInstanceWithAnInheritedFieldIsRefused() {
-        StateMachine shared = InstanceGuard.requireNew(new DerivedCounter(), "a");
+        StateMachine shared = UsedInstances.claimForGroup(new DerivedCounter(), "a");
 
-        assertThatThrownBy(() -> InstanceGuard.requireNew(shared, "b")).hasMessageContaining("a new instance");
+        assertThatThrownBy(() -> UsedInstances.claimForGroup(shared, "b")).hasMessageContaining("a new instance");
     }
 }
