@@ -3,6 +3,7 @@ package io.balsa.api;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Access to a state whose structure is known, as in the typed layer. Called by the event loop and by the simulator.
@@ -24,9 +25,9 @@ public interface StateInspector {
      */
     PendingHash beginHash(BooleanSupplier isOutOfTime);
 
-    /** Calls {@link StateMachine#stateHash} of the inspected state machine, and keeps it from writing to a table. */
-    default long ownHashOf(StateMachine machine) {
-        return machine.stateHash();
+    /** Calls the state machine's own {@code stateHash()}, and keeps it from writing to a table. */
+    default long ownHashOf(LongSupplier stateHash) {
+        return stateHash.getAsLong();
     }
 
     /** A node takes the snapshots directly, with no wrapper that could hide {@link StateSnapshot#pausing}. */

@@ -5,6 +5,7 @@ import io.balsa.api.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Gives each revision of a {@link StateType} its own format of hashes, so that converted and unconverted replicas do not compare their states.
@@ -42,12 +43,12 @@ final class RevisedInspector implements StateInspector {
         if (plainFormat != 0) {
             return plain.beginHash(isOutOfTime);
         }
-        return new Finished(ownHashOf(machine));
+        return new Finished(ownHashOf(machine::stateHash));
     }
 
     @Override
-    public long ownHashOf(StateMachine of) {
-        return plain.ownHashOf(of);
+    public long ownHashOf(LongSupplier stateHash) {
+        return plain.ownHashOf(stateHash);
     }
 
     @Override

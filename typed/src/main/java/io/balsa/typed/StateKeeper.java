@@ -1,7 +1,6 @@
 package io.balsa.typed;
 
 import io.balsa.api.StateInspector;
-import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.typed.internal.state.FrozenCopy;
@@ -23,6 +22,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -112,9 +112,9 @@ final class StateKeeper<S> implements StateInspector {
     }
 
     @Override
-    public long ownHashOf(StateMachine machine) {
+    public long ownHashOf(LongSupplier stateHash) {
         try (var _ = ReadOnlyScope.open("stateHash")) {
-            return machine.stateHash();
+            return stateHash.getAsLong();
         }
     }
 

@@ -341,7 +341,7 @@ public final class GuardedStateMachine {
 
     static long ownHashOf(StateMachine machine) {
         return machine.stateInspector() instanceof StateInspector inspector
-                ? inspector.ownHashOf(machine)
+                ? inspector.ownHashOf(machine::stateHash)
                 : machine.stateHash();
     }
 
