@@ -1,4 +1,5 @@
 # Three nodes of the image that the Containerfile builds, for Kubernetes 1.28 or later. docs/kubernetes.md explains the settings.
+# Create the Secret balsa-tls first, as that page shows.
 # After a change of the pod template, replace the pods with "sh rollout.sh balsa".
 apiVersion: v1
 kind: ConfigMap
@@ -16,15 +17,14 @@ data:
       journal.directory = "/var/lib/balsa/data"
       admin { address = "0.0.0.0", port = 9187 }
 
-      # The Redis port. Every pod can read and write all data until you turn on TLS or users: see docs/security.md.
+      # The Redis port. A client needs a certificate, or a user with a password: see docs/redis/redis-users.md.
       server { address = "0.0.0.0", port = 6379 }
 
-      # For TLS, create the Secret balsa-tls, and then change the mode: see docs/kubernetes.md.
       security {
-        mode = off
-        certificate = "/etc/balsa-tls/member-"${balsa.node.id}".pem"
-        key = "/etc/balsa-tls/member-"${balsa.node.id}".key"
-        authorities = "/etc/balsa-tls/ca.pem"
+        mode = require
+        certificate = "/etc/balsa-tls/member.pem"
+        key = "/etc/balsa-tls/member.key"
+        authorities = "/etc/balsa-authorities/ca.pem"
       }
     }
 ---
@@ -62,12 +62,14 @@ spec:
     metadata: { labels: { app: balsa } }
     spec:
       terminationGracePeriodSeconds: 30
+      automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -79,6 +81,7 @@ spec:
           image: registry.example/balsa:1
           # Raise these for your state and load: see docs/sizing.md.
           resources: { requests: { cpu: "1", memory: 2Gi } }
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env:
             - name: NODE_ID
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
@@ -91,11 +94,15 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/balsa }
             - { name: config, mountPath: /etc/balsa }
-            - { name: tls, mountPath: /etc/balsa-tls }
+            - { name: authorities, mountPath: /etc/balsa-authorities }
+            # Only this member's two files. Kubernetes does not update them in a running pod.
+            - { name: tls, mountPath: /etc/balsa-tls/member.pem, subPathExpr: member-$(NODE_ID).pem, readOnly: true }
+            - { name: tls, mountPath: /etc/balsa-tls/member.key, subPathExpr: member-$(NODE_ID).key, readOnly: true }
             - { name: shm, mountPath: /dev/shm }
       volumes:
         - { name: config, configMap: { name: balsa } }
-        - { name: tls, secret: { secretName: balsa-tls, optional: true, defaultMode: 0440 } }
+        - { name: authorities, secret: { secretName: balsa-tls, items: [{ key: ca.pem, path: ca.pem }] } }
+        - { name: tls, secret: { secretName: balsa-tls, defaultMode: 0440 } }
         - { name: shm, emptyDir: { medium: Memory, sizeLimit: 256Mi } }
   volumeClaimTemplates:
     - metadata: { name: data }

@@ -27,7 +27,7 @@ class ArchitectureTest {
         config, api
         spi, api codec
         internal.platform, config spi spi
-        internal.cli, internal.platform
+        internal.cli, spi internal.platform
         internal.security, api config spi
         internal.warmup, api config spi internal.platform internal.security
         internal.host.journal, api codec spi

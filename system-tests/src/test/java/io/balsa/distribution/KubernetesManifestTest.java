@@ -1,20 +1,19 @@
 package io.balsa.distribution;
 
+import static io.balsa.distribution.Manifest.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
 import io.balsa.api.Member;
 import io.balsa.config.AdminConfig;
 import io.balsa.config.BalsaConfig;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.yaml.snakeyaml.Yaml;
 
 /** The manifest agrees with itself, with the image and with the node's configuration, and has the settings that docs/kubernetes.md requires. */
 class KubernetesManifestTest {
@@ -108,12 +107,26 @@ class KubernetesManifestTest {
     }
 
     @Test
-    void theConfigurationNamesTheFilesOfTheSecret() throws IOException {
+    void aPodRequiresTlsAndSeesOnlyItsOwnKey() throws IOException {
         String text = resource("ConfigMap").getString("data.\"node.conf\"");
         Config security =
                 ConfigFactory.parseString(text + "NODE_ID = 2").resolve().getConfig("balsa.security");
+        List<String> secret = List.of("ca.pem", "member-1.pem", "member-1.key", "member-2.pem", "member-2.key");
 
-        assertThat(security.getString("key")).isEqualTo(mountPath("tls") + "/member-2.key");
+        assertThat(Manifest.secretFiles(2, secret))
+                .isEqualTo(Map.of(
+                        security.getString("authorities"), "ca.pem",
+                        security.getString("certificate"), "member-2.pem",
+                        security.getString("key"), "member-2.key"));
+        assertThat(security.getString("mode")).isEqualTo("require");
+    }
+
+    @Test
+    void aPodCanNeitherFetchTheSecretNorGainPrivileges() {
+        assertThat(pod.getBoolean("automountServiceAccountToken")).isFalse();
+        assertThat(container.getBoolean("securityContext.allowPrivilegeEscalation"))
+                .isFalse();
+        assertThat(container.getStringList("securityContext.capabilities.drop")).containsExactly("ALL");
     }
 
     private String mountPath(String volume) {
@@ -122,16 +135,5 @@ class KubernetesManifestTest {
                 .findAny()
                 .orElseThrow()
                 .getString("mountPath");
-    }
-
-    private static Config resource(String kind) throws IOException {
-        for (Object document : new Yaml().loadAll(Files.readString(TARBALL.resolve("share/kubernetes/balsa.yaml")))) {
-            Config resource =
-                    ConfigValueFactory.fromAnyRef(document).atKey("root").getConfig("root");
-            if (resource.getString("kind").equals(kind)) {
-                return resource;
-            }
-        }
-        throw new AssertionError("the manifest has no " + kind);
     }
 }
