@@ -127,7 +127,8 @@ public final class RunningNode implements AutoCloseable {
         int voters = node.status().membership().voters().size();
         return voters == 1
                 ? "it will elect itself"
-                : "at least " + (voters / 2 + 1) + " of " + voters + " nodes must run and reach each other";
+                : "at least " + (voters / 2 + 1) + " of " + voters + " nodes must run and reach each other"
+                        + (node.status().lastIndex() == 0 ? ", and all of them at the cluster's first start" : "");
     }
 
     /** What the node's own queues may take is not the server's. */

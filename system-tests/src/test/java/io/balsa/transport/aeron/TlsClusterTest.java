@@ -270,6 +270,7 @@ class TlsClusterTest {
                   cluster.name = test
                   node.id = %d
                   raft { election-timeout = 30s, journal-stall-limit = 1m, tail-bytes = 8MiB }
+                  raft.bootstrap-wait = 5s # one test starts its third node late
                   snapshots.min-log-bytes = 64MiB
                 }
                 """.formatted(id);

@@ -14,6 +14,7 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.runtime.EarlierRelease;
 import io.balsa.internal.wire.Features;
 import io.balsa.testing.MemoryNetwork;
+import io.balsa.internal.runtime.LoopView;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,7 +37,7 @@ class BalancerTest {
 
     @Test
     void newGroupsAvoidAbsentHosts() {
-        hosts = new TurnedHosts(5, "");
+        hosts = new TurnedHosts(5, "balsa.raft.bootstrap-wait = 5s");
         hosts.kill(4);
         hosts.kill(5);
 
@@ -104,7 +105,13 @@ class BalancerTest {
     @Test
     void groupsSpreadToAZoneThatWasDown() {
         startInZones("a", "a", "b", "c");
+        hosts.until(
+                "all founders have answered",
+                () -> hosts.up.values().stream()
+                        .allMatch(host -> host.shard.catalogueLoop() instanceof LoopView loop
+                                && loop.raft().commitIndex() > 0));
         hosts.kill(4);
+        hosts.pass(5_000);
         create(6);
 
         hosts.start(4, "balsa.host.zone = c");

@@ -46,7 +46,7 @@ class FoundingBatchesTest {
         IntStream.rangeClosed(1, 3).forEach(hosts::wipe);
         for (int id = 1; id <= kinds.length; id++) {
             hosts.openJournal(id).disk().kind = kinds[id - 1];
-            hosts.start(id);
+            hosts.start(id, kinds.length < 3 ? "balsa.raft.bootstrap-wait = 5s" : "");
         }
         hosts.until("the catalogue has begun", () -> hosts.host(1).shard.clusterVersion() > 0);
         hosts.pass(200);
