@@ -7,17 +7,20 @@
 (* the others will use. All others begin empty, and may have rival first   *)
 (* leaders. An entry carries its origin for the invariants only: no action *)
 (* compares more than terms and the ids of nodes.                          *)
+(* Rule 35: with WaitsForAll, which is the default, the empty nodes found  *)
+(* no cluster beside a stray, however late it answers.                     *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets
 
-CONSTANTS Node, Strays, Mutant, MaxTerm, MaxLog
+CONSTANTS Node, Strays, Mutant, MaxTerm, MaxLog, WaitsForAll
 
 VARIABLES term, leads, log,
           id,       \* of the history; Empty for none. A first leader takes its term, which is unique
           isFinal,  \* whether the id is committed, and not tentative
-          commit
+          commit,
+          answered  \* the voters that an empty node has heard, and that had no cluster
 
-vars == <<term, leads, log, id, isFinal, commit>>
+vars == <<term, leads, log, id, isFinal, commit, answered>>
 
 Empty == 0
 Foreign == MaxTerm + 1
@@ -35,6 +38,19 @@ Init ==
     /\ id = [n \in Node |-> IF n \in Strays THEN Foreign ELSE Empty]
     /\ isFinal = [n \in Node |-> n \in Strays]
     /\ commit = [n \in Node |-> IF n \in Strays THEN 1 ELSE 0]
+    /\ answered = [n \in Node |-> {n}]
+
+\* Bootstrap.isAllowed
+MayFound(n) ==
+    \/ ~WaitsForAll
+    \/ answered[n] = Node
+    \/ Mutant = "majority founds" /\ answered[n] \in Majorities
+
+\* A member that has a cluster bars the node, so its answer never counts.
+Hear(n, from) ==
+    /\ WaitsForAll /\ log[n] = <<>> /\ ~isFinal[from]
+    /\ answered' = [answered EXCEPT ![n] = @ \cup {from}]
+    /\ UNCHANGED <<term, leads, log, id, isFinal, commit>>
 
 IsUpToDate(c, v) ==
     \/ LastTerm(log[c]) > LastTerm(log[v])
@@ -45,6 +61,7 @@ Elect(c, Q, t) ==
     LET own == IF id[c] = Empty THEN t ELSE id[c] IN
     /\ c \in Q /\ Len(log[c]) < MaxLog
     /\ \A v \in Q : term[v] < t /\ Obeys(v, c) /\ IsUpToDate(c, v)
+    /\ (log[c] = <<>>) => (\A v \in Q : MayFound(v))
     /\ term' = [n \in Node |-> IF n \in Q THEN t ELSE term[n]]
     /\ leads' = [n \in Node |-> IF n \in Q THEN n = c ELSE leads[n]]
     /\ id' = [id EXCEPT ![c] = own]
@@ -90,7 +107,7 @@ FinalAtOnce(l) ==
     /\ isFinal' = [isFinal EXCEPT ![l] = TRUE]
     /\ UNCHANGED <<term, leads, log, id, commit>>
 
-Next ==
+Step ==
     \E n \in Node :
         \/ \E Q \in Majorities, t \in 1..MaxTerm : Elect(n, Q, t)
         \/ Propose(n)
@@ -98,11 +115,18 @@ Next ==
         \/ \E other \in Node : Learn(n, other) \/ \E index \in 1..Len(log[n]) : Replicate(n, other, index)
         \/ \E Q \in Majorities, index \in 1..Len(log[n]) : Commit(n, Q, index)
 
+Next ==
+    \/ Step /\ UNCHANGED answered
+    \/ \E n, from \in Node : Hear(n, from)
+
 \* No log has entries of two origins.
 NoMixing == \A n \in Node : \A index \in 1..Len(log[n]) : log[n][index].origin = id[n]
 
 \* A stray keeps its committed log, whoever leads the others.
 StraysKeepTheirLog == \A n \in Strays : id[n] = Foreign
+
+\* While a voter has the data of a cluster, the others found none.
+NoSecondCluster == Strays # {} => \A n \in Node : id[n] \in {Empty, Foreign}
 
 \* Rival first leaders of one bootstrap never end with two committed ids.
 NoFalseSplit ==
