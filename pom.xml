@@ -93,6 +93,7 @@
     <sbe.version>1.38.1</sbe.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <config.version>1.4.9</config.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jacoco.version>0.8.15</jacoco.version>
@@ -232,6 +233,11 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>com.typesafe</groupId>

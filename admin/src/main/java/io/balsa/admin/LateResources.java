@@ -1,6 +1,5 @@
 package io.balsa.admin;
 
-import io.balsa.config.Address;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.SectionReader;
 import io.balsa.spi.Loggers;
@@ -25,7 +24,6 @@ final class LateResources {
 
     /** Waits until a TCP port could be opened at the address of that key. After the timeout, opening it reports the error. */
     static void awaitAddress(BalsaConfig config, String key, String host) {
-        requireWellFormed(key, host);
         // A program with a transport of its own has no such keys, and is restarted instead.
         config.reader("balsa.transport.links").ifPresent(links -> retry(links, key, host));
     }
@@ -48,14 +46,6 @@ final class LateResources {
                 }
                 LockSupport.parkNanos(Math.min(everyNs, deadlineNs - System.nanoTime()));
             }
-        }
-    }
-
-    private static void requireWellFormed(String key, String host) {
-        try {
-            Address.requireWellFormed(host);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(host + " is not a valid IP address; change " + key, e);
         }
     }
 

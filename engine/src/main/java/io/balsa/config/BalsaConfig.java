@@ -68,7 +68,7 @@ public final class BalsaConfig {
     }
 
     /**
-     * Loads a UTF-8 or UTF-16 file. The format is HOCON, unless the name ends with {@code .json} or {@code .properties}.
+     * Loads a file in UTF-8, or in UTF-16 with a byte order mark. The format is HOCON, unless the name ends with {@code .json} or {@code .properties}.
      *
      * @throws ConfigException with every error of the file and of the system properties
      */

@@ -120,11 +120,11 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
     private static Config parse(Path file, ConfigParseOptions options, Texts texts) {
         ConfigParseOptions own = options.setIncluder(new Includes(file, null, texts));
         try {
-            return parse(
-                    SavedText.read(file),
-                    file.toString(),
-                    own.getSyntax() == null ? own.setSyntax(syntax(file)) : own,
-                    texts);
+            String text = SavedText.decode(Files.readAllBytes(file));
+            if (text.indexOf(0) >= 0) {
+                throw failure(file.toString(), "has zero bytes, as text in UTF-16 does; save it as UTF-8");
+            }
+            return parse(text, file.toString(), own.getSyntax() == null ? own.setSyntax(syntax(file)) : own, texts);
         } catch (IOException e) {
             throw failure(file.toString(), "cannot be read; give this user permission to read it (" + e + ")");
         }
@@ -220,7 +220,8 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
     }
 
     private static Config parse(String hocon, String origin, ConfigParseOptions options, Texts texts) {
-        String text = SavedText.withLineFeeds(hocon);
+        // The library ends a comment only at a line feed.
+        String text = hocon.replaceAll("\r(?!\n)", "\n");
         try {
             Config values = ConfigFactory.parseString(text, options.setOriginDescription(origin));
             if (options.getSyntax() != ConfigSyntax.PROPERTIES) {

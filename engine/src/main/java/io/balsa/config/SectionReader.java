@@ -162,6 +162,12 @@ public final class SectionReader {
                     key,
                     Typing.quoted(text) + " is more than a host; write \"" + parts.group(1)
                             + "\" alone, and a port under its own key");
+            return text;
+        }
+        try {
+            Address.requireWellFormed(text);
+        } catch (IllegalArgumentException e) {
+            reject(key, Typing.quoted(text) + " is not a valid IP address; correct it");
         }
         return text;
     }

@@ -91,8 +91,10 @@ final class Syntax {
         }
         if (text.startsWith("${", at) && text.indexOf('}', at) > 0) {
             substitutionEnd = text.indexOf('}', at) + 1;
-            substitutions.add(
-                    text.substring(at + 2, substitutionEnd - 1).replace("?", "").strip());
+            // ${NAME[]} refers to the path NAME, or to a list in the environment.
+            substitutions.add(text.substring(at + 2, substitutionEnd - 1)
+                    .replaceAll("^\\?|\\[]\\s*$", "")
+                    .strip());
         }
         Mistake mistake = switch (c) {
             case '"' -> text.startsWith(LONG_QUOTE, at) ? longText() : text();

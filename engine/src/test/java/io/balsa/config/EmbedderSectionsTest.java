@@ -98,6 +98,7 @@ public class EmbedderSectionsTest {
         ${app.books}              |                    | /srv/books
         ${app.books}              | app.base = /mnt    | /mnt/books
         ${app.scratch}            |                    | TMP/1
+        a, book.title = ${?NO_SUCH_LIST[]} |           | a
         ${only.in.file}           | only.in.file = x   | x
         ${?only.in.file}          | book.title = y     | y
         ${?limits.max-clients}x   | limits.max-clients = 5 | 5x

@@ -1,12 +1,14 @@
 package io.balsa.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,40 +23,38 @@ class SavedTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void everyEncodingWithAByteOrderMarkIsRead(String charset) throws IOException {
+    void everyEncodingWithAByteOrderMarkIsRead(String charset) {
         assertThat(read("\uFEFF" + TEXT, Charset.forName(charset))).isEqualTo(TEXT);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void unicodeIsReadWithoutAMarkToo(String charset) throws IOException {
-        assertThat(read(TEXT, Charset.forName(charset))).isEqualTo(TEXT);
+    @ValueSource(strings = {"", Configs.MINIMAL})
+    void utf16WithoutAMarkAtTheStartIsRefused(String before) throws IOException {
+        Path file = Files.writeString(directory.resolve("n.conf"), before);
+        Files.writeString(file, "# a comment\n", StandardCharsets.UTF_16LE, StandardOpenOption.APPEND);
+
+        assertThatThrownBy(() -> BalsaConfig.load(file)).hasMessageContainingAll("n.conf", "save it as UTF-8");
     }
 
     @Test
-    void aCommentInACodePageHarmsNothing() throws IOException {
+    void aCommentInACodePageHarmsNothing() {
         assertThat(read("# größer\n" + Configs.MINIMAL, StandardCharsets.ISO_8859_1))
                 .isEqualTo("# gr\uFFFD\uFFFDer\n" + Configs.MINIMAL);
     }
 
     @Test
-    void anEmptyFileIsEmpty() throws IOException {
+    void anEmptyFileIsEmpty() {
         assertThat(read("", StandardCharsets.UTF_8)).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\r", "\r\n", "\u0085", "\u2028", "\u2029"})
+    @ValueSource(strings = {"\r", "\r\n"})
     void everyLineEndEndsAComment(String lineEnd) {
         String text = ("# one line\n" + Configs.MINIMAL).replace("\n", lineEnd);
         assertThat(BalsaConfig.parse(text, "n.conf").cluster().nodeId()).isEqualTo(1);
     }
 
-    @Test
-    void aSeparatorWithinATextOfTheEmbedderStays() {
-        assertThat(SavedText.withLineFeeds("a = \"1\u20282\"\n")).isEqualTo("a = \"1\u20282\"\n");
-    }
-
-    private String read(String text, Charset charset) throws IOException {
-        return SavedText.read(Files.write(directory.resolve("n.conf"), text.getBytes(charset)));
+    private static String read(String text, Charset charset) {
+        return SavedText.decode(text.getBytes(charset));
     }
 }

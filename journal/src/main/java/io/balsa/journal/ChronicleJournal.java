@@ -1,6 +1,7 @@
 package io.balsa.journal;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.ClusterConfig;
 import io.balsa.journal.chronicle.ChronicleRecordStore;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.scrub.ScrubConfig;
@@ -9,6 +10,7 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
+import java.nio.file.Path;
 
 /**
  * Opens a node's write-ahead log on disk, built on Chronicle Queue. Pass {@code ChronicleJournal::open} to
@@ -29,7 +31,7 @@ public final class ChronicleJournal {
      * @throws JournalException also when the longest command would not fit into a record
      */
     public static Journal open(NodeIdentity identity, BalsaConfig config) {
-        check(config, identity.groupId() == HOST_GROUP_ID ? HOST_OVERHEAD : 0);
+        check(config, overheadOf(identity));
         ScrubConfig scrub = config.section(ScrubConfig.class);
         RecordJournal journal = open(identity, config.section(JournalConfig.class), true);
         journal.scrubber().start(identity.nodeId(), scrub);
@@ -51,6 +53,28 @@ public final class ChronicleJournal {
      */
     public static void check(BalsaConfig config) {
         check(config, 0);
+    }
+
+    /**
+     * As {@link #check(BalsaConfig)}, and also compares the configuration with the owner of its data directory, if that exists.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public static void checkStart(BalsaConfig config) {
+        Path directory = config.section(JournalConfig.class).directory();
+        ClusterConfig cluster = config.cluster();
+        int groupId = IdentityNote.isOfHost(directory) ? HOST_GROUP_ID : cluster.groupId();
+        NodeIdentity identity = new NodeIdentity(cluster.name(), groupId, cluster.nodeId());
+        check(config, overheadOf(identity));
+        try {
+            IdentityNote.checkOwner(directory, identity);
+        } catch (JournalException failure) {
+            throw named(directory.toString(), failure);
+        }
+    }
+
+    private static int overheadOf(NodeIdentity identity) {
+        return identity.groupId() == HOST_GROUP_ID ? HOST_OVERHEAD : 0;
     }
 
     private static void check(BalsaConfig config, int overhead) {

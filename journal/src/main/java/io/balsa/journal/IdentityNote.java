@@ -60,11 +60,23 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
 
     /** Whether a directory is that of a host. False if its note cannot be read. Takes no lock. */
     static boolean isOfHost(Path directory) {
+        String text = peek(directory);
+        return text != null && text.contains("\ngroup=" + ChronicleJournal.HOST_GROUP_ID + "\n");
+    }
+
+    /** As {@link #own}, but only checks a note that can be read. Takes no lock. */
+    static void checkOwner(Path directory, NodeIdentity identity) {
+        String text = peek(directory);
+        if (text != null) {
+            parse(text).requireOwnedBy(identity);
+        }
+    }
+
+    private static @Nullable String peek(Path directory) {
         try {
-            String text = new String(Files.readAllBytes(directory.resolve(NAME)), StandardCharsets.UTF_8);
-            return text.contains("\ngroup=" + ChronicleJournal.HOST_GROUP_ID + "\n");
+            return new String(Files.readAllBytes(directory.resolve(NAME)), StandardCharsets.UTF_8);
         } catch (IOException unreadable) {
-            return false;
+            return null;
         }
     }
 

@@ -1,11 +1,11 @@
 package io.balsa.typed;
 
+import io.balsa.config.SavedText;
 import io.balsa.typed.internal.schema.OwnSchema;
 import io.balsa.typed.internal.schema.Schema;
 import io.balsa.typed.internal.schema.SchemaText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -48,11 +48,8 @@ public final class SchemaFile {
     }
 
     private static Schema read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        // Some Windows tools save UTF-16, with a byte order mark.
-        boolean isUtf16 = bytes.length > 0 && (bytes[0] == (byte) 0xFE || bytes[0] == (byte) 0xFF);
         try {
-            return SchemaText.parse(new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
+            return SchemaText.parse(SavedText.decode(Files.readAllBytes(file)));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(file + ": " + e.getMessage() + ". Restore it from version control", e);
         }

@@ -268,7 +268,7 @@ class StoredStateTest {
         SchemaFile.check(file, bank);
         String clean = Files.readString(file);
         for (String saved : List.of(
-                "\uFEFF" + clean,
+                clean,
                 clean.replace("\n", "  \n"),
                 clean.replace("\n\n", "\n   \n"),
                 "\n" + clean + " \t\n",
@@ -279,7 +279,8 @@ class StoredStateTest {
                 clean.indent(4),
                 clean.replace(' ', '\u00A0'),
                 clean.replace(' ', '\t'))) {
-            for (byte[] bytes : List.of(saved.getBytes(UTF_8), saved.getBytes(UTF_16))) {
+            for (byte[] bytes :
+                    List.of(saved.getBytes(UTF_8), ("\uFEFF" + saved).getBytes(UTF_8), saved.getBytes(UTF_16))) {
                 Files.write(file, bytes);
 
                 SchemaFile.check(file, bank);

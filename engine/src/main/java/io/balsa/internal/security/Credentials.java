@@ -408,13 +408,11 @@ public final class Credentials implements AutoCloseable {
             }
             // Nor may it admit the denied names again.
             if (wanted.mode() != Mode.OFF
-                    && wanted.denied().isEmpty()
-                    && !config.denied().isEmpty()
+                    && !wanted.denied().containsAll(config.denied())
                     && wanted.origin() instanceof SecurityConfig.Origin now
-                    && !now.setsDenied()) {
-                throw new IllegalArgumentException(
-                        "balsa.security.denied is no longer in the configuration file; write denied = [] to deny no"
-                                + " name");
+                    && (!now.setsDenied() || hasNoNewText(texts))) {
+                throw new IllegalArgumentException("the configuration has lost lines of balsa.security.denied; restore"
+                        + " them, or write denied = " + wanted.denied() + " in their place");
             }
             apply(wanted);
             if (origin != null && wanted.origin() instanceof SecurityConfig.Origin now && !now.equals(origin)) {

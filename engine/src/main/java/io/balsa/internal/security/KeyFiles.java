@@ -1,11 +1,11 @@
 package io.balsa.internal.security;
 
+import io.balsa.config.SavedText;
 import io.balsa.config.SecurityConfig;
 import io.balsa.config.SecurityConfig.Mode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -129,7 +129,11 @@ final class KeyFiles {
     }
 
     private static String firstLine(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8).lines().findFirst().orElse("");
+        String line = SavedText.decode(bytes).lines().findFirst().orElse("");
+        if (line.contains("\0") || line.contains("\uFFFD")) {
+            throw new IllegalArgumentException("has a password in another encoding; save it as UTF-8");
+        }
+        return line;
     }
 
     private static KeyMaterial fromStore(byte[] bytes, String password, Authorities authorities)

@@ -1,9 +1,9 @@
 package io.balsa.internal.security;
 
+import io.balsa.config.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
@@ -35,6 +35,9 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class Pem {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
+    /** What a block in ASCII becomes in a file that began in UTF-16 or UTF-32. */
+    private static final Pattern MISREAD_BLOCK = Pattern.compile("\u2D2D|\uFFFD{80}");
+
     private static final String INCOMPLETE = "ends in the middle of a PEM block; write the whole file";
     private static final String CONVERT = "; convert it with: openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out NEW";
 
@@ -69,7 +72,8 @@ public final class Pem {
     private record Encryption(String algorithm, int keyBits) {}
 
     public Pem(byte[] file) {
-        String text = new String(file, StandardCharsets.ISO_8859_1);
+        // PEM is ASCII, so a block that was appended in UTF-16 differs only by its zero bytes.
+        String text = SavedText.decode(file).replace("\0", "");
         Matcher begin = BEGIN.matcher(text);
         int at = 0;
         while (begin.find(at)) {
@@ -80,6 +84,9 @@ public final class Pem {
             }
             blocks.add(new Block(begin.group(1), text.substring(begin.end(), end)));
             at = end + endLine.length();
+        }
+        if (at > 0 && MISREAD_BLOCK.matcher(text).find()) {
+            throw new IllegalArgumentException("has parts in two encodings; save each as UTF-8, and join them again");
         }
         if (at > 0 && text.substring(at).strip().startsWith("-")) {
             throw new IllegalArgumentException(INCOMPLETE);

@@ -146,7 +146,9 @@ public final class TlsFailures {
     /** The peer does not use TLS, and this side requires it. */
     public static Failure plainTextRefused() {
         return new Failure(
-                Cause.PLAIN_TEXT_REFUSED, "the peer does not use TLS; give it a certificate and turn TLS on there");
+                Cause.PLAIN_TEXT_REFUSED,
+                "the peer does not use TLS; give it a certificate and turn TLS on there, or write balsa.security.mode"
+                        + " = off here");
     }
 
     /** Text from a peer, escaped and shortened for one line of a message. */

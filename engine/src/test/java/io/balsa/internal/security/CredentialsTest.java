@@ -15,11 +15,18 @@ import io.balsa.config.SecurityConfig;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.security.TestCertificates.Issued;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.logging.Logger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +70,61 @@ class CredentialsTest {
                 .isEqualTo(new Handshakes.Result("member 1 of cluster c", "client a b/ü+% (write) of cluster c"));
         assertThat(new CertificateName.Member("c", 7).identity())
                 .isEqualTo(new Identity("member-7", Identity.Role.OPERATE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+    void pemFilesLoadWithAByteOrderMark(String charset) throws IOException {
+        for (Path pem : List.of(own.certificate(), own.key(), own.authorities())) {
+            Files.write(pem, saved(Files.readString(pem), charset));
+        }
+        assertThat(call(authority.client("app", READ)).atClient()).contains("of cluster c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+    void anAppendedAuthorityInAnotherEncodingLoads(String charset) throws IOException {
+        String other =
+                Files.readString(new TestCertificates(directory, "c").member(2).authorities());
+        Files.write(own.authorities(), saved(other, charset), StandardOpenOption.APPEND);
+
+        assertThat(Credentials.load(own.config("require")).authorities()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE"})
+    void anAuthorityInAsciiAfterAWiderEncodingIsNotSkipped(String charset) throws IOException {
+        String pem = Files.readString(own.authorities());
+        Files.write(own.authorities(), saved(pem, charset));
+        Files.writeString(own.authorities(), pem, StandardOpenOption.APPEND);
+
+        assertThatThrownBy(() -> Credentials.load(own.config("require")))
+                .hasMessageContainingAll("balsa.security.authorities", "two encodings", "UTF-8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aPasswordFileLoadsWithAByteOrderMark(String charset) throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setCertificateEntry(
+                "ca", Credentials.load(own.config("require")).authorities().getFirst());
+        try (OutputStream out = Files.newOutputStream(own.authorities())) {
+            store.store(out, "secret".toCharArray());
+        }
+        Path password = Files.write(directory.resolve("password"), saved("secret\n", charset));
+        String settings = own.hocon("require") + "balsa.security.password-file = password";
+
+        try (Credentials credentials = open(settings)) {
+            assertThat(credentials.current().authorities()).hasSize(1);
+        }
+        Files.writeString(password, "secret", StandardCharsets.UTF_16LE);
+        assertThatThrownBy(() -> open(settings)).hasMessageContainingAll("password-file", "save it as UTF-8");
+    }
+
+    /** As an editor on Windows saves it. */
+    private static byte[] saved(String text, String charset) {
+        return ("\uFEFF" + text.replace("\n", "\r\n")).getBytes(Charset.forName(charset));
     }
 
     @Test
@@ -277,6 +339,19 @@ class CredentialsTest {
             write(file, NODE + settings + "balsa.security.denied = []");
             assertThat(credentials.reload().toString()).doesNotContain("denied");
             assertThat(credentials.reloadFailure()).isNull();
+        }
+    }
+
+    @Test
+    void aTruncatedConfigurationDoesNotShortenTheDeniedNames() {
+        String settings = own.hocon("require") + BY_HAND + "balsa.security.denied += shop\n";
+        try (Credentials credentials = open(settings + "balsa.security.denied += member-2")) {
+            write(file, NODE + settings);
+            assertThat(credentials.reload().toString()).endsWith("denied: [shop, member-2]");
+            assertThat(credentials.reloadFailure()).contains("write denied = [shop]");
+
+            write(file, NODE + settings.replace("+= shop", "= [shop]"));
+            assertThat(credentials.reload().toString()).endsWith("denied: [shop]");
         }
     }
 

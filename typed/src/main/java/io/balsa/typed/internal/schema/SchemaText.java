@@ -100,8 +100,7 @@ public final class SchemaText {
 
     /** Ignores the white space that an editor may add or remove. A component can be named {@code record}, so some layout must remain. */
     private static List<List<String>> paragraphs(String text) {
-        List<String> lines = text.replace("\uFEFF", "")
-                .replaceAll("\\h", " ")
+        List<String> lines = text.replaceAll("\\h", " ")
                 .stripTrailing()
                 .stripIndent()
                 .lines()
