@@ -4,7 +4,6 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.internal.membership.HistoryId;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether a node with an empty log may take part in founding a cluster (Rule 35). Empty nodes that make a majority of their file
@@ -16,7 +15,7 @@ final class Bootstrap {
     /** Members that start together answer each other within this many election timeouts, and are not reported. */
     private static final int QUIET_TIMEOUTS = 2;
 
-    private static final long REMINDER_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REMINDER_NS = 60_000_000_000L;
 
     private final RaftState state;
     private boolean isStarted;

@@ -110,16 +110,7 @@ final class StatusAnswers {
         values.put(StatusFrames.KIND, StatusFrames.NODE);
         values.put("cluster_name", envelope.clusterName());
         values.put("group_id", envelope.groupId());
-        int chosen = loop.divergence().resolution.awaitedMember();
-        if (chosen != 0) {
-            values.put(StatusFrames.AWAITS_STATE_OF, chosen);
-        }
-        String founders = context.raft().members().awaitedFounders().stream()
-                .map(founder -> Integer.toString(founder.id()))
-                .collect(Collectors.joining(", "));
-        if (!founders.isEmpty()) {
-            values.put(StatusFrames.AWAITS_FOUNDERS, founders);
-        }
+        addAwaited(values);
         loop.parts.router.histories.addTo(values);
         values.put("clock_ms", context.clock().wallMs());
         values.put("refused_by_members", StatusValues.word(refusals.refusedBy()));
@@ -147,6 +138,20 @@ final class StatusAnswers {
             values.putIfAbsent(StatusValues.word(counter), context.counters().get(counter));
         }
         return values;
+    }
+
+    /** The members that this node waits for. */
+    private void addAwaited(Map<String, Object> values) {
+        int chosen = loop.divergence().resolution.awaitedMember();
+        if (chosen != 0) {
+            values.put(StatusFrames.AWAITS_STATE_OF, chosen);
+        }
+        String founders = context.raft().members().awaitedFounders().stream()
+                .map(founder -> Integer.toString(founder.id()))
+                .collect(Collectors.joining(", "));
+        if (!founders.isEmpty()) {
+            values.put(StatusFrames.AWAITS_FOUNDERS, founders);
+        }
     }
 
     /** Of the disk and of the state machine. */
