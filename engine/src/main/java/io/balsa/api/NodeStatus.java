@@ -61,7 +61,7 @@ public record NodeStatus(
         public enum State {
             /** No difference is known, or the majority agrees with this node. */
             NONE,
-            /** This node differs from another member, and no majority agrees with either. It goes on serving. */
+            /** This node differs from another member, and no majority agrees with either. Only the leader's side answers. */
             DISPUTED,
             /** A majority differs from this node. It stores entries and votes, but applies nothing, answers no queries and does not lead. */
             FENCED,

@@ -62,7 +62,7 @@ public enum Counter {
     DISK_FULL,
     /** Gauge: 1 while this node leads and refuses commands, because no majority has room on its disk. */
     READ_ONLY,
-    /** Queries that this node passed to the leader, because its disk is full and its log is behind. */
+    /** Queries that this node passed to the leader, because its disk is full and its log is behind, or its state is not the leader's. */
     QUERIES_FORWARDED,
     /** Gauge: the last index that the state machine reflects. Unlike the status, it can be read on the event loop. */
     APPLIED_INDEX,

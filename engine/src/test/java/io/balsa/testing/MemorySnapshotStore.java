@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -205,6 +206,19 @@ public final class MemorySnapshotStore implements SnapshotStore {
     public synchronized void keepAsEvidence(SnapshotHead head) throws IOException {
         reject(head);
         evidence.add(head);
+    }
+
+    /** As an operator copies a file. */
+    public void copyNewestTo(MemorySnapshotStore other) {
+        SnapshotHead head = list().getFirst();
+        try {
+            byte[] bytes = opened(head).bytes;
+            Receiving copy = other.receive(head, bytes.length);
+            copy.write(bytes, 0, bytes.length);
+            copy.finish();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The snapshots that were set aside as evidence. */

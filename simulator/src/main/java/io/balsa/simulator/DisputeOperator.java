@@ -125,7 +125,9 @@ public final class DisputeOperator {
             resolve(right.get(), () -> {});
         } else if (withEntries.isPresent() && isFirstAttempt) {
             leader.transferLeadership(withEntries.get().id(), RETRY);
-        } else {
+        } else if (simulation.nodes().stream()
+                .noneMatch(node -> !node.isUp() && Divergences.isOpponent(leader, node.id()))) {
+            // The other side is started first.
             simulation.judgements.reach("no member with the right state can be named");
             resolve(leader, () -> {});
         }
@@ -139,7 +141,7 @@ public final class DisputeOperator {
                 && member.isUp()
                 && ahead.loop().raft().needsSnapshot(member.id())
                 && (behind.loop().divergence().keepsState()
-                        || ahead.loop().divergence().isOpponent(member.id()));
+                        || ahead.loop().divergence().isUndecided());
     }
 
     void onFault() {

@@ -26,11 +26,19 @@ public final class Divergences {
         STATE
     }
 
+    /**
+     * A fault that struck after the node had applied {@code index}, at {@code atNs} of its clock.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public record Fault(int node, long index, long atNs, long checkIntervalNs) {}
+
     public final DisputeOperator operator;
 
     private final Simulation simulation;
     private @Nullable DivergenceConfig config;
     private int faults;
+    private @Nullable Fault lastFault;
 
     Divergences(Simulation simulation) {
         this.simulation = simulation;
@@ -62,6 +70,7 @@ public final class Divergences {
         }
         simulation.note("the state machine of node %d diverges", node.id());
         node.host().wasMadeToDiverge = true;
+        lastFault = new Fault(node.id(), node.appliedIndex(), node.monotonicNs(), config.checkIntervalNs());
         operator.onFault();
         if (faults++ == 0) {
             operator.watch();
@@ -79,6 +88,11 @@ public final class Divergences {
     /** Whether the fault was caused more than once in the node's cluster, so that independent nodes may agree on a wrong state. */
     public static boolean wasCausedRepeatedly(Node node) {
         return node.host().simulation.divergences.faults > 1;
+    }
+
+    /** Null unless the fault was caused exactly once in the node's cluster. */
+    public static @Nullable Fault onlyFault(Node node) {
+        return wasCausedRepeatedly(node) ? null : node.host().simulation.divergences.lastFault;
     }
 
     /** Whether its state machine has a state, and that is without the fault. */

@@ -14,6 +14,10 @@ final class Comparison {
     int firstDiffering;
     /** Of the last report: the position of the last own check that agrees, and has no state hash that the member may yet take. */
     int lastEqual;
+    /** Of the last report: whether any check agrees. */
+    boolean hasEqual;
+    /** Of the last report: the newest index with equal state hashes, or with equal results where no hashes can be compared; 0 for none. */
+    long equalStateAt;
     /** Whether the last report had a dissent that was not known. */
     boolean hasNewDissent;
 
@@ -46,6 +50,8 @@ final class Comparison {
     Dissent compare(Peer peer, CheckReportDecoder report, long nowNs) {
         firstDiffering = NONE;
         lastEqual = NONE;
+        hasEqual = false;
+        equalStateAt = 0;
         hasNewDissent = false;
         ofMajority = null;
         int offset = report.limit() + CheckReportDecoder.checksHeaderLength();
@@ -94,6 +100,9 @@ final class Comparison {
             firstDiffering = firstDiffering == NONE ? position : firstDiffering;
         } else if (haveHashes || haveDigests) {
             peer.onEqualCheck(index, haveHashes || resultsShowEqualStates(peer, position));
+            hasEqual = true;
+            boolean awaitsHashes = !haveHashes && !hasher.isAbsent() && report.stateHashFormat() == hasher.format;
+            equalStateAt = awaitsHashes ? equalStateAt : index;
             lastEqual = haveHashes || ownHash == 0 ? position : lastEqual;
         }
     }

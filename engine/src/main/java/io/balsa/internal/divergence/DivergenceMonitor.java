@@ -82,8 +82,12 @@ public final class DivergenceMonitor implements LoopPart {
     private State state = State.NONE;
     private Fence.@Nullable Range range;
     private @Nullable Dispute dispute;
+    /** The check at which the undecided difference showed. */
+    private long differsAt;
+    /** The last leader that was known during such a difference. An election changes no side. */
+    private int lastLeader;
 
-    private record Parts(long intervalNs, Reports reports, Comparison comparison, Fence fence) {}
+    private record Parts(long intervalNs, Reports reports, Comparison comparison, Fence fence, Witnesses witnesses) {}
 
     public DivergenceMonitor(
             LoopContext context,
@@ -152,7 +156,8 @@ public final class DivergenceMonitor implements LoopPart {
                 config.checkIntervalNs(),
                 reports,
                 new Comparison(checks, votes, hasher, reports.digestFormat),
-                new Fence(journal, config.repairBackoffNs()));
+                new Fence(journal, config.repairBackoffNs()),
+                new Witnesses(context, votes, lineage, decisions, machine.codeVersion(), config.checkIntervalNs()));
         parts = on;
         if (!context.pool().isElastic()) {
             checks.reserve();
@@ -171,6 +176,7 @@ public final class DivergenceMonitor implements LoopPart {
             on.fence.clearNote();
         } else if (dispute != null) {
             on.reports.isDisputed = true;
+            differsAt = dispute.range.to();
             reportDispute(dispute);
         }
         fenceIfOverruled(on);
@@ -193,6 +199,7 @@ public final class DivergenceMonitor implements LoopPart {
         if (on != null) {
             hasNews |= on.reports.isDisputed;
             on.comparison.reset();
+            on.witnesses.reset();
             if (service.isFenced()) {
                 on.fence.onInstalled(head);
             } else if (dispute != null && snapshots != null) {
@@ -248,6 +255,9 @@ public final class DivergenceMonitor implements LoopPart {
             appliedIndex = applied;
             appliedAtNs = nowNs;
             sentAtNs = isAsleep ? nowNs : sentAtNs;
+            if (isOnlyReporting()) {
+                on.witnesses.onAgreement(0);
+            }
             isAsleep = false;
         }
         hasNews |= decisions.pollStored();
@@ -306,6 +316,7 @@ public final class DivergenceMonitor implements LoopPart {
             dispute = dispute.isOpen() ? dispute : null;
         }
         awaitsVotes = dissent != null && dispute == null;
+        differsAt = dispute != null ? dispute.range.to() : dissent != null ? dissent.index() : 0;
         on.reports.isDisputed = dissent != null || dispute != null;
         if (dispute != null && state != State.DISPUTED) {
             reportDispute(dispute);
@@ -414,6 +425,7 @@ public final class DivergenceMonitor implements LoopPart {
             return;
         }
         countVotes(on);
+        countWitness(on, peer, knowsSources ? report.restoredIndex() : Long.MAX_VALUE);
         if (report.isReplyRaw() == BooleanType.TRUE.value()) {
             return;
         }
@@ -423,6 +435,13 @@ public final class DivergenceMonitor implements LoopPart {
             // That member would count copies as votes, so it sees a differing check only once a majority backs it.
             on.reports.replyWith(peer.id, on.comparison.firstDiffering);
             on.reports.replyWith(peer.id, on.comparison.lastEqual);
+        }
+    }
+
+    private void countWitness(Parts on, Peer peer, long restoredIndex) {
+        boolean agrees = on.comparison.hasEqual && on.comparison.firstDiffering == Comparison.NONE;
+        if (agrees && !isUndecided() && !peer.isDisputed && on.witnesses.isWitness(peer, restoredIndex)) {
+            on.witnesses.onAgreement(on.comparison.equalStateAt);
         }
     }
 
@@ -532,13 +551,62 @@ public final class DivergenceMonitor implements LoopPart {
         return parts != null && parts.reports.isDisputed;
     }
 
-    /** The lowest index to keep, so that the other side of a dispute needs no snapshot; {@link Long#MAX_VALUE} for none. */
+    /** Rule 53: whether this replica has an undecided difference, and is not known to have its leader's state. It then answers no call. */
+    public boolean opposesLeader() {
+        if (!isUndecided() || service.isFenced()) {
+            return false;
+        }
+        lastLeader = context.leaderId() == 0 ? lastLeader : context.leaderId();
+        return lastLeader != context.raft().envelope().nodeId()
+                && (isOpponent(lastLeader) || votes.agreedAt(lastLeader, 0) < differsAt);
+    }
+
+    /** As {@link #opposesLeader}, once the difference has lasted. For messages, which a right replica must not drop while votes arrive. */
+    public boolean isInDisputeWithLeader() {
+        return state == State.DISPUTED && opposesLeader();
+    }
+
+    /** Rule 53: whether a second member has computed the state in that snapshot, or none can because states are not compared. */
+    public boolean isWitnessed(SnapshotHead head) {
+        return parts == null
+                || parts.witnesses.covers(head)
+                || (!isUndecided() && !parts.witnesses.isPossibleWithout(0));
+    }
+
+    /** Whether a member that has no other way to catch up may get a snapshot without a witness. Asked again until it may. */
+    public boolean mayOfferUnwitnessed(int member, SnapshotHead head) {
+        return parts == null || (!hasOpponent() && parts.witnesses.endsWaitFor(member, head));
+    }
+
+    private boolean hasOpponent() {
+        return isUndecided() && context.raft().membership().all().stream().anyMatch(other -> isOpponent(other.id()));
+    }
+
+    /** Whether a member waits for the witness of a snapshot. Newer ones would displace it, and might never be older than the last check. */
+    public boolean defersSnapshots() {
+        return parts != null && parts.witnesses.isAwaited() && !service.isFenced() && !hasOpponent();
+    }
+
+    /** A sleeping follower gets no checks, so it cannot tell whether it has a witness. Its leader can. */
+    private boolean isOnlyReporting() {
+        return isAsleep && !context.isLeader() && lineage.isIndependent();
+    }
+
+    /** The lowest index to keep, so that the other side of a dispute or an absent witness needs no snapshot; {@link Long#MAX_VALUE} for none. */
     public long neededFrom() {
         // A fenced replica needs room to save its state and to fetch the chosen one.
         if (resolution.awaitedMember() != 0 && !context.raft().diskSpace().isFull()) {
             return context.raft().firstIndex();
         }
-        return dispute == null ? Long.MAX_VALUE : dispute.neededFrom(votes);
+        if (dispute != null) {
+            return dispute.neededFrom(votes);
+        }
+        return parts == null
+                        || service.isFenced()
+                        || isOnlyReporting()
+                        || context.raft().diskSpace().isFull()
+                ? Long.MAX_VALUE
+                : parts.witnesses.neededFrom(appliedAtNs);
     }
 
     /** Whether that member's state differs from this one, undecided. The member itself may not have heard of it. */
@@ -603,7 +671,7 @@ public final class DivergenceMonitor implements LoopPart {
     /** Whether it needs no turn until a report arrives or an entry is applied. */
     @Override
     public boolean isIdle() {
-        return !service.isFenced() && !awaitsVotes && !decisions.isStoring();
+        return !service.isFenced() && !awaitsVotes && !decisions.isStoring() && !defersSnapshots();
     }
 
     private boolean hasState() {

@@ -1,5 +1,6 @@
 package io.balsa.internal.divergence;
 
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.CheckReportDecoder;
 import io.balsa.core.Raft;
@@ -157,6 +158,11 @@ final class Votes {
         return peer != null && peer.divergedAt != 0;
     }
 
+    boolean hasOtherCode(int member, long codeVersion) {
+        Peer peer = find(member);
+        return peer != null && peer.codeVersion != codeVersion;
+    }
+
     boolean hasDissent() {
         return !dissents.isEmpty();
     }
@@ -204,22 +210,28 @@ final class Votes {
         return other != null && other.value == dissent.value ? other.source : Lineage.UNKNOWN;
     }
 
-    /** Whether the members that the voters count as are a majority. Several voters with one source count once. */
-    private boolean isMajorityOfSources(IntUnaryOperator sourceOfVoter) {
+    /**
+     * Whether the members that the voters count as are a majority. Several voters with one source count once. A single voter needs a learner
+     * on its side.
+     */
+    private boolean isMajorityOfSources(IntUnaryOperator sourceOf) {
         Quorum quorum = quorum();
-        int[] sources =
-                IntStream.of(quorum.voters()).map(sourceOfVoter).sorted().toArray();
-        return quorum.reached(id -> Arrays.binarySearch(sources, id) >= 0 ? 1 : 0) >= 1;
+        int[] sources = IntStream.of(quorum.voters()).map(sourceOf).sorted().toArray();
+        return quorum.reached(id -> Arrays.binarySearch(sources, id) >= 0 ? 1 : 0) >= 1
+                && memberIds().map(sourceOf).filter(this::isMember).distinct().count() > 1;
+    }
+
+    private IntStream memberIds() {
+        return membership().all().stream().mapToInt(Member::id);
     }
 
     /**
-     * Rule 53: whether the copied state of this replica has matched those of a majority of sources, or of all voters. In the second case no
-     * voter is left whose state it could overwrite.
+     * Rule 53: whether the copied state of this replica has matched those of a majority of sources, or of all members. In the second case no
+     * member is left whose state it could overwrite.
      */
     boolean confirmsCopy() {
-        int[] voters = quorum().voters();
         return isMajorityOfSources(this::witnessedSource)
-                || (voters.length > 0 && IntStream.of(voters).allMatch(id -> id == self() || witness(id) != null));
+                || (quorum().voters().length > 0 && memberIds().allMatch(id -> id == self() || witness(id) != null));
     }
 
     private int witnessedSource(int voter) {
@@ -305,7 +317,7 @@ final class Votes {
         return Math.max(0, quorum().reached(id -> countsCopies ? agreedAt(id, ownIndex) : backedAt(id, ownIndex)));
     }
 
-    private long agreedAt(int member, long ownIndex) {
+    long agreedAt(int member, long ownIndex) {
         Peer peer = find(member);
         return member == self() ? ownIndex : peer == null ? 0 : peer.agreedAt;
     }

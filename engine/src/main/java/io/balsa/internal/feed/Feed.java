@@ -24,6 +24,7 @@ public final class Feed implements LoopPart {
     final MemberVersions versions;
     final @Nullable FeedSnapshots snapshots;
     final BooleanSupplier isDisputed;
+    private final BooleanSupplier isInDisputeWithLeader;
     private final FeedCalls calls;
     private @Nullable FeedServer server;
     private long lastRelay;
@@ -35,7 +36,9 @@ public final class Feed implements LoopPart {
             MemberVersions versions,
             CallForms calls,
             @Nullable FeedSnapshots snapshots,
-            BooleanSupplier isDisputed) {
+            BooleanSupplier isDisputed,
+            BooleanSupplier isInDisputeWithLeader) {
+        this.isInDisputeWithLeader = isInDisputeWithLeader;
         this.context = context;
         this.service = service;
         this.journal = journal;
@@ -43,6 +46,11 @@ public final class Feed implements LoopPart {
         this.calls = calls.feeds();
         this.snapshots = snapshots;
         this.isDisputed = isDisputed;
+    }
+
+    /** Whether readers get events and snapshots from other members, because this state is not the leader's (Rules 49 and 53). */
+    boolean withholdsState() {
+        return service.isHalted() || isInDisputeWithLeader.getAsBoolean();
     }
 
     private FeedServer server() {

@@ -342,7 +342,7 @@ final class FeedServer {
     /** @return whether it got on */
     private boolean serve(Reader reader) {
         State before = reader.state;
-        if (feed.service.isHalted()) {
+        if (feed.withholdsState()) {
             // Rule 49: its snapshots may hold its wrong state.
             endTransfer(reader);
         }
@@ -411,7 +411,7 @@ final class FeedServer {
 
     /** Whether this node has not applied what is asked for, and will not before a repair. */
     private boolean isOutOfReach(FeedFetch fetch) {
-        boolean isStalled = feed.service.isHalted()
+        boolean isStalled = feed.withholdsState()
                 || feed.service.isDiscarded()
                 || (raft.diskSpace().isFull() && !context.isLeader());
         return isStalled && (fetch.from == CommandFeed.END || fetch.from > appliedIndex);
@@ -439,7 +439,7 @@ final class FeedServer {
 
     /** The lowest index that this node can serve in the mode of that request. */
     private long firstIndex(FeedFetch fetch) {
-        if (fetch.mode == FeedMode.EVENTS && feed.service.isHalted()) {
+        if (fetch.mode == FeedMode.EVENTS && feed.withholdsState()) {
             // Rule 49: a wrong state may have fired wrong timers.
             return appliedIndex + 1;
         }
@@ -534,7 +534,7 @@ final class FeedServer {
         FeedFetch fetch = reader.fetch;
         fetch.clear();
         fetch.next = Math.max(fetch.from + 1, readableFrom);
-        fetch.snapshotIndex = feed.snapshots == null || feed.service.isHalted() ? 0 : feed.snapshots.newestIndex();
+        fetch.snapshotIndex = feed.snapshots == null || feed.withholdsState() ? 0 : feed.snapshots.newestIndex();
         answer(reader, FeedStatus.GAP);
     }
 
@@ -543,7 +543,7 @@ final class FeedServer {
         if (reader.transfer != null && !reader.transfer.serves(fetch)) {
             endTransfer(reader);
         }
-        boolean isFenced = feed.service.isHalted();
+        boolean isFenced = feed.withholdsState();
         if (reader.transfer == null && snapshots != null && !isFenced) {
             reader.transfer = snapshots.begin(fetch, feed.service.stateMachine());
         }
@@ -560,7 +560,7 @@ final class FeedServer {
                 if (reader.state != State.READING || reader.requests != requests) {
                     return;
                 }
-                if (reader.transfer == null || feed.service.isHalted()) {
+                if (reader.transfer == null || feed.withholdsState()) {
                     // The node was fenced during the read.
                     reader.state = State.WAITING;
                 } else {

@@ -36,7 +36,7 @@ public final class CallIntake implements LoopPart {
 
     /** Takes what callers have queued, and answers reads that an earlier turn had no time for. @return how many calls these were */
     public int take(long nowNs) {
-        forwardsReads = queries.checkBehindFullDisk(forwarder);
+        forwardsReads = queries.checkForwarding(forwarder);
         int work = 0;
         while (!refused.isEmpty() && leavesQueue(calls.find(refused.peekLong()))) {
             refused.pollLong();

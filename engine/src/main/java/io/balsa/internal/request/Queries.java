@@ -15,6 +15,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Plausible;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
@@ -55,6 +56,9 @@ public final class Queries implements LoopPart {
     /** Asked for each answer, because a snapshot can replace the state between two calls of {@link #serve}. */
     private final LongSupplier appliedIndex;
 
+    /** Whether this replica is on the other side of a dispute (Rule 53). */
+    private final BooleanSupplier opposesLeader;
+
     private int waiting;
     private long askedUpTo;
     private long lastQuestion;
@@ -76,7 +80,9 @@ public final class Queries implements LoopPart {
             ResultBuffer result,
             Answers answers,
             LoadLimit load,
-            LongSupplier appliedIndex) {
+            LongSupplier appliedIndex,
+            BooleanSupplier opposesLeader) {
+        this.opposesLeader = opposesLeader;
         this.appliedIndex = appliedIndex;
         this.load = load;
         this.context = context;
@@ -149,7 +155,7 @@ public final class Queries implements LoopPart {
 
     /** Whether the state reflects that index and was the newest so long ago. 0 is no demand; without any, only the newest state will do. */
     boolean isNewEnough(long index, long ageNs) {
-        if (machine.service().isHalted()) {
+        if (machine.service().isHalted() || opposesLeader.getAsBoolean()) {
             return false;
         }
         if (ageNs == 0) {
@@ -180,14 +186,15 @@ public final class Queries implements LoopPart {
     }
 
     /**
-     * Whether reads have to go to the leader: this node lacks committed entries because its disk is full, or was until a moment ago (Rule 46).
-     * Once a turn. The reads that wait are then removed, and those of this process passed to {@code forward}.
+     * Whether reads have to go to the leader: this node lacks committed entries because its disk is full, or was until a moment ago (Rule 46),
+     * or its state is not the leader's (Rule 53). Once a turn. The reads that wait are then removed, and those of this process passed to {@code forward}.
      */
-    boolean checkBehindFullDisk(LongConsumer forward) {
+    boolean checkForwarding(LongConsumer forward) {
         Raft raft = context.raft();
         isBehindFullDisk =
                 (isBehindFullDisk || raft.diskSpace().isFull()) && raft.commitIndex() < raft.knownCommitIndex();
-        while (isBehindFullDisk && !reads.isEmpty()) {
+        boolean forwards = isBehindFullDisk || opposesLeader.getAsBoolean();
+        while (forwards && !reads.isEmpty()) {
             Requester from = requesterAt(reads.head());
             remove(reads.head());
             askAnew();
@@ -197,7 +204,7 @@ public final class Queries implements LoopPart {
                 answers.notAppended(from, Reason.NOT_LEADER);
             }
         }
-        return isBehindFullDisk;
+        return forwards;
     }
 
     void onForwarded() {
@@ -278,7 +285,7 @@ public final class Queries implements LoopPart {
             load.readCost.onIdle();
             return 0;
         }
-        if (!machine.service().isReadable()) {
+        if (!machine.service().isReadable() || opposesLeader.getAsBoolean()) {
             return 0;
         }
         if (context.leaderId() != knownLeader || context.raft().term() != knownTerm) {

@@ -31,9 +31,13 @@ public final class ReadGrants implements LoopPart {
         this.context = context;
     }
 
-    /** A member asks. When too many do, the question is dropped, and asked again. */
-    public void onQuestion(int member, long question) {
-        if (question == Introductions.NO_QUESTION) {
+    /**
+     * A member asks. When too many do, the question is dropped, and asked again.
+     *
+     * @param isOpponent whether its state differs from this one. It may not have heard of that, or run a release that would answer anyway
+     */
+    public void onQuestion(int member, long question, boolean isOpponent) {
+        if (question == Introductions.NO_QUESTION || isOpponent) {
             answer(member, question, NOT_LEADER);
             return;
         }

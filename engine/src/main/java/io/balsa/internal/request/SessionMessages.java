@@ -12,6 +12,7 @@ import io.balsa.internal.wire.Features;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -33,6 +34,7 @@ public final class SessionMessages implements Outbox, LoopPart {
     private final Service service;
     private final OwnSession own;
     private final LongSupplier appliedIndex;
+    private final BooleanSupplier isInDisputeWithLeader;
     private boolean haveSessionsChanged;
     private boolean mayHoldBuffers;
     private boolean hasOrderedClients;
@@ -40,7 +42,13 @@ public final class SessionMessages implements Outbox, LoopPart {
     /** Null until a message is kept. */
     private @Nullable MessageHistory history;
 
-    public SessionMessages(LoopContext context, Service service, OwnSession own, LongSupplier appliedIndex) {
+    public SessionMessages(
+            LoopContext context,
+            Service service,
+            OwnSession own,
+            LongSupplier appliedIndex,
+            BooleanSupplier isInDisputeWithLeader) {
+        this.isInDisputeWithLeader = isInDisputeWithLeader;
         this.context = context;
         this.service = service;
         this.own = own;
@@ -58,6 +66,10 @@ public final class SessionMessages implements Outbox, LoopPart {
         if (service.isHalted()) {
             return;
         }
+        if (isInDisputeWithLeader.getAsBoolean()) {
+            skip(message.session(), message.number());
+            return;
+        }
         ownMessages.onMessage(message);
         for (MessageBatch batch = bySession.get(message.session()); batch != null; batch = batch.other) {
             catchUp(batch);
@@ -73,6 +85,9 @@ public final class SessionMessages implements Outbox, LoopPart {
             return;
         }
         ownMessages.onNewest(session, number);
+        if (isSilenced()) {
+            return;
+        }
         for (MessageBatch batch = bySession.get(session); batch != null; batch = batch.other) {
             catchUp(batch);
             if (mayListen(batch) && number > batch.heard()) {
@@ -84,11 +99,16 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     @Override
     public void keep(long session, SessionMessage message) {
-        if (service.isHalted()) {
+        if (isSilenced()) {
             return;
         }
         history = history == null ? new MessageHistory(service.messageQueueBytes()) : history;
         history.add(session, message, termOf(message));
+    }
+
+    /** Rules 49 and 53. Clients get their messages from the leader, and this process learns of a gap. */
+    private boolean isSilenced() {
+        return service.isHalted() || isInDisputeWithLeader.getAsBoolean();
     }
 
     private long termOf(SessionMessage message) {
@@ -185,7 +205,7 @@ public final class SessionMessages implements Outbox, LoopPart {
     /** What the client does not know, and this node does. One that has not applied the beginning of a session knows nothing of it. */
     private void compare(MessageBatch batch) {
         Principal client = principalOf(batch);
-        if (service.isHalted() || (client != null && !context.authorizer().mayHaveSession(client))) {
+        if (isSilenced() || (client != null && !context.authorizer().mayHaveSession(client))) {
             return;
         }
         catchUp(batch);
@@ -230,7 +250,7 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     /** Sends what this turn brought. */
     public void flush() {
-        if (service.isHalted()) {
+        if (isSilenced()) {
             // Its messages and their numbers may be wrong. Clients learn what they missed after the repair.
             history = null;
             haveSessionsChanged = true;

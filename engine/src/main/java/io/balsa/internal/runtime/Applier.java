@@ -191,12 +191,17 @@ final class Applier implements LoopPart, CommittedEntries {
         }
     }
 
-    /** A fenced state machine only finishes the entry that it has begun, so that a snapshot can keep its state. */
+    /**
+     * A fenced state machine only finishes the entry that it has begun, so that a snapshot can keep its state. Neither it nor a former leader
+     * that opposes the new one reports a result: sessions ask the leader again (Rule 53).
+     */
     private boolean isStopped() {
+        if (service.isHalted() || divergence.opposesLeader()) {
+            abandonUpTo(Long.MAX_VALUE);
+        }
         if (!service.isHalted()) {
             return service.isDiscarded() || service.isPaused();
         }
-        abandonUpTo(Long.MAX_VALUE);
         return service.isDiscarded() || service.isPaused() || service.isBetweenEntries();
     }
 

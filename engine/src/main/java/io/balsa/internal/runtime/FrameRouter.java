@@ -173,7 +173,8 @@ final class FrameRouter implements FrameReceiver {
 
     private void onReadQuestion(DirectBuffer frame) {
         readIndexRequest.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-        grants.onQuestion(received.sender(), readIndexRequest.correlationId());
+        boolean isOpponent = divergence.isUndecided() && divergence.isOpponent(received.sender());
+        grants.onQuestion(received.sender(), readIndexRequest.correlationId(), isOpponent);
         raft.onCallsOf(received.sender());
     }
 

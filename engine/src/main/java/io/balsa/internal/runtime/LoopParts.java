@@ -120,7 +120,8 @@ final class LoopParts {
         forwards = add(new Forwards(context, pendingCalls, sender, session, proposals, pending));
         intake = add(new CallIntake(pendingCalls, sender, queries));
         applier = addApplier(setup, machine);
-        messages = add(new SessionMessages(context, service, session, applier::appliedIndex));
+        messages = add(new SessionMessages(
+                context, service, session, applier::appliedIndex, applier.divergence::isInDisputeWithLeader));
         snapshots = addSnapshots(setup, names);
         connectCore(events);
         feed = addFeed();
@@ -130,7 +131,7 @@ final class LoopParts {
 
     private Queries addQueries(ReplicaAssembly setup, GuardedStateMachine machine) {
         var result = new ResultBuffer(setup.limits.maxResultLength(), setup.pool);
-        return add(new Queries(context, machine, result, answers, load, this::appliedIndex));
+        return add(new Queries(context, machine, result, answers, load, this::appliedIndex, this::opposesLeader));
     }
 
     private Applier addApplier(ReplicaAssembly setup, GuardedStateMachine machine) {
@@ -140,6 +141,10 @@ final class LoopParts {
 
     private long appliedIndex() {
         return applier.appliedIndex();
+    }
+
+    private boolean opposesLeader() {
+        return applier.divergence.opposesLeader();
     }
 
     void watchLag(long nowNs) {
@@ -257,7 +262,8 @@ final class LoopParts {
                 admission.versions(),
                 pendingCalls.forms(),
                 readers,
-                () -> applier.divergence.state() == NodeStatus.Divergence.State.DISPUTED));
+                () -> applier.divergence.state() == NodeStatus.Divergence.State.DISPUTED,
+                applier.divergence::isInDisputeWithLeader));
     }
 
     private @Nullable Repairer addRepairer(NodeLoop loop, TransferWindows windows) {

@@ -228,7 +228,7 @@ final class MetricList {
         values.addAll(StorageMetrics.of(counters));
         count(
                 "balsa.queries.forwarded",
-                "Queries passed to the leader because the disk is full.",
+                "Queries passed to the leader because the disk is full, or in a dispute.",
                 Counter.QUERIES_FORWARDED);
     }
 

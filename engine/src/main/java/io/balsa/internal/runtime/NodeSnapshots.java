@@ -222,7 +222,7 @@ final class NodeSnapshots
     @Override
     public void offerRepair(int member, long wantedIndex) {
         long leastIndex = resolution.leastOfferedIndex(wantedIndex);
-        boolean isOffered = offers.offerFrom(context.raft(), member, leastIndex);
+        boolean isOffered = offers.offerFrom(context.raft(), member, leastIndex, true);
         boolean isDue = !isOffered && !taker.isWriting() && applier.appliedIndex() >= leastIndex;
         if (areDeferred() && resolution.hasSameStateType(member)) {
             if (isDue && forRepair == null) {
@@ -246,6 +246,16 @@ final class NodeSnapshots
                 && !applier.divergence.isOpponent(member)
                 && !service.isFenced()
                 && (!applier.divergence.isUndecided() || raft.needsSnapshot(member));
+    }
+
+    @Override
+    public boolean isWitnessed(SnapshotHead head) {
+        return applier.divergence.isWitnessed(head);
+    }
+
+    @Override
+    public boolean mayOfferUnwitnessed(int member, SnapshotHead head) {
+        return applier.divergence.mayOfferUnwitnessed(member, head);
     }
 
     @Override
@@ -305,7 +315,8 @@ final class NodeSnapshots
         offers.keepLogFrom(applier.divergence.isUndecided() ? 0 : cursors.neededFrom());
 
         requests.beginOrRefuse(taker, service, applier.appliedIndex(), lost != null);
-        if (context.raft().isTermDurable() && backfills.isIdle() && skippedTo == 0 && !service.isUnverified()) {
+        boolean isDeferred = service.isUnverified() || (applier.divergence.defersSnapshots() && !taker.awaitsPause());
+        if (context.raft().isTermDurable() && backfills.isIdle() && skippedTo == 0 && !isDeferred) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
             taker.poll(nowNs, turnPercent(), applier.appliedIndex());
@@ -583,7 +594,7 @@ final class NodeSnapshots
         if (!raft.isTermDurable()
                 || service.isFenced()
                 || (hasState ? applier.divergence.isUndecided() : applier.divergence.withholdsStateFrom(member))
-                || offers.offerFrom(raft, member, resolution.leastOfferedIndex(wanted.leastIndex()))) {
+                || offers.offerFrom(raft, member, resolution.leastOfferedIndex(wanted.leastIndex()), false)) {
             return;
         }
         long nowNs = context.clock().nowNs();

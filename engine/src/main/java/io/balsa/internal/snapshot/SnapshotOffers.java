@@ -17,13 +17,14 @@ import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.function.Predicate;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader names a snapshot to members whose log ended before its own begins, again and again until they have it: its newest, or the one that
- * a member has begun. That member gets no newer one until it has caught up, for as long as the log after its own is {@linkplain LogHolds held}.
+ * A leader names a snapshot to members whose log ended before its own begins, again and again until they have it: its newest that a second
+ * member has computed too, or the one that a member has begun. That member gets no newer one until it has caught up, for as long as the log after its own is {@linkplain LogHolds held}.
  *
  * <p>It also offers one that is much shorter than the log that it would spare a member. That member is sent the log all the same, and goes on from
  * whichever arrives first. So nothing depends on whether it can use the snapshot. Loop thread.
@@ -42,6 +43,7 @@ public final class SnapshotOffers {
     private final SnapshotSource source;
     private final UsableSnapshots usable;
     private final Permission permission;
+    private final Predicate<SnapshotHead> isWitnessed;
     private final long intervalNs;
     private final long minSparedBytes;
     /** Of snapshots that were offered, by their ids. Null until one is, because a host has very many loops. */
@@ -58,6 +60,12 @@ public final class SnapshotOffers {
     /** Asked just before each offer, because an offer can wait for its snapshot to be measured. */
     public interface Permission {
         boolean mayOfferTo(int member);
+
+        /** Whether a second member has computed the state in a snapshot (Rule 53). */
+        boolean isWitnessed(SnapshotHead head);
+
+        /** Whether a member that needs a snapshot may get one that is not witnessed. */
+        boolean mayOfferUnwitnessed(int member, SnapshotHead head);
 
         /** The operator's decision that a snapshot follows. */
         Decision decisionOf(SnapshotHead head);
@@ -78,6 +86,7 @@ public final class SnapshotOffers {
         this.source = source;
         this.usable = usable;
         this.permission = permission;
+        this.isWitnessed = permission::isWitnessed;
         this.intervalNs = intervalNs;
         this.minSparedBytes = Math.max(1, config.minLogBytes() / SHORTER_BY);
     }
@@ -106,25 +115,53 @@ public final class SnapshotOffers {
             }
             SnapshotHead begun = source.fetchedBy(member);
             if (raft.needsSnapshot(member)) {
-                offer(raft, member, begun == null ? newest : begun);
+                if (begun != null) {
+                    offer(raft, member, begun);
+                } else if (!raft.members().isSilent(member) || permission.isWitnessed(newest)) {
+                    offerWitnessed(raft, member, newest, raft.firstIndex() - 1);
+                }
                 continue;
             }
             SnapshotHead optional = source.holdsLogFor(member) ? begun : newest;
             if (newest.index() < keptFrom && raft.members().isOutdated(member)) {
                 offerToOutdated(raft, member, newest);
-            } else if (optional != null && optional.index() < keptFrom) {
+            } else if (optional != null && optional.index() < keptFrom && permission.isWitnessed(optional)) {
                 offerIfShorter(raft, member, optional);
             }
         }
     }
 
-    /** Offers the newest snapshot to a member that asks for one. @return false when it does not reach that index */
-    public boolean offerFrom(Raft raft, int member, long leastIndex) {
+    /** Prefers an older snapshot with a witness: the member computes the rest from the log, and so becomes a witness itself. */
+    private void offerWitnessed(Raft raft, int member, SnapshotHead newest, long leastIndex) {
+        SnapshotHead witnessed = usable.newest(isWitnessed);
+        if (witnessed != null && (witnessed.isSame(newest) || witnessed.index() >= leastIndex)) {
+            offer(raft, member, witnessed);
+        } else if (permission.mayOfferUnwitnessed(member, newest)) {
+            // A third member may have computed the previous snapshot before it went down, or before this node
+            // restarted.
+            SnapshotHead previous = raft.membership().all().size() > 2
+                    ? usable.newest(head -> head.index() < newest.index() && head.index() >= leastIndex)
+                    : null;
+            offer(raft, member, previous == null ? newest : previous);
+        }
+    }
+
+    /**
+     * Answers a member that asks for a snapshot.
+     *
+     * @param isFenced whether its state is outvoted or overruled, so that it loses nothing by a snapshot without a witness
+     * @return false when the newest snapshot does not reach that index
+     */
+    public boolean offerFrom(Raft raft, int member, long leastIndex, boolean isFenced) {
         SnapshotHead newest = usable.newest();
         if (newest == null || newest.index() < leastIndex) {
             return false;
         }
-        offer(raft, member, newest);
+        if (isFenced) {
+            offer(raft, member, newest);
+        } else {
+            offerWitnessed(raft, member, newest, Math.max(leastIndex, raft.firstIndex() - 1));
+        }
         return true;
     }
 
@@ -139,7 +176,7 @@ public final class SnapshotOffers {
     /** Rule 73: it takes no snapshots of its own, so it compacts its log with the leader's. It ignores one that it has. */
     private void offerToOutdated(Raft raft, int member, SnapshotHead newest) {
         if (raft.leaderId() == raft.envelope().nodeId() && !raft.members().isSilent(member)) {
-            offer(raft, member, newest);
+            offerWitnessed(raft, member, newest, raft.firstIndex() - 1);
         }
     }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -140,9 +141,15 @@ public final class UsableSnapshots {
 
     /** The newest snapshot that is not known to be unreadable; null for none. */
     public @Nullable SnapshotHead newest() {
+        return newest(_ -> true);
+    }
+
+    /** As {@link #newest()}, among those that meet a condition. */
+    @Nullable
+    SnapshotHead newest(Predicate<SnapshotHead> condition) {
         List<SnapshotHead> kept = store.list();
         for (int i = 0; i < kept.size(); i++) {
-            if (!isAmong(unreadable, kept.get(i))) {
+            if (!isAmong(unreadable, kept.get(i)) && condition.test(kept.get(i))) {
                 return kept.get(i);
             }
         }

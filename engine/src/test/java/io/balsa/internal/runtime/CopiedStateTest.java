@@ -38,6 +38,7 @@ class CopiedStateTest extends DisputeFixture {
     @Test
     void addedNodesAndCopiesOfCopiesDoNotDecideADispute() {
         dispute(true);
+        List.of(3, 4, 5).forEach(id -> dropReports(2, id));
         copyTo(3);
         lead(3);
         purge();
@@ -45,9 +46,11 @@ class CopiedStateTest extends DisputeFixture {
         for (int id = 4; id <= 5; id++) {
             enableChecks(cluster.join(id));
             change(members -> members.put(TurnedCluster.member(cluster.nodes.size())));
+            cluster.turns(1_000);
             lead(id);
             purge();
         }
+        List.of(3, 4, 5).forEach(id -> cluster.network.link(2, id).dropWhere(null));
         write(1);
 
         assertThat(node(5).adder.sum()).isEqualTo(rightSum + 100);
@@ -63,6 +66,7 @@ class CopiedStateTest extends DisputeFixture {
         add(1);
         node(1).loop.wantSnapshot();
         cluster.kill(node(2));
+        cluster.turns(10);
         copyTo(3);
         write(1);
 
@@ -112,7 +116,7 @@ class CopiedStateTest extends DisputeFixture {
     void removingTheOtherSideEndsADispute() {
         dispute(true);
         lead(2);
-        copyTo(3);
+        copy(2, 3);
         cluster.kill(node(1));
         write(1);
         assertThat(stateOf(2)).isEqualTo(State.DISPUTED);

@@ -16,6 +16,7 @@ import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
@@ -72,14 +73,17 @@ class DecisionTest extends DisputeFixture {
 
     @Test
     void aLearnerCanBeChosenAlthoughAllVotersAreThenFenced() {
-        disputeWithCopy(true);
+        begin(true);
         enableChecks(cluster.join(4));
         change(members -> members.putLearner(TurnedCluster.member(4)));
+        cluster.kill(node(3));
+        node(1).adder.corrupt(100);
+        node(4).adder.corrupt(400);
         write(1);
 
         choose(4);
 
-        assertAllHave(rightSum + 100);
+        assertAllHave(rightSum + 400);
     }
 
     @ParameterizedTest
@@ -220,16 +224,21 @@ class DecisionTest extends DisputeFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aTransferOfTheWrongStateNeitherEndsNorProlongsTheFence(boolean completes) {
+        snapshots = KEEPS_NO_LOG;
         begin(true);
         purge();
         cluster.kill(node(3));
+        dropReports(2, 1);
         node(1).adder.corrupt(100);
         write(1);
         purge();
         start(3);
         cluster.network.link(1, 3).dropWhere(DecisionTest::isChunk);
-        cluster.turns(200);
+        cluster.until(
+                "the offer",
+                () -> Objects.requireNonNull(node(3).loop.parts.snapshots).isFetching());
         List.of(1, 3).forEach(id -> cluster.network.link(2, id).hold());
+        cluster.network.link(2, 1).dropWhere(null);
         choose(2);
         if (completes) {
             // The decision arrives in the same turn as the only chunk.

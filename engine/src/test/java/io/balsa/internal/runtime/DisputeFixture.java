@@ -7,14 +7,16 @@ import io.balsa.api.MembershipChange;
 import io.balsa.api.NodeStatus.Divergence;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.api.RaftListener;
+import io.balsa.codec.CheckReportDecoder;
+import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.node.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.agrona.DirectBuffer;
 
 /** Three nodes that compare their states. Node 1 leads at first. A turn of the cluster takes a millisecond. */
 abstract class DisputeFixture {
@@ -22,6 +24,8 @@ abstract class DisputeFixture {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
     /** The result of adding this number is not compared, as if it did not depend on the wrong part of the state. */
     static final long UNRELATED = 7;
+
+    static final SnapshotConfig KEEPS_NO_LOG = new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1);
 
     final TurnedCluster cluster = new TurnedCluster(3);
     final List<Integer> fenced = new ArrayList<>();
@@ -81,9 +85,14 @@ abstract class DisputeFixture {
         }
     }
 
+    /** Starts a node with the newest snapshot of node 1, which offers none in a dispute. An earlier release does, and an operator may copy it. */
     void copyTo(int id) {
+        copy(1, id);
+    }
+
+    void copy(int source, int id) {
+        cluster.store(source).copyNewestTo(cluster.store(id));
         start(id);
-        cluster.until("the install", () -> node(id).count(Counter.SNAPSHOTS_INSTALLED) == 1);
         cluster.turns(150);
     }
 
@@ -93,6 +102,33 @@ abstract class DisputeFixture {
         write(1);
         lead(1);
         write(1);
+    }
+
+    /** Also from a node that is down now. */
+    void cutOff(int id) {
+        for (int other = 1; other <= 3; other++) {
+            cluster.network.link(id, other).cut();
+            cluster.network.link(other, id).cut();
+        }
+    }
+
+    /** The node keeps its state, and gets no turn and no frame until {@link #resume}. */
+    Node pause(int id) {
+        cutOff(id);
+        return requireNonNull(cluster.nodes.remove(id));
+    }
+
+    void resume(Node paused) {
+        cluster.nodes.put(paused.id, paused);
+        cluster.network.heal();
+    }
+
+    void dropReports(int from, int to) {
+        cluster.network.link(from, to).dropWhere(frame -> is(frame, CheckReportDecoder.TEMPLATE_ID));
+    }
+
+    static boolean is(DirectBuffer frame, int template) {
+        return new MessageHeaderDecoder().wrap(frame, 0).templateId() == template;
     }
 
     void lead(int id) {

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.codec.CheckReportDecoder;
-import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.runtime.TurnedCluster.Node;
@@ -16,7 +14,6 @@ import io.balsa.node.Counter;
 import io.balsa.spi.Journal;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,8 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rule 53: only evidence or an operator ends a dispute, and no disputed state is replaced until then. */
 @Timeout(60)
 class DisputedStateTest extends DisputeFixture {
-    private static final SnapshotConfig KEEPS_NO_LOG = new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1);
-
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theLogForTheOtherSideSurvivesAFullDiskAndARestart(boolean isFull) {
@@ -82,6 +77,7 @@ class DisputedStateTest extends DisputeFixture {
     void aLeaderThatKnowsOfNoDisputeDoesNotReplaceTheState() {
         dispute(true);
         dropReports(2, 3);
+        cluster.snapshots = KEEPS_NO_LOG;
         copyTo(3);
         lead(3);
         long sum = rightSum;
@@ -151,6 +147,7 @@ class DisputedStateTest extends DisputeFixture {
     @ParameterizedTest
     @ValueSource(ints = {0, 500})
     void aTransferIsGivenUpWhenADifferenceShows(int turnsBeforeChunk) {
+        snapshots = KEEPS_NO_LOG;
         begin(true);
         cluster.kill(node(3));
         purge();
@@ -226,14 +223,6 @@ class DisputedStateTest extends DisputeFixture {
         assertAllHave(rightSum + 100);
     }
 
-    private void dropReports(int from, int to) {
-        cluster.network.link(from, to).dropWhere(frame -> is(frame, CheckReportDecoder.TEMPLATE_ID));
-    }
-
-    private static boolean is(DirectBuffer frame, int template) {
-        return new MessageHeaderDecoder().wrap(frame, 0).templateId() == template;
-    }
-
     private void disputeWithCopy() {
         dispute(true);
         copyTo(3);
@@ -252,14 +241,6 @@ class DisputedStateTest extends DisputeFixture {
         }
         assertThat(leading().loop.raft().firstIndex()).isGreaterThan(index + 1);
         return index;
-    }
-
-    /** Also from a node that is down now. */
-    private void cutOff(int id) {
-        for (int other = 1; other <= 3; other++) {
-            cluster.network.link(id, other).cut();
-            cluster.network.link(other, id).cut();
-        }
     }
 
     private void addAtLeader() {

@@ -101,7 +101,9 @@ final class TurnedCluster {
     private int firstVersion;
     private long operatorMs = Duration.ofDays(20_000).toMillis();
     private final Map<Integer, MemorySnapshotStore> stores = new TreeMap<>();
-    private @Nullable SnapshotConfig snapshots;
+
+    @Nullable
+    SnapshotConfig snapshots;
 
     /** One node of the cluster in one life. */
     final class Node {

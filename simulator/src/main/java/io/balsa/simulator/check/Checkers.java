@@ -57,6 +57,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             SnapshotsEnd::new,
             KeptLogsBounded::new,
             DivergedFenced::new,
+            WrongStateStays::new,
             DisputedLogKept::new,
             ChosenStateStays::new,
             StateRecovery::new,

@@ -25,6 +25,7 @@ final class HistoryCheckers implements NodeObserver {
             SessionOrder::new,
             StreamPrefix::new,
             FreshReads::new,
+            OneSideAnswers::new,
             RemovedStayOut::new,
             SessionsEnd::new,
             ManagedSessions::new,

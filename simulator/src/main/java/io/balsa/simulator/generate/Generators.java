@@ -72,7 +72,9 @@ public final class Generators {
             of("mixed-limits", 0.1, LimitTrouble::draw),
             exclusive("rollouts", 0.04, Rollouts::draw),
             exclusive("lasting-overload", 0.055, Overloads::draw),
-            of("empty-majority", 0.08, FeatureChoice::withEmptyMajority));
+            of("empty-majority", 0.08, FeatureChoice::withEmptyMajority),
+            exclusive("spreading-state", 0.03, SpreadTrouble::withNewMembers),
+            exclusive("open-dispute", 0.02, SpreadTrouble::withOpenDispute));
 
     private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
 

@@ -23,6 +23,8 @@ final class Backlog {
     private static final long SNAPSHOT_PAUSE_NS = 10_000_000_000L;
     /** Election timeouts after which a member that sends nothing more is left. */
     private static final int GIVEN_UP_AFTER = 20;
+    /** Check intervals for which a snapshot waits for a second member with its state. */
+    private static final int WITNESS_INTERVALS = 3;
     /** A sync may have to wait for the one before it. */
     private static final int SYNCS = 2;
 
@@ -57,7 +59,8 @@ final class Backlog {
         long electionNs = parameters.ns(Parameter.ELECTION_MS);
         long steps = STEPS_OF_A_TRANSFER + STEPS_OF_A_PART * parts;
         long stepNs = parameters.us(Parameter.SNAPSHOT_WORK_US) + 2 * delayNs + 2 * tickNs + electionNs;
-        return GIVEN_UP_AFTER * electionNs + TRANSFERS * (sendingNs + steps * stepNs);
+        long witnessNs = WITNESS_INTERVALS * parameters.ns(Parameter.CHECK_MS);
+        return GIVEN_UP_AFTER * electionNs + TRANSFERS * (witnessNs + sendingNs + steps * stepNs);
     }
 
     /**

@@ -119,6 +119,20 @@ class HostCopiedStateTest {
     }
 
     @Test
+    void aDisputedReplicaSendsItsStateToNoHost() {
+        count(1).value += 100;
+        for (int i = 0; i < 3; i++) {
+            hosts.up.keySet().forEach(id -> loop(id).wantSnapshot());
+            add();
+        }
+
+        hosts.start(3);
+        hosts.pass(10_000);
+
+        assertThat(loop(3).counters().get(Counter.SNAPSHOTS_INSTALLED)).isZero();
+    }
+
+    @Test
     void aConfirmedCopyVotesAlsoAfterARestart() {
         copyToTheThirdHost();
         restartAll();
@@ -131,16 +145,21 @@ class HostCopiedStateTest {
         assertThat(count(2).value).isEqualTo(commands);
     }
 
+    /** A disputed replica offers no snapshot, so then its file is copied. */
     private void copyToTheThirdHost() {
         for (int i = 0; i < 3; i++) {
             hosts.up.keySet().forEach(id -> loop(id).wantSnapshot());
             add();
         }
+        boolean isDisputed = loop(1).divergence().isUndecided();
+        if (isDisputed) {
+            hosts.store(1).ofGroup(1).copyNewestTo(hosts.store(3).ofGroup(1));
+        }
         hosts.start(3);
         add();
         add();
         add();
-        assertThat(loop(3).counters().get(Counter.SNAPSHOTS_INSTALLED)).isOne();
+        assertThat(loop(3).counters().get(Counter.SNAPSHOTS_INSTALLED)).isEqualTo(isDisputed ? 0 : 1);
     }
 
     private void restartAll() {

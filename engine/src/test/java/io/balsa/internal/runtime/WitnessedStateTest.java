@@ -1,0 +1,197 @@
+package io.balsa.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.api.NodeStatus.Divergence.State;
+import io.balsa.config.DivergenceConfig;
+import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.node.Counter;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rule 53: a state that only one member has computed does not replace another member's. */
+@Timeout(60)
+class WitnessedStateTest extends DisputeFixture {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLaggingMemberKeepsItsStateWhileTheLeaderIsInADispute(boolean hashes) {
+        Node paused = leaveThirdBehind(hashes);
+        long sum = paused.adder.sum();
+        node(1).adder.corrupt(100);
+        write(1);
+        purge();
+
+        resume(paused);
+        cluster.turns(2_000);
+
+        assertThat(node(3).adder.sum()).isEqualTo(sum);
+        assertDisputeStays();
+    }
+
+    @Test
+    void aLaggingMemberGetsTheSnapshotFromBeforeADisputeAndDecidesIt() {
+        Node paused = leaveThirdBehind(true);
+        node(1).adder.corrupt(100);
+        write(1);
+        node(1).loop.wantSnapshot();
+        cluster.turns(10);
+
+        resume(paused);
+        cluster.until("the repair", () -> node(1).adder.sum() == rightSum && stateOf(1) == State.REPAIRED);
+
+        assertThat(fenced).containsExactly(1);
+        assertThat(cluster.nodes.values()).allMatch(node -> node.adder.sum() == rightSum);
+    }
+
+    @Test
+    void aRestartedLeaderWithoutAWitnessOffersItsOlderSnapshot() {
+        Node paused = leaveThirdBehind(true);
+        node(1).adder.corrupt(100);
+        add(1);
+        cluster.kill(node(2));
+        node(1).loop.wantSnapshot();
+        cluster.turns(10);
+        restart(1);
+
+        resume(paused);
+
+        cluster.until("the right state", () -> node(3).adder.sum() == rightSum);
+    }
+
+    @Test
+    void aSnapshotWaitsForItsComparison() {
+        Node paused = leaveThirdBehind(true);
+        long sum = paused.adder.sum();
+        node(1).adder.corrupt(100);
+        for (int i = 0; i < 2; i++) {
+            add(1);
+            node(1).loop.wantSnapshot();
+            cluster.turns(5);
+        }
+
+        resume(paused);
+        cluster.turns(2_000);
+
+        assertThat(node(3).adder.sum()).isEqualTo(sum);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theLogIsKeptForTheOnlyMemberThatCanComputeTheStateAgain(int leader) {
+        begin(true);
+        cluster.kill(node(3));
+        purge();
+        node(1).adder.corrupt(100);
+        add(1);
+        node(1).loop.wantSnapshot();
+        Node paused = pause(2);
+        cluster.turns(10);
+        copyTo(3);
+        endTransfer();
+        lead(leader);
+        write(1);
+        purge();
+        List.of(1, 3).forEach(this::restart);
+        purge();
+
+        resume(paused);
+        cluster.turns(2_000);
+        write(1);
+
+        assertThat(node(2).count(Counter.SNAPSHOTS_INSTALLED)).isZero();
+        assertDisputeStays();
+    }
+
+    @Test
+    void aSingleVoterDoesNotOutvoteALearner() {
+        begin(true);
+        cluster.kill(node(3));
+        change(members -> members.remove(3));
+        change(members -> members.demote(2));
+
+        node(1).adder.corrupt(100);
+        write(1);
+        write(1);
+
+        assertThat(fenced).isEmpty();
+        assertThat(node(2).adder.sum()).isEqualTo(rightSum);
+        assertThat(stateOf(2)).isEqualTo(State.DISPUTED);
+    }
+
+    @Test
+    void aVoterAndItsCopyDoNotOutvoteALearner() {
+        begin(true);
+        change(members -> members.demote(2));
+        Node paused = pause(2);
+        node(1).adder.corrupt(100);
+        add(1);
+        node(1).loop.wantSnapshot();
+        cluster.kill(node(3));
+        cluster.turns(10);
+        copyTo(3);
+        write(1);
+
+        resume(paused);
+        cluster.turns(2_000);
+        write(1);
+
+        assertThat(fenced).isEmpty();
+        assertThat(node(2).adder.sum()).isEqualTo(rightSum);
+    }
+
+    enum Cluster {
+        ALL_UP,
+        NO_STATE_HASH,
+        ONE_DOWN,
+        ONE_DOWN_AND_A_RESTART,
+        OTHER_HAS_CHECKS_OFF,
+        LEADER_HAS_CHECKS_OFF,
+        EARLIER_RELEASE
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLaggingMemberOfAHealthyClusterCatchesUpBySnapshot(Cluster kind) {
+        cluster.beginLogWith(18);
+        Node paused = leaveThirdBehind(kind != Cluster.NO_STATE_HASH);
+        switch (kind) {
+            case ONE_DOWN -> cluster.kill(node(2));
+            case ONE_DOWN_AND_A_RESTART -> {
+                cluster.kill(node(2));
+                restart(1);
+            }
+            case OTHER_HAS_CHECKS_OFF, LEADER_HAS_CHECKS_OFF -> {
+                int id = kind == Cluster.OTHER_HAS_CHECKS_OFF ? 2 : 1;
+                cluster.kill(node(id));
+                cluster.start(id).loop.divergence().start(new DivergenceConfig(0, true, 2, 0));
+                cluster.turns(2_000);
+            }
+            case EARLIER_RELEASE -> {
+                cluster.aroundTransports = EarlierRelease.speaking(18);
+                restart(2);
+            }
+            default -> {}
+        }
+
+        resume(paused);
+
+        cluster.until("the state", () -> node(3).adder.sum() == rightSum);
+        assertThat(node(3).count(Counter.SNAPSHOTS_INSTALLED)).isOne();
+        write(1);
+        assertThat(cluster.nodes.keySet()).allMatch(id -> stateOf(id) == State.NONE);
+    }
+
+    /** Node 3 keeps its state, behind the others' logs. */
+    private Node leaveThirdBehind(boolean hashes) {
+        begin(hashes);
+        Node paused = pause(3);
+        cluster.turns(2_000);
+        purge();
+        assertThat(node(1).loop.raft().firstIndex()).isGreaterThan(paused.loop.appliedIndex() + 1);
+        return paused;
+    }
+}
