@@ -11,6 +11,7 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
 import java.nio.file.Path;
+import java.util.Properties;
 
 /**
  * Opens a node's write-ahead log on disk, built on Chronicle Queue. Pass {@code ChronicleJournal::open} to
@@ -33,7 +34,9 @@ public final class ChronicleJournal {
     public static Journal open(NodeIdentity identity, BalsaConfig config) {
         check(config, overheadOf(identity));
         ScrubConfig scrub = config.section(ScrubConfig.class);
+        Properties contact = ContactFile.valuesOf(config);
         RecordJournal journal = open(identity, config.section(JournalConfig.class), true);
+        ContactFile.write(config.section(JournalConfig.class).directory(), contact);
         journal.scrubber().start(identity.nodeId(), scrub);
         return journal;
     }

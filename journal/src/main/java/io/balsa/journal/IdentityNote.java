@@ -80,7 +80,7 @@ record IdentityNote(NodeIdentity identity, long incarnation) {
         }
     }
 
-    private static IdentityNote parse(String text) {
+    static IdentityNote parse(String text) {
         String[] lines = text.split("\n");
         if (lines.length != 6
                 || !lines[0].equals(TITLE)

@@ -158,6 +158,13 @@ public final class JournalDump {
         return IdentityNote.isOfHost(directory);
     }
 
+    /** Whose directory it is. Its member may run. @throws JournalException when there is no journal */
+    public static NodeIdentity identity(Path directory) throws IOException {
+        requireJournal(directory);
+        byte[] note = Files.readAllBytes(directory.resolve(IdentityNote.NAME));
+        return IdentityNote.parse(new String(note, StandardCharsets.UTF_8)).identity();
+    }
+
     /** @throws JournalException that says why the directory holds no journal */
     public static void requireJournal(Path directory) {
         NewDirectory.requireNoneBegun(directory);

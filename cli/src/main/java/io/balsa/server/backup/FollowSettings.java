@@ -15,7 +15,8 @@ public record FollowSettings(
         Duration syncInterval,
         Duration reportInterval,
         Duration snapshotInterval,
-        Duration timeout) {
+        Duration timeout,
+        boolean allowsDisputed) {
     private static final int STEPS_PER_SIZE_LIMIT = 8;
     private static final long SHORTEST_SEGMENT = 64 << 10;
 

@@ -49,6 +49,7 @@ public final class Follower {
     /** Those of the copies that are polled. */
     private List<LogCopy> active = List.of();
 
+    private final long startedAtMs = System.currentTimeMillis();
     private long syncs;
     private long unsyncedBytes;
     private long reportAtNs = System.nanoTime();
@@ -75,7 +76,7 @@ public final class Follower {
     /**
      * Follows a cluster of nodes until {@link #stop}.
      *
-     * @throws IOException if the directory cannot be written, or the cluster has another log
+     * @throws IOException if the directory cannot be written, the cluster has another log, or the copy has not been complete since the start
      * @throws FeedException if the cluster does not serve its feed from the start
      */
     public void follow(ReplicatedStateMachine nodes, int groupId) throws IOException {
@@ -121,7 +122,9 @@ public final class Follower {
                 return;
             } catch (IOException failure) {
                 Path lost = writer.lostFile();
-                if (failure instanceof OtherLogException || (lost == null && !writer.isDiskFull(failure))) {
+                if (isStopped
+                        || failure instanceof OtherLogException
+                        || (lost == null && !writer.isDiskFull(failure))) {
                     throw failure;
                 }
                 writer.reopen();
@@ -186,6 +189,10 @@ public final class Follower {
         }
         writer.sync();
         report();
+        if (writer.durable().currentAtMs() < startedAtMs) {
+            throw new IOException("the backup was stopped before it had all that the cluster had acknowledged at its"
+                    + " start; run it again until it reports that it is complete");
+        }
     }
 
     private boolean poll(LogCopy first, @Nullable GroupCopies groups) throws IOException {

@@ -1,9 +1,7 @@
 package io.balsa.server.backup;
 
-import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.ReplicatedStateMachine;
-import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.journal.backup.GroupWriter;
 import io.balsa.spi.TimeStamps;
@@ -28,7 +26,7 @@ final class Lag implements AutoCloseable {
     private boolean isDisputed;
 
     /** @param nextIndex of the copy at that time */
-    private record Question(CommandFeed feed, long atMs, long nextIndex) {}
+    private record Question(EndQuestion end, long atMs, long nextIndex) {}
 
     private record Answer(Question question, Checkpoint end) {}
 
@@ -38,13 +36,13 @@ final class Lag implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    /** Does nothing while a question is open. */
+    /** Does nothing while a question is open. The first answer must be the leader's, so that it covers all that preceded the backup. */
     void ask() {
         if (open == null) {
-            long nowMs = System.currentTimeMillis();
             open = new Question(
-                    client.tail(CommandFeed.END), nowMs, writer.next().index());
-            open.feed().leaderTimeout(timeout);
+                    new EndQuestion(client, timeout, completeAtMs == 0),
+                    System.currentTimeMillis(),
+                    writer.next().index());
         }
     }
 
@@ -61,21 +59,11 @@ final class Lag implements AutoCloseable {
     }
 
     private void poll(Question question) {
-        CommandFeed feed = question.feed();
-        try {
-            // Only for a reader of entries does a leader confirm the end with a majority.
-            LogFeed.of(feed).pollEntries(_ -> {}, Duration.ZERO);
-        } catch (CommandFeed.GapException | CommandFeed.LogChangedException afterTheEnd) {
-            // That concerns this feed's read-ahead, and says nothing about the copy.
-            feed.close();
+        Checkpoint end = question.end().poll();
+        if (end != null) {
             open = null;
-            return;
-        }
-        if (feed.position() != CommandFeed.END) {
-            feed.close();
-            open = null;
-            isDisputed = LogFeed.of(feed).isSourceDisputed();
-            onAnswer(new Answer(question, feed.checkpoint()));
+            isDisputed = question.end().isDisputed();
+            onAnswer(new Answer(question, end));
         }
     }
 
@@ -121,7 +109,7 @@ final class Lag implements AutoCloseable {
     @Override
     public void close() {
         if (open != null) {
-            open.feed().close();
+            open.end().close();
         }
         open = null;
         awaited = null;

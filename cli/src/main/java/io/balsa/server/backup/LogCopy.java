@@ -97,7 +97,9 @@ final class LogCopy implements AutoCloseable {
             return hasWorked;
         }
         try {
-            if (isAtGap) {
+            if (isAtGap && refuses(lag.isDisputed())) {
+                retryAtNs = System.nanoTime() + RETRY_NS;
+            } else if (isAtGap) {
                 seekSnapshot(lastIndex());
             } else {
                 hasWorked |= readEntries();
@@ -248,6 +250,8 @@ final class LogCopy implements AutoCloseable {
                 onNoSnapshot(done);
             } else if (HistoryId.differ(writer.next().history(), done.history())) {
                 throw otherLog();
+            } else if (copy.head().index() > lastIndex() && refuses(done.isDisputed())) {
+                retryAtNs = System.nanoTime() + RETRY_NS;
             } else if (copy.head().index() > lastIndex()) {
                 crossGap(copy, done.history(), done.lineage());
             } else if (done.isDisputed()) {
@@ -257,6 +261,17 @@ final class LogCopy implements AutoCloseable {
                 throw otherLog();
             }
         }
+        return true;
+    }
+
+    /** For a snapshot without which the copy cannot continue. */
+    private boolean refuses(boolean isDisputed) {
+        if (!isDisputed || context.settings().allowsDisputed()) {
+            return false;
+        }
+        context.warnings()
+                .accept("the backup of " + name + " waits at index " + lastIndex() + ": it needs a snapshot, and the"
+                        + " members are in a dispute. End that with balsa dispute resolve, or add --allow-disputed");
         return true;
     }
 

@@ -30,6 +30,10 @@ final class AddressOption {
         return !addresses.isEmpty();
     }
 
+    void defaultTo(String address) {
+        addresses = isGiven() ? addresses : List.of(address);
+    }
+
     /**
      * The configurations in the files, with the given addresses as their members. Without files there is one, which has no real name until
      * it has passed {@link #named}.

@@ -45,8 +45,7 @@ final class BackupCheck {
                 throw new Failure("the backup " + path + " is older than --max-age allows; "
                         + (Files.isDirectory(path)
                                 ? "check that balsa backup --follow runs and reaches the cluster"
-                                : "run balsa snapshot, and take a new backup. "
-                                        + UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT));
+                                : "take a new backup. " + UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT));
             }
         } catch (IOException e) {
             throw new Failure(FileErrors.describe(e));

@@ -8,6 +8,7 @@ import io.balsa.journal.snapshot.BackupFile;
 import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.survey.UpgradeNotes;
+import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,21 +31,29 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code balsa backup}: copies the newest snapshots of a node or host, follows a running cluster, or verifies a backup. */
+/** {@code balsa backup}: writes a backup file of a node or host, follows a running cluster, or verifies a backup. */
 @Command(
         name = "backup",
         customSynopsis = {
-            "balsa backup DIR FILE",
+            "balsa backup DIR FILE [OPTIONS]",
             "       balsa backup --follow DIR (--config FILE | --address HOST:PORT) [OPTIONS]",
             "       balsa backup --verify PATH [--max-age DURATION]"
         },
         description = {
-            "Copies a node's newest snapshot into a file, follows a cluster, or verifies a backup.",
-            "The node may be running. Of a host it copies the newest snapshot of each group, and of the catalogue.",
-            "balsa snapshot takes new ones first."
+            "Backs up a running node or host into a file, follows a cluster, or verifies a backup.",
+            "The file has every command that was acknowledged before: the leader confirms where the log ends, and the"
+                    + " member of DIR takes a snapshot up to there. Of a host it has the catalogue and that host's"
+                    + " groups.",
+            "DIR names the member's address and certificate. --config, --address and --cert override them."
         },
         mixinStandardHelpOptions = true)
 final class BackupCommand implements Callable<Integer> {
+    static final String ALLOW_DISPUTED = "--allow-disputed";
+    static final String DISPUTED = " differs from another member's and may be the wrong one; see docs/divergence.md";
+    static final String STALE =
+            "the backup may lack acknowledged commands, because the cluster was not asked for later ones";
+
+    private static final String ALLOW_STALE = BackupBarrier.ALLOW_STALE;
     private static final String FOLLOW = "--follow";
     private static final String VERIFY = "--verify";
     private static final String MAX_AGE = "--max-age";
@@ -79,6 +89,15 @@ final class BackupCommand implements Callable<Integer> {
             description = "With --verify: fail if the backup was last complete longer ago than this, such as 5m.")
     private @Nullable String maxAge;
 
+    @Option(
+            names = ALLOW_STALE,
+            description = "Copy the newest snapshot without calling the cluster, as of a member that is stopped or has"
+                    + " no majority. It may lack acknowledged commands.")
+    private boolean allowsStale;
+
+    @Option(names = ALLOW_DISPUTED, description = "Copy a state that is in a dispute, and may be the wrong one.")
+    private boolean allowsDisputed;
+
     @Mixin
     private FollowOptions following = new FollowOptions();
 
@@ -90,7 +109,8 @@ final class BackupCommand implements Callable<Integer> {
         requireOneUse();
         PrintWriter err = spec.commandLine().getErr();
         if (follows) {
-            new ContinuousBackup(connection, following.settings(connection.timeout()), err).run(directory);
+            new ContinuousBackup(connection, following.settings(connection.timeout(), allowsDisputed), err)
+                    .run(directory);
         } else if (verifies) {
             Duration limit = maxAge == null ? null : FollowOptions.duration(MAX_AGE, maxAge);
             BackupCheck.verify(directory, limit, spec.commandLine().getOut(), err);
@@ -112,53 +132,64 @@ final class BackupCommand implements Callable<Integer> {
         if (maxAge != null && !verifies) {
             throw new UserError(MAX_AGE + " needs " + VERIFY);
         }
-        if (!follows && !verifies && connection.file() instanceof Path file) {
-            String paths =
-                    target == null ? StoppedNode.of(file).directory() + " " + directory : directory + " " + target;
-            throw new UserError("a copy of the newest snapshot takes the data directory instead of --config: balsa"
-                    + " backup " + paths + "\nFor a continuous backup of the cluster, run: balsa backup --follow DIR"
-                    + " --config " + file);
+        if (!follows && !verifies && target == null && connection.file() instanceof Path file) {
+            throw new UserError("a backup file takes the data directory too: balsa backup "
+                    + StoppedNode.of(file).directory() + " " + directory + " --config " + file
+                    + "\nFor a continuous backup of the cluster, run: balsa backup --follow DIR --config " + file);
+        }
+        if (allowsStale && (follows || verifies)) {
+            throw new UserError(ALLOW_STALE + " is for a backup file; leave out " + (follows ? FOLLOW : VERIFY));
         }
         for (OptionSpec given : spec.commandLine().getParseResult().matchedOptions()) {
-            if (!follows && !List.of(VERIFY, MAX_AGE).contains(given.longestName())) {
-                throw new UserError(given.longestName() + " needs --follow");
+            String name = given.longestName();
+            boolean isOfFollowing =
+                    Objects.requireNonNull(spec.mixins().get("following")).findOption(name) != null;
+            if (!follows && (verifies ? !List.of(VERIFY, MAX_AGE).contains(name) : isOfFollowing)) {
+                throw new UserError(name + " needs --follow");
             }
         }
     }
 
-    private int copyInto(Path file) {
+    private int copyInto(Path file) throws Failure {
         if (Files.notExists(directory) || Files.isRegularFile(directory)) {
             throw new UserError("there is no directory " + directory);
         }
+        PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         List<String> skipped = new ArrayList<>();
-        try (StillBusy busy = new StillBusy(err, "copying")) {
+        try {
+            BackupFile.requireVacant(file);
             if (JournalDump.isOfHost(directory)) {
-                new HostBackups(spec.commandLine().getOut(), err).backUp(directory, file);
+                new HostBackups(out, err).backUp(directory, file, this::passBarrier, allowsDisputed);
                 return ExitCode.OK;
             }
-            SnapshotHead head = copyUnlessFenced(file, skipped);
+            SnapshotHead head = copy(file, skipped);
             if (hasNote(DivergenceMonitor.DISPUTE_NOTE)) {
-                err.println("balsa: warning: this node's state differs from another member's and may be the wrong one;"
-                        + " back up the other side too, and see docs/divergence.md");
-                err.flush();
+                err.println("balsa: warning: " + "this node's state" + DISPUTED);
             }
-            if (!skipped.isEmpty()) {
-                skipped.forEach(reason -> err.println("balsa: warning: " + reason));
-                err.println("balsa: warning: the backup is of another snapshot than the newest; for the present state,"
-                        + " run balsa snapshot and back up again"
-                        + (hasSchema() ? ". " + UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT : ""));
-                err.flush();
+            skipped.forEach(reason -> err.println("balsa: warning: " + reason));
+            if (allowsStale) {
+                err.println(
+                        "balsa: warning: " + STALE + (hasSchema() ? ". " + UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT : ""));
             }
-            spec.commandLine()
-                    .getOut()
-                    .println(file + " has the state up to index " + head.index() + ", of "
-                            + Instant.ofEpochMilli(TimeStamps.millis(head.clusterTimeMs())));
+            err.flush();
+            out.println(file + " has the state " + extentOf(head));
             return ExitCode.OK;
-        } catch (IOException e) {
+        } catch (IOException | JournalException e) {
             skipped.add(FileErrors.describe(e) + (e instanceof BackupFile.NoSnapshot ? adviceWithoutSnapshot() : ""));
             throw new UserError(String.join("\n", skipped), e);
         }
+    }
+
+    static String extentOf(SnapshotHead head) {
+        long timeMs = TimeStamps.millis(head.clusterTimeMs());
+        // A log has no cluster time before its first command.
+        return "up to index " + head.index() + (timeMs == 0 ? "" : ", of " + Instant.ofEpochMilli(timeMs));
+    }
+
+    /** Null if the copy may be stale. */
+    private @Nullable BackupBarrier passBarrier() throws Failure, IOException {
+        return allowsStale ? null : BackupBarrier.pass(directory, connection);
     }
 
     /** A data directory does not show which release runs on it, so the advice that always works comes first. */
@@ -174,21 +205,38 @@ final class BackupCommand implements Callable<Integer> {
     }
 
     /** The node may be fenced during the copy. It writes its note before the snapshot of its wrong state. */
-    private SnapshotHead copyUnlessFenced(Path file, List<String> skipped) throws IOException {
-        if (!isFenced()) {
-            SnapshotHead head = BackupFile.copyNewest(directory, file, skipped::add);
-            if (!isFenced()) {
-                return head;
-            }
-            Files.delete(file);
+    private SnapshotHead copy(Path file, List<String> skipped) throws IOException, Failure {
+        requireAgreedState();
+        BackupBarrier barrier = passBarrier();
+        SnapshotHead head;
+        try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "copying")) {
+            head = BackupFile.copyNewest(directory, file, skipped::add);
         }
-        throw new UserError(
-                "the node of " + directory + " has diverged from the other members, so its snapshots may hold a"
-                        + " wrong state; back up another member, or wait until this one is repaired");
+        try {
+            requireAgreedState();
+            if (barrier != null) {
+                barrier.require(head);
+            }
+            return head;
+        } catch (Failure | IOException | UserError refused) {
+            Files.delete(file);
+            throw refused;
+        }
     }
 
-    private boolean isFenced() throws IOException {
-        return hasNote(DivergenceMonitor.NOTE);
+    private void requireAgreedState() throws IOException {
+        if (hasNote(DivergenceMonitor.NOTE)) {
+            throw new UserError(
+                    "the node of " + directory + " has diverged from the other members, so its snapshots may"
+                            + " hold a wrong state; back up another member, or wait until this one is repaired");
+        }
+        if (!allowsDisputed && hasNote(DivergenceMonitor.DISPUTE_NOTE)) {
+            throw disputed("this node's state");
+        }
+    }
+
+    static UserError disputed(String state) {
+        return new UserError(state + DISPUTED + "\nTo use it all the same, add " + ALLOW_DISPUTED);
     }
 
     private boolean hasNote(String name) throws IOException {

@@ -38,6 +38,7 @@ final class ConnectionOptions {
     @Mixin
     private TlsOptions tls = new TlsOptions();
 
+    private String defaultSettings = "";
     private @Nullable BalsaConfig config;
     private boolean areHosts;
     private @Nullable List<String> callable;
@@ -53,6 +54,12 @@ final class ConnectionOptions {
 
     boolean hasAddress() {
         return address.isGiven();
+    }
+
+    /** For a command without a file that knows a member by other means. The options override both values. */
+    void defaultTo(String member, String settings) {
+        address.defaultTo(member);
+        defaultSettings = settings;
     }
 
     Duration timeout() {
@@ -75,6 +82,7 @@ final class ConnectionOptions {
             areHosts = NodeFile.isOfHost(given);
             return given;
         }
+        given = given.with(defaultSettings);
         try (RaftPorts ports = new RaftPorts(tls.transport(given), "", 0)) {
             NodeInfo member = AddressOption.identify(ports, AddressOption.addressesOf(List.of(given)));
             areHosts = RaftPorts.isHost(member);

@@ -45,14 +45,15 @@ final class FollowOptions {
                     + " (default: ${DEFAULT-VALUE}).")
     private String snapshotInterval = "1h";
 
-    FollowSettings settings(Duration timeout) {
+    FollowSettings settings(Duration timeout, boolean allowsDisputed) {
         return new FollowSettings(
                 duration("--retain", retain),
                 maxSize == null ? Long.MAX_VALUE : size("--max-size", maxSize),
                 duration("--sync-interval", syncInterval),
                 duration("--report-interval", reportInterval),
                 duration("--snapshot-interval", snapshotInterval),
-                timeout);
+                timeout,
+                allowsDisputed);
     }
 
     static Duration duration(String option, String text) {

@@ -158,8 +158,7 @@ final class GroupCommand {
     }
 
     @Command(
-            description = "Takes a snapshot of every group on every host, for balsa backup, and waits until they are"
-                    + " written.",
+            description = "Takes a snapshot of every group on every host, and waits until they are" + " written.",
             mixinStandardHelpOptions = true)
     void snapshot(@Mixin ConnectionOptions call) throws Failure {
         try (ClusterConnection hosts = call.connect()) {

@@ -11,6 +11,8 @@ import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.JournalConfig;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.snapshot.HostBackupFile;
+import io.balsa.server.cli.ClusterConnection.Failure;
+import io.balsa.server.console.StillBusy;
 import io.balsa.server.survey.UpgradeNotes;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
@@ -21,8 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -43,20 +47,60 @@ final class HostBackups {
         this.err = err;
     }
 
-    void backUp(Path directory, Path file) throws IOException {
+    /** Has the host take its snapshots. */
+    @FunctionalInterface
+    interface Preparation {
+        /** Null if the copy may be stale. */
+        @Nullable
+        BackupBarrier passBarrier() throws Failure, IOException;
+    }
+
+    void backUp(Path directory, Path file, Preparation preparation, boolean allowsDisputed)
+            throws IOException, Failure {
+        BackupBarrier barrier = preparation.passBarrier();
         GroupNotes before = notesIn(directory);
         HostBackupFile backup;
-        try {
-            backup = HostBackupFile.copyNewest(directory, file, Catalogue.GROUP_ID, this::warn);
+        try (StillBusy busy = new StillBusy(err, "copying")) {
+            backup = HostBackupFile.copyNewest(
+                    directory, file, Catalogue.GROUP_ID, id -> barrier == null || barrier.covers(id), this::warn);
         } catch (HostBackupFile.NoSnapshot none) {
             throw new UserError(
                     directory + " has no intact snapshot of the catalogue; " + TAKE_SNAPSHOTS + " and back up again. "
                             + UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT,
                     none);
         }
-        HostRestore content = new HostRestore(List.of(sourceOf(file, backup)));
-        refuseDiverged(file, content, before, notesIn(directory));
+        HostRestore content;
+        try {
+            content = new HostRestore(List.of(sourceOf(file, backup)));
+            refuseDiverged(content, before, notesIn(directory), allowsDisputed);
+            if (barrier != null) {
+                barrier.require(backup.heads());
+            }
+        } catch (Failure | IOException | UserError refused) {
+            Files.delete(file);
+            throw refused;
+        }
         warnOfNewerGroups(content);
+        report(file, backup, content, before);
+        if (barrier == null) {
+            reportExtents(backup, content);
+        }
+    }
+
+    private void reportExtents(HostBackupFile backup, HostRestore content) {
+        Map<Integer, String> names = new HashMap<>(Map.of(Catalogue.GROUP_ID, "the catalogue"));
+        content.present()
+                .forEach(group -> names.put(group.spec().id(), group.spec().name()));
+        backup.heads().forEach((groupId, head) -> {
+            if (names.containsKey(groupId)) {
+                out.println("  " + names.get(groupId) + ": " + BackupCommand.extentOf(head));
+            }
+        });
+        out.flush();
+        warn(BackupCommand.STALE);
+    }
+
+    private void report(Path file, HostBackupFile backup, HostRestore content, @Nullable GroupNotes notes) {
         LongSummaryStatistics times = backup.heads().values().stream()
                 .mapToLong(SnapshotHead::clusterTimeMs)
                 .map(TimeStamps::millis)
@@ -77,7 +121,7 @@ final class HostBackups {
             if (missing.size() > SHOWN_GROUPS) {
                 out.println("  and " + (missing.size() - SHOWN_GROUPS) + " more");
             }
-            if (before == null || missing.stream().anyMatch(group -> hasSchema(before, group))) {
+            if (notes == null || missing.stream().anyMatch(group -> hasSchema(notes, group))) {
                 out.println(UpgradeNotes.BACKUP_WITHOUT_SNAPSHOT);
             }
         }
@@ -98,8 +142,8 @@ final class HostBackups {
     }
 
     /** A replica may be fenced or repaired during the copy. It writes its note before the snapshot of its wrong state. */
-    private void refuseDiverged(Path file, HostRestore content, @Nullable GroupNotes before, @Nullable GroupNotes after)
-            throws IOException {
+    private void refuseDiverged(
+            HostRestore content, @Nullable GroupNotes before, @Nullable GroupNotes after, boolean allowsDisputed) {
         if (before == null || after == null) {
             warn("this directory does not show whether a replica has diverged; check the metric"
                     + " balsa_divergence_fenced");
@@ -108,16 +152,18 @@ final class HostBackups {
         Set<String> fenced = namesWith(DivergenceMonitor.NOTE, before, content);
         fenced.addAll(namesWith(DivergenceMonitor.NOTE, after, content));
         if (!fenced.isEmpty()) {
-            Files.delete(file);
             throw new UserError("this host's replicas of " + fenced
                     + " have diverged from the other members, so their snapshots may hold a wrong state; back"
                     + " up another host, or wait until they are repaired");
         }
         Set<String> disputed = namesWith(DivergenceMonitor.DISPUTE_NOTE, after, content);
+        disputed.addAll(namesWith(DivergenceMonitor.DISPUTE_NOTE, before, content));
         if (!disputed.isEmpty()) {
-            warn("this host's replicas of " + disputed
-                    + " differ from another member and may be the wrong ones; back up the other side too, and"
-                    + " see docs/divergence.md");
+            String state = "this host's state of " + disputed;
+            if (!allowsDisputed) {
+                throw BackupCommand.disputed(state);
+            }
+            warn(state + BackupCommand.DISPUTED);
         }
     }
 
@@ -217,7 +263,7 @@ final class HostBackups {
         List<Integer> ids = restore.newerThanCatalogue();
         if (!ids.isEmpty()) {
             warn("the groups with the ids " + ids + " were created after the snapshot of the catalogue, and are not"
-                    + " restored; to include them, " + TAKE_SNAPSHOTS + " and back up again");
+                    + " restored; to include them, back up the running host again");
         }
     }
 

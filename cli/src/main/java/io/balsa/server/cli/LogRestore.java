@@ -47,9 +47,11 @@ final class LogRestore implements AutoCloseable {
     private final PrintWriter err;
 
     private final boolean isCommitChosen;
+    private final boolean allowsDisputed;
 
     /** @param isCommitChosen whether the user has said how far a data directory's log is committed */
-    LogRestore(PrintWriter out, PrintWriter err, boolean isCommitChosen) {
+    LogRestore(PrintWriter out, PrintWriter err, boolean isCommitChosen, boolean allowsDisputed) {
+        this.allowsDisputed = allowsDisputed;
         this.isCommitChosen = isCommitChosen;
         this.out = out;
         this.err = err;
@@ -81,7 +83,7 @@ final class LogRestore implements AutoCloseable {
             throw diverged(directory);
         }
         if (hasNote(directory, DivergenceMonitor.DISPUTE_NOTE)) {
-            warn(disputed(directory));
+            onDispute(directory);
         }
         LogSource source = sources.getFirst();
         long committed = target.committedIndex();
@@ -114,8 +116,14 @@ final class LogRestore implements AutoCloseable {
     }
 
     static String disputed(Path directory) {
-        return "the state in " + directory
-                + " differs from another member's and may be the wrong one; see docs/divergence.md";
+        return "the state in " + directory + BackupCommand.DISPUTED;
+    }
+
+    private void onDispute(Path directory) {
+        if (!allowsDisputed) {
+            throw BackupCommand.disputed("the state in " + directory);
+        }
+        warn(disputed(directory));
     }
 
     static String lackOfCommitted(LogSource source, long committedIndex) throws IOException {
@@ -168,7 +176,7 @@ final class LogRestore implements AutoCloseable {
                 throw diverged(path);
             }
             if (HostBackups.hasNote(path, restore, DivergenceMonitor.DISPUTE_NOTE)) {
-                warn(disputed(path));
+                onDispute(path);
             }
         }
     }

@@ -85,6 +85,11 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--skip-missing", description = "Restore a host without the groups that no backup has.")
     private boolean skipsMissing;
 
+    @Option(
+            names = BackupCommand.ALLOW_DISPUTED,
+            description = "Restore from a data directory whose state is in a dispute, and may be the wrong one.")
+    private boolean allowsDisputed;
+
     @Mixin
     private DrillOptions drill = new DrillOptions();
 
@@ -131,7 +136,7 @@ final class RestoreCommand implements Callable<Integer> {
 
     private void restoreFromLogs(StoppedNode node, Target target) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        try (LogRestore logs = new LogRestore(out, spec.commandLine().getErr(), committed != null)) {
+        try (LogRestore logs = new LogRestore(out, spec.commandLine().getErr(), committed != null, allowsDisputed)) {
             for (Path path : paths) {
                 logs.open(path);
             }

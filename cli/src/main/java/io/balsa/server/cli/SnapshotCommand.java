@@ -1,7 +1,6 @@
 package io.balsa.server.cli;
 
 import io.balsa.RaftHost;
-import io.balsa.internal.wire.StatusFrames;
 import io.balsa.server.cli.ClusterConnection.Failure;
 import io.balsa.server.console.StillBusy;
 import io.balsa.server.survey.Inquiry;
@@ -10,8 +9,8 @@ import io.balsa.server.survey.RaftPorts;
 import io.balsa.server.survey.StatusProbe;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -99,37 +98,20 @@ final class SnapshotCommand implements Callable<Integer> {
         return id;
     }
 
-    private static String explain(String failure) {
-        return failure.contains("until its schema is in force")
-                ? failure + ". For a backup meanwhile, use balsa backup --follow DIR --config FILE"
-                : failure;
-    }
-
     /** @return the index of the snapshot */
     private static long take(ClusterConnection connection, String address, int groupId) throws Failure {
-        long requestId = ThreadLocalRandom.current().nextLong();
         long deadlineNs = System.nanoTime() + connection.timeout.toNanos();
-        boolean isWriting = false;
         try (StatusProbe probe = connection.probe(address, groupId);
                 StillBusy busy = connection.busy("waiting for the snapshot")) {
+            SnapshotCall call = new SnapshotCall(probe, address, groupId);
             do {
-                NodeInfo answer = probe.takeSnapshot(requestId).info();
-                if (answer != null
-                        && !answer.text(StatusFrames.SNAPSHOT_FAILURE).isEmpty()) {
-                    throw new Failure(
-                            address + " took no snapshot: " + explain(answer.text(StatusFrames.SNAPSHOT_FAILURE)));
+                OptionalLong index = call.poll();
+                if (index.isPresent()) {
+                    return index.getAsLong();
                 }
-                if (answer != null && !answer.text(StatusFrames.SNAPSHOT_TAKEN).isEmpty()) {
-                    return answer.number(StatusFrames.SNAPSHOT_TAKEN);
-                }
-                isWriting = answer != null && answer.text(StatusFrames.KIND).isEmpty();
                 LockSupport.parkNanos(REPEAT.toNanos());
             } while (System.nanoTime() - deadlineNs < 0);
+            throw call.timedOut();
         }
-        throw new Failure(
-                isWriting
-                        ? address + " is still writing the snapshot; pass a longer --timeout to wait for it"
-                        : address + " does not answer the request: it has stopped, or runs a release before 0.3.0,"
-                                + " where BGSAVE or balsa group snapshot takes one");
     }
 }

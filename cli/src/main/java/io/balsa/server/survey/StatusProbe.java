@@ -82,9 +82,10 @@ public final class StatusProbe implements AutoCloseable {
         return exchange(StatusFrames.REQUEST_LENGTH);
     }
 
-    /** As {@link #ask}, for a snapshot of the expected group. Repeat it with the same id until the answer has the result. */
-    public synchronized Inquiry takeSnapshot(long requestId) {
-        StatusFrames.writeTakeSnapshot(request, envelope, ++nonce, requestId);
+    /** As {@link #ask}, for a snapshot of a group of the expected cluster. Repeat it with the same id until the answer has the result. */
+    public synchronized Inquiry takeSnapshot(int groupId, long requestId) {
+        Envelope ofGroup = new Envelope(new NodeIdentity(envelope.clusterName(), groupId, 0), 0);
+        StatusFrames.writeTakeSnapshot(request, ofGroup, ++nonce, requestId);
         return exchange(StatusFrames.TAKE_SNAPSHOT_LENGTH);
     }
 

@@ -54,7 +54,6 @@ class OptionsTest {
         String meant = "balsa backup " + folder.resolve("data/node-3") + " out.backup";
 
         assertThat(run(2, "backup --config FILE out.backup")).contains(meant, "--follow");
-        assertThat(run(2, "backup --config FILE data out.backup")).contains("balsa backup data out.backup");
     }
 
     @ParameterizedTest

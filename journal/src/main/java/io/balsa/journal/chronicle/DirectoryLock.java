@@ -63,6 +63,16 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
+    /** Whether a node or a tool uses the directory. Creates nothing. */
+    public static boolean isHeld(Path directory) throws IOException {
+        try {
+            share(directory).close();
+            return false;
+        } catch (JournalException held) {
+            return true;
+        }
+    }
+
     /** Its cause tells a supervised process that a later start may succeed. */
     private static JournalException inUse(Path directory) {
         return new JournalException(

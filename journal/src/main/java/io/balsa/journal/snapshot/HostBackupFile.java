@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -137,11 +138,13 @@ public final class HostBackupFile {
      * one is left out. The file appears as a whole, and is durable then.
      *
      * @param requiredGroup without whose snapshot nothing is written
+     * @param groups selects the others, by id
      * @param warnings is told each newer snapshot that is passed over, and why
      * @throws NoSnapshot when the required group has none that is intact
      * @throws IOException when there is something at {@code target} already, or that cannot be written
      */
-    public static HostBackupFile copyNewest(Path directory, Path target, int requiredGroup, Consumer<String> warnings)
+    public static HostBackupFile copyNewest(
+            Path directory, Path target, int requiredGroup, IntPredicate groups, Consumer<String> warnings)
             throws IOException {
         BackupFile.requireVacant(target);
         GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
@@ -153,7 +156,7 @@ public final class HostBackupFile {
                     throw new NoSnapshot();
                 }
                 for (int groupId : folders.list()) {
-                    if (groupId != requiredGroup) {
+                    if (groupId != requiredGroup && groups.test(groupId)) {
                         copying.add(groupId, folders.folder(groupId));
                     }
                 }

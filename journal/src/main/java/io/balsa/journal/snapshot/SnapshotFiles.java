@@ -88,7 +88,16 @@ public final class SnapshotFiles implements SnapshotStore {
 
     /** The newest snapshot in a data directory that is whole as far as its beginning and its end tell; null for none. Changes nothing. */
     public static @Nullable SnapshotHead newest(Path directory) throws IOException {
-        for (Path file : new Folder(directory.resolve(FOLDER)).files(SnapshotName.WHOLE)) {
+        return newest(new Folder(directory.resolve(FOLDER)));
+    }
+
+    /** As {@link #newest(Path)}, for a group of a host. */
+    public static @Nullable SnapshotHead newestOfGroup(Path directory, int groupId) throws IOException {
+        return newest(new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE).folder(groupId));
+    }
+
+    private static @Nullable SnapshotHead newest(Folder folder) throws IOException {
+        for (Path file : folder.files(SnapshotName.WHOLE)) {
             try {
                 return headOf(file);
             } catch (DamagedSnapshot damage) {

@@ -28,6 +28,7 @@ class BackupCommandTest {
         DIR                            | name the FILE
         DIR DIR --retain 1d            | --retain needs --follow
         --verify DIR --timeout 5       | --timeout needs --follow
+        --follow DIR --allow-stale     | --allow-stale is for a backup file
         --follow DIR --max-age 5m      | --max-age needs --verify
         --verify DIR --max-age 5       | --max-age is a duration with a unit
         --follow --verify DIR          | either --follow or --verify

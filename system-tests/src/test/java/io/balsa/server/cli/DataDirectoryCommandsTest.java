@@ -56,10 +56,13 @@ class DataDirectoryCommandsTest {
 
     @Test
     void aBackupNamesTheDamagedSnapshotThatItPassesOver() throws IOException {
-        assertThat(run("backup", source, folder.resolve("whole")).err()).isEmpty();
+        assertThat(run("backup", "--allow-stale", source, folder.resolve("whole"))
+                        .err())
+                .contains("may lack acknowledged commands")
+                .doesNotContain("damaged");
         Path newest = cut(newestIn(source));
 
-        Result result = run("backup", source, backup);
+        Result result = run("backup", "--allow-stale", source, backup);
 
         assertThat(result.code()).isZero();
         assertThat(result.out()).contains("up to index 10,");
@@ -71,7 +74,7 @@ class DataDirectoryCommandsTest {
         cut(newestIn(source));
         SnapshotFiles.open(source).close();
 
-        assertThat(run("backup", source, backup).err()).contains("warning: ", "20-2-", ".rejected");
+        assertThat(run("backup", "--allow-stale", source, backup).err()).contains("warning: ", "20-2-", ".rejected");
     }
 
     @Test
@@ -79,7 +82,7 @@ class DataDirectoryCommandsTest {
         Path newest = cut(newestIn(source));
         Path older = cut(snapshotsIn(source)[0]);
 
-        Result result = run("backup", source, backup);
+        Result result = run("backup", "--allow-stale", source, backup);
 
         assertThat(result.code()).isNotZero();
         assertThat(result.err()).contains(newest + " is damaged", older + " is damaged", "no intact snapshot");
@@ -90,33 +93,38 @@ class DataDirectoryCommandsTest {
     void aBackupOfAFencedNodeIsRefusedUntilItsRepair() throws IOException {
         Files.write(source.resolve("diverged"), Notes.write(Map.of("from-index", "5", "to-index", "9")));
 
-        Result result = run("backup", source, backup);
+        Result result = run("backup", "--allow-stale", source, backup);
 
         assertThat(result.code()).isNotZero();
         assertThat(result.err()).contains("has diverged", "back up another member");
         assertThat(backup).doesNotExist();
         Files.write(source.resolve("diverged"), Notes.write(Map.of()));
-        assertThat(run("backup", source, backup).code()).isZero();
+        assertThat(run("backup", "--allow-stale", source, backup).code()).isZero();
     }
 
     @Test
-    void aBackupOfADisputedNodeWarns() throws IOException {
+    void aBackupOfADisputedNodeNeedsAFlagAndWarns() throws IOException {
         Files.write(
                 source.resolve("disputed"), Notes.write(Map.of("from-index", "5", "to-index", "9", "members", "2")));
 
-        Result result = run("backup", source, backup);
+        Result refused = run("backup", "--allow-stale", source, backup);
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.err()).contains("--allow-disputed");
+        Result result = run("backup", "--allow-stale", "--allow-disputed", source, backup);
 
         assertThat(result.code()).isZero();
         assertThat(result.err()).contains("warning: ", "docs/divergence.md");
         Files.write(source.resolve("disputed"), Notes.write(Map.of()));
-        assertThat(run("backup", source, folder.resolve("later")).err()).doesNotContain("warning");
+        assertThat(run("backup", "--allow-stale", source, folder.resolve("later"))
+                        .err())
+                .doesNotContain("divergence.md");
     }
 
     @Test
     void aBackupThatCannotBeWrittenSaysWhy() {
         Path nowhere = folder.resolve("missing/backup");
 
-        Result result = run("backup", source, nowhere);
+        Result result = run("backup", "--allow-stale", source, nowhere);
 
         assertThat(result.code()).isNotZero();
         assertThat(result.err())
@@ -175,7 +183,8 @@ class DataDirectoryCommandsTest {
         assumeTrue(Files.isDirectory(home), "this user has no home directory");
         String fromHome = "~/" + home.toRealPath().relativize(folder);
 
-        assertThat(run("backup", source, fromHome + "/backup").code()).isZero();
+        assertThat(run("backup", "--allow-stale", source, fromHome + "/backup").code())
+                .isZero();
         assertThat(run("restore", backup, "--config=" + fromHome + "/node.conf").code())
                 .isZero();
         assertThat(run("journal", "verify", fromHome + "/data").code()).isZero();
@@ -183,7 +192,7 @@ class DataDirectoryCommandsTest {
     }
 
     private void restore() {
-        assertThat(run("backup", source, backup).code()).isZero();
+        assertThat(run("backup", "--allow-stale", source, backup).code()).isZero();
         Result result = run("restore", backup, "--config", configuration);
         assertThat(result.code()).as(result.err()).isZero();
     }

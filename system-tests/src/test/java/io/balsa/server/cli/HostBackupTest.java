@@ -114,7 +114,8 @@ class HostBackupTest {
         ports = FreePorts.udp(4);
         try {
             start(old, 4, 1, 2, 3, 4);
-            withoutSnapshots = Operator.run("backup", data(old, 1).toString(), backup(0));
+            withoutSnapshots =
+                    Operator.run("backup", "--allow-stale", data(old, 1).toString(), backup(0));
             for (int i = 1; i <= 4; i++) {
                 host(1).createGroup("g" + i, "counter", List.of(i % 4 + 1, (i + 1) % 4 + 1, (i + 2) % 4 + 1))
                         .join();
@@ -242,7 +243,10 @@ class HostBackupTest {
         node(1, "g3").close();
         assertThat(host(1).takeSnapshots(PATIENCE).join()).containsExactly("g3");
         String later = folder.resolve("later").toString();
-        assertThat(Operator.run("backup", data(folder, 1).toString(), later)).contains("3 of its 3 groups");
+        assertThat(Operator.run("backup", "--timeout", "2", data(folder, 1).toString(), later))
+                .contains("no backup was written", "group g3");
+        assertThat(Operator.run("backup", "--allow-stale", data(folder, 1).toString(), later))
+                .contains("3 of its 3 groups");
         assertThat(restore(2, 2, later, backup(1))).contains("are backups of different clusters");
     }
 
@@ -381,7 +385,10 @@ class HostBackupTest {
             Files.write(snapshot, new byte[1]);
         }
         assertThat(Operator.run(
-                        "backup", restored.toString(), folder.resolve("rest").toString()))
+                        "backup",
+                        "--allow-stale",
+                        restored.toString(),
+                        folder.resolve("rest").toString()))
                 .contains("warning: the snapshot " + restored.resolve("groups/2"), "2 of its 3 groups", "g2, on");
         assertThat(HostBackupFile.read(folder.resolve("rest")).heads()).containsOnlyKeys(3, 4, Catalogue.GROUP_ID);
         assertThat(Operator.run("journal", "verify", restored.toString()))

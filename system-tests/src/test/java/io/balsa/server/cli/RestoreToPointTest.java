@@ -174,6 +174,7 @@ class RestoreToPointTest {
 
         assertThat(Operator.run(
                         "backup",
+                        "--allow-stale",
                         folder.resolve("host").toString(),
                         folder.resolve("file").toString()))
                 .contains("1 of its 1 groups", "last changed between")
@@ -265,7 +266,7 @@ class RestoreToPointTest {
     @Test
     void oneGroupStopsAtAnIndexAndAnotherIsReplaced() throws IOException {
         Path file = folder.resolve("five.backup");
-        Operator.run("backup", old.resolve("node").toString(), file.toString());
+        Operator.run("backup", "--allow-stale", old.resolve("node").toString(), file.toString());
 
         assertThat(restore(
                         "host", "--committed=all", "--group=a", "--to-index=" + groupIndex, "--replace=later=" + file))

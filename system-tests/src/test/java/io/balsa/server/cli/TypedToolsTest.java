@@ -85,7 +85,7 @@ class TypedToolsTest {
                 .withMessageContaining("the state changed from long to string");
 
         config("restored");
-        assertThat(run("backup", path("data"), path("backup"))).doesNotContain("balsa: ");
+        assertThat(run("backup", "--allow-stale", path("data"), path("backup"))).contains("has the state up to index");
         assertThat(run("restore", path("backup"), "--config", path("restored.conf")))
                 .doesNotContain("balsa: ");
 

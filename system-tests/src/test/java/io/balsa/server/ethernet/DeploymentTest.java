@@ -203,7 +203,7 @@ class DeploymentTest {
         boot(WORKSTATION, 1, 2, 3);
         type("echo 'balsa.security.feed-readers = [backup]' >> deploy/node.conf");
         deploy();
-        onNode(1, block("backup", "balsa snapshot").replace("data/node-1", "data"));
+        onNode(1, block("backup", "balsa backup").replace("data/node-1", "data"));
         String follow = block("continuous-backup", "--cacert").replace("./balsa backup", "exec balsa backup");
         try (Program backup = machines.start(WORKSTATION, "cd counter\n" + forTheWorkstation(follow))) {
             backup.awaitOutput("complete as of");

@@ -206,7 +206,6 @@ abstract class CommandSuite {
         long count = cluster.replica(1).node().submitAndWait(ADD, TIMEOUT).asLong();
         assertThat(cluster.replica(1).node().queryAndWait(COUNT, TIMEOUT).asLong())
                 .isEqualTo(count);
-        cluster.takeSnapshots(1);
         Path backup = folder.resolve("backup");
         expect(0, "backup " + cluster.directory(1) + " " + backup);
         expect(0, "backup --verify " + backup, "is intact");
@@ -300,11 +299,12 @@ abstract class CommandSuite {
                 assertThat(expect(1, "status --config " + pair.file(1), "divergence.md", "balsa dispute resolve"))
                         .containsPattern("2 +require +\\d{4}-\\S+ +1 +none");
             });
-            pair.takeSnapshots(1);
+            String backup = "backup " + pair.directory(1) + " " + folder.resolve("backup");
             eventually(() -> {
                 Files.deleteIfExists(folder.resolve("backup"));
-                expect(0, "backup " + pair.directory(1) + " " + folder.resolve("backup"), "warning", "divergence.md");
+                expect(2, backup, "--allow-disputed", "divergence.md");
             });
+            expect(0, backup + " --allow-disputed", "warning", "divergence.md");
             pair.replicas().forEach(Replica::close);
             String stopped = pair.directory(1) + " --committed all";
             expect(
@@ -312,7 +312,9 @@ abstract class CommandSuite {
                     "replay " + stopped + pair.groupOption() + " --class " + Tally.class.getName() + "#forReplay",
                     "divergence.md");
             try (EmbeddedCluster next = new EmbeddedCluster(cluster.kind, folder.resolve("next"), 1, "")) {
-                expect(0, "restore " + stopped + " --config " + next.file(1), "divergence.md");
+                String restore = "restore " + stopped + " --config " + next.file(1);
+                expect(2, restore, "--allow-disputed");
+                expect(0, restore + " --allow-disputed", "divergence.md");
             }
             pair.startAll();
             endDispute(pair, authority);
@@ -395,8 +397,12 @@ abstract class CommandSuite {
             Path backup = folder.resolve("backup");
             eventually(() -> {
                 Files.deleteIfExists(backup);
-                expect(2, "backup " + own.directory(3) + " " + backup, "diverged");
+                expect(2, "backup --allow-stale " + own.directory(3) + " " + backup, "diverged");
             });
+            expect(
+                    cluster.kind == EmbeddedCluster.Kind.HOSTS ? 1 : 2,
+                    "backup " + own.directory(3) + " " + backup,
+                    "diverged");
             assertThat(backup).doesNotExist();
         }
     }

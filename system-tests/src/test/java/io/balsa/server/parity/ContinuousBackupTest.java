@@ -317,6 +317,34 @@ class ContinuousBackupTest {
         }
     }
 
+    @Test
+    void itBeginsWithADisputedSnapshotOnlyOnRequest() throws IOException {
+        try (EmbeddedCluster pair = start(2, NO_CURSOR_HOLDS + "balsa.divergence.check-interval = 20ms\n")) {
+            eventually(() -> {
+                compact(pair);
+                pair.takeSnapshots(2);
+                assertThat(pair.replicas())
+                        .allMatch(replica -> replica.node().status().firstIndex() > 1);
+            });
+            pair.replica(2).tally.count = -100;
+            eventually(() -> {
+                add(pair, 1);
+                assertThat(pair.replicas())
+                        .allMatch(replica ->
+                                replica.node().status().divergence().state() == NodeStatus.Divergence.State.DISPUTED);
+            });
+
+            RunningBackup waiting = follow(pair, "");
+            try (waiting) {
+                eventually(() -> assertThat(waiting.output()).contains("--allow-disputed"));
+            }
+            assertThat(waiting.awaitExit()).isOne();
+            try (RunningBackup running = follow(pair, " --allow-disputed")) {
+                running.awaitComplete();
+            }
+        }
+    }
+
     private static String run(String command) {
         StringWriter out = new StringWriter();
         assertThat(Operator.execute(out, command.split(" ", -1)))

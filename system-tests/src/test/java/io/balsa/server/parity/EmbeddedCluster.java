@@ -267,7 +267,7 @@ final class EmbeddedCluster implements AutoCloseable {
         return leader().node().queryAndWait(Tally.COUNT, TIMEOUT).asLong();
     }
 
-    /** Takes the snapshots that {@code balsa backup} copies. */
+    /** Takes a snapshot of each replica of that member. */
     void takeSnapshots(int id) {
         RaftHost host = replica(id).host;
         if (host == null) {

@@ -164,11 +164,11 @@ class UpgradeCommandsTest {
         restart(New::new, 1);
         String backup = "backup " + cluster.directory(1) + " " + folder.resolve("backup");
 
-        assertThat(balsa(2, backup)).contains("balsa backup --follow");
+        assertThat(balsa(1, backup)).contains("balsa backup --follow");
         assertThat(balsa(1, "snapshot" + target)).contains("balsa upgrade release", "balsa backup --follow");
         if (cluster.kind == Kind.HOSTS) {
             assertThat(balsa(1, "group snapshot --timeout 2" + file)).contains("a hold", "balsa backup --follow");
-            assertThat(balsa(0, backup)).contains("0 of its 1 groups", "balsa backup --follow");
+            assertThat(balsa(0, backup + " --allow-stale")).contains("0 of its 1 groups", "balsa backup --follow");
         }
 
         Path log = folder.resolve("log");

@@ -80,6 +80,8 @@ public final class FeedFetch {
     public long snapshotId;
     /** Whether a member that served or relayed it is in a dispute. */
     public boolean isDisputed;
+    /** The member that sent it to a client; 0 if that is not known. */
+    public int sourceId;
 
     private final UnsafeBuffer page = new UnsafeBuffer(EMPTY);
     private int length;
@@ -105,6 +107,7 @@ public final class FeedFetch {
         snapshotIndex = 0;
         snapshotId = 0;
         isDisputed = false;
+        sourceId = 0;
         length = 0;
         announcedLength = -1;
         isDone = false;

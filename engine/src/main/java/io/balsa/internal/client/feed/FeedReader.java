@@ -401,6 +401,11 @@ final class FeedReader implements CommandFeed, LogFeed {
     }
 
     @Override
+    public int sourceId() {
+        return delivering.sourceId;
+    }
+
+    @Override
     public long position() {
         return isInHandler && isOnCommand ? handled.index : position.index;
     }

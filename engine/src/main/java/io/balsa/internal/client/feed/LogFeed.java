@@ -48,6 +48,9 @@ public interface LogFeed {
     /** Whether the last page came from a member that is in a dispute. One of a release before 0.4.0 does not say. */
     boolean isSourceDisputed();
 
+    /** The member that sent the last page to this client; 0 on a node, and for a page that was sent ahead. */
+    int sourceId();
+
     @FunctionalInterface
     interface EntryHandler {
         /** @param entry verified; valid only during this call */

@@ -160,6 +160,7 @@ final class RemoteFetches {
                 entry.atNs = nowNs;
                 if (fetch.readPart(part) && fetch.isWhole() && fetch.status != FeedStatus.BEHIND) {
                     open.remove(i);
+                    fetch.sourceId = received.sender();
                     complete(open, fetch, nowNs);
                 }
                 return;
