@@ -100,8 +100,8 @@ final class ClusterConnection implements AutoCloseable {
         try (StillBusy busy = busy("asking the cluster")) {
             return switch (members()) {
                 case ClusterOutcome.Done done -> done;
-                case ClusterOutcome.Refused refused -> throw new Failure(ClusterCall.reason(refused.why()));
-                case ClusterOutcome.Unknown _ -> throw new Failure(ClusterCall.reason(ClusterRefusal.NOT_ASKED));
+                case ClusterOutcome.Refused refused -> throw new Failure(RefusalText.of(refused.why()));
+                case ClusterOutcome.Unknown _ -> throw new Failure(RefusalText.of(ClusterRefusal.NOT_ASKED));
             };
         }
     }

@@ -65,7 +65,7 @@ final class FeedCall {
                 throw new UserError("this is a cluster of hosts; name a group with --group");
             }
             if (!answer.isDone()) {
-                throw new Failure(ClusterCall.reason(
+                throw new Failure(RefusalText.of(
                         answer instanceof ClusterOutcome.Refused refused ? refused.why() : ClusterRefusal.NOT_ASKED));
             }
             return connection.cluster();

@@ -252,7 +252,7 @@ final class HostChanges {
                 return;
             }
             if (outcome instanceof ClusterOutcome.Refused(ClusterRefusal why) && !isTemporary(why)) {
-                throw new Failure("the hosts were not changed: " + ClusterCall.reason(why));
+                throw new Failure("the hosts were not changed: " + RefusalText.of(why));
             }
             progress.pause("a change of the hosts is still in progress");
         }

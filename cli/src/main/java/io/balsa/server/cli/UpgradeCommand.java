@@ -78,7 +78,7 @@ final class UpgradeCommand {
             ClusterConnection connection, RaftClient client, Membership members, int groupId, boolean isHeld)
             throws Failure {
         if (!(client.members(connection.timeout).join() instanceof ClusterOutcome.Done present)) {
-            throw new Failure("nothing was changed: " + ClusterCall.reason(ClusterRefusal.NOT_ASKED));
+            throw new Failure("nothing was changed: " + RefusalText.of(ClusterRefusal.NOT_ASKED));
         }
         Member leader = members.find(present.leaderId());
         try (StatusProbe probe = leader == null ? null : connection.probe(leader.address(), groupId)) {
@@ -157,7 +157,7 @@ final class UpgradeCommand {
         return (isHeld ? client.holdUpgrade(timeout) : client.releaseUpgrade(timeout))
                 .thenApply(outcome -> switch (outcome) {
                     case ClusterOutcome.Done _ -> "";
-                    case ClusterOutcome.Refused refused -> "nothing was changed: " + ClusterCall.reason(refused.why());
+                    case ClusterOutcome.Refused refused -> "nothing was changed: " + RefusalText.of(refused.why());
                     case ClusterOutcome.Unknown _ -> "the outcome is unknown; it is safe to run it again";
                 });
     }

@@ -5,12 +5,12 @@ import static io.balsa.server.parity.Tally.ADD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.harness.Program;
 import io.balsa.journal.chronicle.FeedQueue;
 import io.balsa.server.cli.Operator;
 import io.balsa.server.parity.EmbeddedCluster.Kind;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -132,7 +132,7 @@ class FileModesTest {
         assertThat(Operator.execute(out, command.split(" ", -1))).as("%s", out).isZero();
     }
 
-    private static List<String> readableByNobody(Path top) throws IOException, InterruptedException {
+    private static List<String> readableByNobody(Path top) {
         List<String> command = new ArrayList<>(List.of(
                 "/usr/bin/setpriv",
                 "--reuid=65534",
@@ -143,10 +143,7 @@ class FileModesTest {
                 "for file; do if head -c 1 \"$file\" >/dev/null 2>&1; then echo \"$file\"; fi; done",
                 "sh"));
         below(top).stream().filter(Files::isRegularFile).forEach(file -> command.add(file.toString()));
-        Process reader = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String printed = new String(reader.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(reader.waitFor()).as(printed).isZero();
-        return printed.lines().toList();
+        return Program.of(command.toArray()).run(0).lines().toList();
     }
 
     private static List<Path> withOtherModes(Path top) throws IOException {
