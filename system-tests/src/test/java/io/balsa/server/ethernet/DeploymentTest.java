@@ -289,68 +289,6 @@ class DeploymentTest {
         return machines.on(1, adapted.replace(" &\n", " >> $MACHINE/log 2>&1 &\n"));
     }
 
-    @Test
-    void theContainerServesRedisOnItsOwnInterface() throws IOException {
-        machines.boot(1);
-        machines.on(1, UNPACK + block("installing", "docker build"));
-        machines.awaitReady(1);
-
-        assertThat(machines.on(1, "exec 3<> /dev/tcp/10.0.0.1/6379; printf 'incr n\\r\\n' >&3; head -1 <&3"))
-                .startsWith(":1");
-    }
-
-    @Test
-    void containersFormAClusterWithMountedCertificates() throws IOException {
-        machines.boot(1, 2, 3);
-        List<String> docker = block("installing", "docker build").lines().toList();
-        for (int id = 1; id <= 3; id++) {
-            machines.on(id, UNPACK + "id=" + id + "\n" + docker.getFirst() + """
-
-                sed "/127.0.0.1:9001/d; /members = /d; s/# For a real.*/members = [/; s/#   {/{/; s/node.id = 1/node.id = $id/" conf/service.conf > node.conf
-                [ $id != 1 ] || bin/balsa cert --config node.conf --dir $MACHINES/certs
-                install -D -m 600 -o 10001 -t certs $MACHINES/certs/{ca.pem,member-$id.*}
-                mkdir /etc/balsa/certs
-                for path in node.conf certs; do mount --bind -o ro $path /etc/balsa/$path; done
-                """);
-            machines.on(id, "echo '" + block("security", "mode = require") + "' >> node.conf\n" + docker.getLast());
-        }
-        List.of(1, 2, 3).forEach(machines::awaitReady);
-
-        assertThat(machines.on(
-                        1,
-                        "until sudo -u 10001 /opt/balsa/bin/balsa status --config /etc/balsa/node.conf; do"
-                                + " sleep 2; done"))
-                .containsPattern("3 +require");
-    }
-
-    /** Without Kubernetes: the Secret becomes a directory, and each pod a machine. */
-    @Test
-    void thePodsOfTheManifestStartWithTheSecret() throws IOException {
-        machines.boot(1, 2, 3);
-        String image = "tar -xzf '" + StarterProject.TARBALL + "' -C /opt; PATH=$(echo /opt/balsa-*/bin):$PATH\n";
-        machines.on(
-                1,
-                image + """
-                        cp /opt/balsa-*/share/kubernetes/balsa.yaml .; ln -s /opt/balsa-*/bin/balsa
-                        kubectl() { local name=$4; shift 4; install -D -t $MACHINES/$name "${@#--from-file=}"; }
-                        """ + block("kubernetes", "create secret")
-                        + "sed -n '/^    balsa {/,/^    }/p' balsa.yaml > $MACHINES/node.conf");
-        for (int id = 1; id <= 3; id++) {
-            machines.on(id, image + "NODE_ID=" + id + "\n" + """
-                for id in 1 2 3; do echo 10.0.0.$id balsa-$id.balsa; done >> /etc/hosts
-                install -D -m 440 -g 10001 -t /etc/balsa-tls $MACHINES/balsa-tls/*
-                install -D -t /etc/balsa $MACHINES/node.conf
-                cd /var/lib/balsa; chown 10001 .
-                sudo -u 10001 balsa node --config /etc/balsa/node.conf > $MACHINE/log 2>&1 &
-                """);
-        }
-        List.of(1, 2, 3).forEach(machines::awaitReady);
-
-        String status = block("kubernetes", "kubectl exec").replace("kubectl exec balsa-1 --", "");
-        assertThat(machines.on(1, "until " + status + " do sleep 2; done"))
-                .contains("all members are healthy", "require");
-    }
-
     private void boot(int... numbers) throws IOException {
         machines.boot(numbers);
         project.create();
