@@ -85,8 +85,7 @@ final class Rollout {
         try {
             start();
             checkFiles();
-            step = "holding the upgrade on the old cluster";
-            groups.forEach(group -> assertThat(ask(member(1), "hold " + group)).isEqualTo("true"));
+            hold();
             for (int id : IDS) {
                 replace(id, current, "upgrading member " + id);
             }
@@ -159,6 +158,11 @@ final class Rollout {
             }
             assertThat(Operator.execute(out, check)).as(out::toString).isZero();
         }
+    }
+
+    private void hold() {
+        step = "holding the upgrade on the old cluster";
+        groups.forEach(group -> assertThat(ask(member(1), "hold " + group)).isEqualTo("true"));
     }
 
     /** The other build starts from a snapshot and a log of this one, and then leads. */
