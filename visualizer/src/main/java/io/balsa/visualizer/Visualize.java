@@ -1,6 +1,7 @@
 package io.balsa.visualizer;
 
 import io.balsa.config.HomePaths;
+import io.balsa.config.SavedText;
 import io.balsa.simulator.cli.Arguments;
 import io.balsa.simulator.cli.Silence;
 import io.balsa.simulator.cli.VisualizerLink;
@@ -113,7 +114,7 @@ public final class Visualize {
 
     private static String contentOf(Path file) {
         try {
-            return Files.readString(file);
+            return SavedText.decode(Files.readAllBytes(file));
         } catch (IOException failure) {
             throw new IllegalArgumentException("--scenario: cannot read " + file, failure);
         }
