@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rule 53: the leader diverges while a minority is down. That minority copies its state, and then nodes restart at random. */
+/** Rule 53: the leader diverges while a minority is down. The others crash before a check, so that minority copies its state. Then nodes restart at random. */
 class CopiedStateSeedsTest {
     private static final int SEEDS = 4 * Integer.getInteger("test.effort", 1);
 
@@ -46,14 +46,17 @@ class CopiedStateSeedsTest {
         SplittableRandom random = new SplittableRandom(seed);
         int nodes = seed % 2 == 0 ? 5 : 3;
         StringBuilder plan = new StringBuilder("seed=" + seed + " nodes=" + nodes);
-        plan.append(" safety-ms=12000 think-ms=30 segment-bytes=8192 snapshot-log-bytes=1024 check-ms=250");
+        plan.append(" safety-ms=12000 think-ms=30 segment-bytes=8192 snapshot-log-bytes=256 check-ms=500");
         plan.append("; 1.500s transfer successor=1");
         for (int id = nodes / 2 + 2; id <= nodes; id++) {
             plan.append("; 2.000s crash node=" + id);
         }
-        plan.append("; " + random.nextInt(3, 6) + ".000s diverge node=1 in=state");
-        for (int id = nodes / 2 + 2; id <= nodes; id++) {
-            plan.append("; 6.000s start node=" + id);
+        plan.append("; 3.010s diverge node=1 in=state");
+        for (int id = 2; id <= nodes; id++) {
+            plan.append(
+                    id < nodes / 2 + 2
+                            ? "; 3.400s crash node=" + id + "; 5.500s start node=" + id
+                            : "; 3.450s start node=" + id);
         }
         for (int second = 6; second < 12; second += 2) {
             int id = 1 + random.nextInt(nodes);
