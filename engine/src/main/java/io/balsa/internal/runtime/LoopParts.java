@@ -120,8 +120,7 @@ final class LoopParts {
         forwards = add(new Forwards(context, pendingCalls, sender, session, proposals, pending));
         intake = add(new CallIntake(pendingCalls, sender, queries));
         applier = addApplier(setup, machine);
-        messages = add(new SessionMessages(
-                context, service, session, applier::appliedIndex, applier.divergence::isInDisputeWithLeader));
+        messages = addMessages();
         snapshots = addSnapshots(setup, names);
         connectCore(events);
         feed = addFeed();
@@ -141,6 +140,11 @@ final class LoopParts {
 
     private long appliedIndex() {
         return applier.appliedIndex();
+    }
+
+    private SessionMessages addMessages() {
+        return add(new SessionMessages(
+                context, service, session, applier::appliedIndex, applier.divergence::isInDisputeWithLeader));
     }
 
     private boolean opposesLeader() {

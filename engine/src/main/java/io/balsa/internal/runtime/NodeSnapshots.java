@@ -315,8 +315,7 @@ final class NodeSnapshots
         offers.keepLogFrom(applier.divergence.isUndecided() ? 0 : cursors.neededFrom());
 
         requests.beginOrRefuse(taker, service, applier.appliedIndex(), lost != null);
-        boolean isDeferred = service.isUnverified() || (applier.divergence.defersSnapshots() && !taker.awaitsPause());
-        if (context.raft().isTermDurable() && backfills.isIdle() && skippedTo == 0 && !isDeferred) {
+        if (context.raft().isTermDurable() && backfills.isIdle() && skippedTo == 0 && !mustWait()) {
             // A snapshot may be durable before the log that it reflects, but never before the term of its last entry
             // (Rule 1).
             taker.poll(nowNs, turnPercent(), applier.appliedIndex());
@@ -339,6 +338,10 @@ final class NodeSnapshots
                 whileFull != null && taker.isSupported() ? applier.appliedIndex() + 1 : taker.neededFrom(),
                 nowNs);
         return work;
+    }
+
+    private boolean mustWait() {
+        return service.isUnverified() || (applier.divergence.defersSnapshots() && !taker.awaitsPause());
     }
 
     private void publishCounts() {
