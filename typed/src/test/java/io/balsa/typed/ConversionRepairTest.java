@@ -107,8 +107,9 @@ class ConversionRepairTest {
         while (node(1).firstIndex() <= node(3).lastIndex() + 1) {
             write(20);
         }
+        // The fault strikes at an index that node 2 has confirmed already, so the snapshot counts as witnessed.
+        write(1);
         simulation.divergences.cause(node(1), Divergences.Symptom.STATE);
-        write(3);
         cluster.snapshot();
         restart(Old::new, 3);
         write(3);
