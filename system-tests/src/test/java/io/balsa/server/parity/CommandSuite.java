@@ -324,7 +324,10 @@ abstract class CommandSuite {
     private void endDispute(EmbeddedCluster pair, TestCertificates authority) throws IOException {
         Replica right = pair.follower();
         Replica wrong = pair.replica(3 - right.id);
-        long count = right.node().queryAndWait(COUNT, TIMEOUT).asLong();
+        // A query would be answered by the leader's side.
+        long committed = wrong.node().status().commitIndex();
+        eventually(() -> assertThat(right.node().status().appliedIndex()).isGreaterThanOrEqualTo(committed));
+        long count = right.tally.count;
         String command = "dispute resolve " + right.id + pair.groupOption() + " --address " + pair.address(wrong.id);
         String asOperator = command + as(authority.client("o", Role.OPERATE));
 
