@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,7 +37,11 @@ final class Reading {
         new MisplacedKeys(input, schema).report(errors);
         Map<String, ConfigValue> written = KnownKeys.leaves(input.values().root(), "");
         source.freeTexts().forEach((key, value) -> rejectIfCut(key, value, written.getOrDefault(key, value), input));
-        written.forEach((key, value) -> warnOfSystemProperties(key, value, values));
+        written.forEach((key, value) -> {
+            if (known.keys().contains(key)) {
+                rejectSystemProperties(key, value, written, values, new HashSet<>(Set.of(key)));
+            }
+        });
         errors.throwIfAny();
     }
 
@@ -78,15 +83,23 @@ final class Reading {
         }
     }
 
-    /** Typesafe Config would substitute them. To begin with that now would move the data directories of existing files. */
-    private void warnOfSystemProperties(String key, ConfigValue written, Config values) {
-        for (String path : known.keys().contains(key) ? Defaults.substitutionsIn(written) : Set.<String>of()) {
+    /**
+     * Typesafe Config would substitute them, but that would move the data directories of existing files.
+     *
+     * @param value of the key, or of a variable that it refers to
+     * @param seen the paths that were already followed
+     */
+    private void rejectSystemProperties(
+            String key, ConfigValue value, Map<String, ConfigValue> written, Config values, Set<String> seen) {
+        for (String path : Defaults.substitutionsIn(value)) {
             if (System.getProperty(path) != null && System.getenv(path) == null && !values.hasPathOrNull(path)) {
-                errors.warn(
-                        written.origin(),
+                errors.add(
+                        value.origin(),
                         key,
-                        "${?" + path + "} is empty, because a file cannot refer to system properties; use an"
-                                + " environment variable, or set -D" + key);
+                        "${?" + path + "} is empty, because a file cannot refer to system properties; remove it to keep"
+                                + " the value that the key has had, or use an environment variable, or set -D" + key);
+            } else if (seen.add(path) && written.get(path) instanceof ConfigValue variable) {
+                rejectSystemProperties(key, variable, written, values, seen);
             }
         }
     }

@@ -53,6 +53,7 @@ class IgnoredSettingsTest {
                 "port = 8080, name = shop, timeout = 5s, directory = /a//b",
                 "host = \"10.0.0.1\"",
                 "login = oauth, security { mode = ${login}, issuer = x }",
+                "app.home = ${?user.home}",
                 "node.id = 2, balsa.node.id = ${node.id}",
                 "raft.election-timeout = 9s, balsa.raft.election-timeout = ${raft.election-timeout}",
                 "raft.election-timeout = 9s, balsa.raft = ${raft}",
@@ -133,12 +134,15 @@ class IgnoredSettingsTest {
                 .isEqualTo(Path.of("/var/lib"));
     }
 
-    @Test
-    void anOptionalSubstitutionOfASystemPropertyIsReported() {
-        assertThat(warningsOf("balsa.warm-up.directory = ${?user.home}\"/book\""))
-                .singleElement()
-                .asString()
-                .contains("${?user.home}", "system propert");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "balsa.warm-up.directory = ${?user.home}\"/book\"",
+                "balsa.warm-up.directory = ${?user.home}",
+                "base = ${?user.home}\"/book\", balsa.warm-up.directory = ${base}"
+            })
+    void anOptionalSubstitutionOfASystemPropertyIsAnError(String line) {
+        assertThat(Configs.errorsWith(line)).singleElement().asString().contains("${?user.home}", "system propert");
     }
 
     @ParameterizedTest
