@@ -1,28 +1,39 @@
 package io.balsa.config;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes entries of {@code balsa.security.denied} that probably deny no certificate. A client's name can be any text, so they still count. */
+/** Interprets the entries of {@code balsa.security.denied}. A misspelled entry must not leave a stolen certificate valid. */
 final class DeniedNames {
     static final String NO_NAME = "is not a name; write member-ID, or the name of a client";
 
-    /** The first that matches gives the advice, in which {@code $1} is the pattern's group. */
-    private static final List<Slip> SLIPS = List.of(
-            new Slip("(?i)(?!(?-i:member)-[1-9])(?:member|node|host)?[-_/ ]?0*(\\d+)", "a member is \"member-$1\""),
-            new Slip("(?i)(.+)[:/](?:read|write|operate)", "write \"$1\" without the role"),
-            new Slip("[" + Typing.OTHER_QUOTES + "](.*).", "write \"$1\" in straight double quotes"),
-            new Slip("(?i)(?:.*/)?(.+)\\.(?:pem|crt|cer|key|p12|pfx)", "write \"$1\", not the name of its file"),
-            new Slip("([^\\s,;]+)[\\s,;]+(\\S.*)", "separate names with a comma, as in [\"$1\", \"$2\"]"),
-            new Slip(".*[*?].*", "the list has no wildcards"),
-            new Slip(".*[^\\p{L}\\p{N}_.@-].*", "write only the NAME of balsa://CLUSTER/client/NAME/ROLE"));
+    /** Before the exact name of a client, which can be any text. */
+    private static final String CLIENT = "client:";
 
-    private record Slip(Pattern pattern, String advice) {
-        Slip(String pattern, String advice) {
-            this(Pattern.compile(pattern, Pattern.DOTALL), advice);
+    /** Other spellings of a name, each with its replacement. They apply in this order. */
+    private static final List<Rule> SPELLINGS = List.of(
+            new Rule("[" + Typing.OTHER_QUOTES + "](.*)[" + Typing.OTHER_QUOTES + "]", "$1"),
+            new Rule("(?:.*/)?(.+)\\.(?:pem|crt|cer|key|p12|pfx)", "$1"),
+            new Rule("(.+)[:/](?:read|write|operate)", "$1"),
+            new Rule("member[-_/ ]?0*(\\d+)", "member-$1"));
+
+    /** Names without one plain meaning. The first that matches gives the advice. */
+    private static final List<Rule> UNCLEAR = List.of(
+            new Rule("(?:node|host)?[-_/ ]?0*(\\d+)", "write \"member-$1\" for a member"),
+            new Rule("([^\\s,;]+)[\\s,;]+(\\S.*)", "separate names with a comma, as in [\"$1\", \"$2\"]"),
+            new Rule(".*[*?].*", "list each name, because there are no wildcards"),
+            new Rule(".*[^\\p{L}\\p{N}_.@-].*", "write only the NAME of balsa://CLUSTER/client/NAME/ROLE"));
+
+    private record Rule(Pattern pattern, String replacement) {
+        Rule(String pattern, String replacement) {
+            this(Pattern.compile("\\A" + pattern + "\\z", Pattern.DOTALL | Pattern.CASE_INSENSITIVE), replacement);
+        }
+
+        Optional<String> apply(String text) {
+            Matcher parts = pattern.matcher(text);
+            return parts.matches() ? Optional.of(parts.replaceFirst(replacement)) : Optional.empty();
         }
     }
 
@@ -32,26 +43,33 @@ final class DeniedNames {
         return name.isEmpty() || name.startsWith("balsa://");
     }
 
-    /** What is probably wrong with the name, and what to write. */
-    static Optional<String> doubt(String name) {
-        if (isNoName(name)) {
-            return Optional.of(NO_NAME + ". The process will not start again with it");
-        }
-        return advice(name).map(advice -> "denies only a client of exactly that name; " + Typing.visible(advice));
+    static boolean denies(String entry, String name) {
+        return entry.startsWith(CLIENT)
+                ? entry.equals(CLIENT + name)
+                : entry.equalsIgnoreCase(name) || nameIn(entry).equalsIgnoreCase(name);
     }
 
-    private static Optional<String> advice(String name) {
-        for (Slip slip : SLIPS) {
-            Matcher parts = slip.pattern().matcher(name);
-            if (parts.matches()) {
-                StringBuilder advice = new StringBuilder();
-                parts.appendReplacement(advice, slip.advice());
-                return Optional.of(advice.toString());
-            }
+    /** Why the entry cannot be interpreted, and what to write. */
+    static Optional<String> problem(String entry) {
+        if (isNoName(entry) || entry.equals(CLIENT)) {
+            return Optional.of(NO_NAME);
         }
-        String lower = name.toLowerCase(Locale.ROOT);
-        return lower.equals(name)
-                ? Optional.empty()
-                : Optional.of("names are case-sensitive, so it does not deny \"" + lower + "\"");
+        if (entry.startsWith(CLIENT)) {
+            return Optional.empty();
+        }
+        String name = nameIn(entry);
+        return UNCLEAR.stream()
+                .flatMap(rule -> rule.apply(name).stream())
+                .findFirst()
+                .map(advice -> "is ambiguous; " + Typing.visible(advice) + ". For a client of exactly that name, write "
+                        + Typing.quoted(CLIENT + entry));
+    }
+
+    private static String nameIn(String entry) {
+        String name = entry;
+        for (Rule spelling : SPELLINGS) {
+            name = spelling.apply(name).orElse(name);
+        }
+        return name;
     }
 }

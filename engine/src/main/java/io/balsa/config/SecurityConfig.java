@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isModeSet whether the mode is written down. If not, it is {@code require} with any of the files, and otherwise {@code off}
  * @param password empty for none; {@link #toString} leaves it out
- * @param denied the names of the members and clients whose certificates are refused, as in an {@code Identity}
+ * @param denied the members and clients whose certificates are refused, as written; see {@link #denies}
  * @param origin the configuration file; null if the values came from a text
  * @param transport the transport's internal settings if this record is part of an {@code AeronConfig}, and otherwise null. That public
  *     record is all that a client's transport receives, and this is its only component that may grow
@@ -188,21 +189,28 @@ public record SecurityConfig(
         if (mode == Mode.OFF && !denied.isEmpty() && !in.isRejected("mode")) {
             in.reject("denied", "has no effect without TLS; set mode = require, or remove this key");
         }
-        for (String name : denied) {
-            // A running process applies the other names, and warns of this one.
-            if (DeniedNames.isNoName(name) && !in.isReread()) {
-                in.reject("denied", Typing.quoted(name) + " " + DeniedNames.NO_NAME);
-            }
+        // A running process applies the other entries, and warns of these.
+        if (!in.isReread()) {
+            deniedProblems().forEach(problem -> in.reject("denied", problem));
         }
     }
 
-    /** A line for each denied name that is probably not the one meant. */
+    /** Whether the certificates with this name of an {@code Identity} are refused. */
+    public boolean denies(String name) {
+        return denied.stream().anyMatch(entry -> DeniedNames.denies(entry, name));
+    }
+
+    /** After a reload: a line for each denied entry that a start would refuse. */
     public List<String> warnings() {
+        return deniedProblems()
+                .map(problem -> PATH + ".denied: " + problem + ". The process will not start again with it")
+                .toList();
+    }
+
+    private Stream<String> deniedProblems() {
         return denied.stream()
                 .distinct()
-                .flatMap(name -> DeniedNames.doubt(name).stream()
-                        .map(doubt -> PATH + ".denied: " + Typing.quoted(name) + " " + doubt))
-                .toList();
+                .flatMap(entry -> DeniedNames.problem(entry).stream().map(why -> Typing.quoted(entry) + " " + why));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.balsa.server.cli;
 
 import io.balsa.config.BalsaConfig;
-import io.balsa.config.SecurityConfig;
 import io.balsa.config.Setting;
 import io.balsa.server.console.Table;
 import io.balsa.server.doctor.ConfigChecks;
@@ -79,7 +78,6 @@ final class ConfigCommand {
     private Verdict right(Path file) {
         BalsaConfig config = NodeFile.check(file, this::warn);
         config.warnings().forEach(this::warn);
-        config.section(SecurityConfig.class).warnings().forEach(this::warn);
         try {
             checkForServer(config);
             ConfigChecks.run(config);

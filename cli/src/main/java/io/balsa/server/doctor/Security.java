@@ -102,7 +102,7 @@ final class Security {
             return Finding.fail(CERTIFICATE, problem.toString(), "replace the files; a running node reloads them");
         }
         if (keys.name() instanceof CertificateName name
-                && security.denied().contains(name.identity().name())) {
+                && security.denies(name.identity().name())) {
             return Finding.fail(
                     CERTIFICATE,
                     name + " is listed in balsa.security.denied",

@@ -150,14 +150,12 @@ public final class Credentials implements AutoCloseable {
         private final long generation;
         private final @Nullable KeyMaterial keys;
         private final boolean isMember;
-        private final List<String> denied;
-        private final List<String> warnings;
+        private final SecurityConfig config;
         private final @Nullable Instant expiry;
 
         private View(KeyFiles files, long generation, @Nullable KeyMaterial keys, boolean isMember) {
             this.mode = files.mode();
-            this.denied = files.denied();
-            this.warnings = files.warnings();
+            this.config = files.config();
             this.generation = generation;
             this.keys = keys;
             this.isMember = isMember;
@@ -216,7 +214,7 @@ public final class Credentials implements AutoCloseable {
             X509Certificate[] certificates = Arrays.copyOf(chain, chain.length, X509Certificate[].class);
             keys().authorities().verify(certificates);
             CertificateName name = CertificateName.of(certificates[0]);
-            if (denied.contains(name.identity().name())) {
+            if (config.denies(name.identity().name())) {
                 throw new Refusal(Cause.DENIED, name + " is listed in balsa.security.denied", null);
             }
             return name;
@@ -285,7 +283,8 @@ public final class Credentials implements AutoCloseable {
                     + (keys == null
                             ? ""
                             : ", certificate of " + name() + " valid until " + expiry() + ", authorities: "
-                                    + authorities().size() + (denied.isEmpty() ? "" : ", denied: " + denied));
+                                    + authorities().size()
+                                    + (config.denied().isEmpty() ? "" : ", denied: " + config.denied()));
         }
     }
 
@@ -343,7 +342,7 @@ public final class Credentials implements AutoCloseable {
 
         private void report(System.Logger.Level level) {
             LOG.log(level, view.toString());
-            view.warnings.forEach(warning -> LOG.log(WARNING, warning));
+            view.config.warnings().forEach(warning -> LOG.log(WARNING, warning));
             Failure defect = view.defect();
             if (defect != null) {
                 LOG.log(WARNING, "peers will refuse our certificate: " + defect);

@@ -64,12 +64,8 @@ final class KeyFiles {
         return config.mode();
     }
 
-    List<String> denied() {
-        return config.denied();
-    }
-
-    List<String> warnings() {
-        return config.warnings();
+    SecurityConfig config() {
+        return config;
     }
 
     /** @throws IllegalArgumentException with the key, the file, what is wrong and what to do */
@@ -200,7 +196,7 @@ final class KeyFiles {
     public boolean equals(@Nullable Object other) {
         return other instanceof KeyFiles files
                 && mode() == files.mode()
-                && denied().equals(files.denied())
+                && config.denied().equals(files.config.denied())
                 && config.password().equals(files.config.password())
                 && paths.equals(files.paths)
                 && contents.equals(files.contents);

@@ -219,18 +219,12 @@ class CredentialsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "\"shop:write\"",
-                "'shop'",
-                "Shop",
-                "shop.pem",
                 "certs/shop",
                 "shop audit",
                 "\"shop,audit\"",
                 "\"CN=shop\"",
                 "\"shop*\"",
-                "member3",
                 "node-3",
-                "member-03",
                 "3",
                 "\"\"",
                 "\"balsa://c/member/3\"",
@@ -265,13 +259,47 @@ class CredentialsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"shop:write", "'shop'", "Shop", "shop.pem", "certs/Shop.key", "client:shop"})
+    void anotherSpellingDeniesTheClient(String entry) {
+        String settings = own.hocon("require") + BY_HAND;
+        try (Credentials credentials = open(settings)) {
+            write(file, NODE + settings + "balsa.security.denied = [\"" + entry + "\"]");
+            Credentials.View denying = credentials.reload();
+
+            assertThat(handshakeOf("shop", denying)).startsWith("denied: client shop");
+            assertThat(handshakeOf("shop-2", denying)).doesNotContain("denied");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"member2", "Member-2", "member-02", "member/2", "member 2", "certs/member-2.pem"})
+    void anotherSpellingDeniesTheMember(String entry) {
+        Credentials.View member = Credentials.load(authority.member(2).config("require"));
+        try (Credentials credentials = open(own.hocon("require") + "balsa.security.denied = [\"" + entry + "\"]")) {
+            assertThat(Handshakes.between(member, credentials.current()).atServer())
+                    .startsWith("denied: member 2");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node-2", "2", "shop audit", "shop,audit:read", "shop*", "CN=shop", "client/shop/write"})
+    void anUnclearEntryStopsAStart(String entry) {
+        assertThatThrownBy(() -> open(own.hocon("require") + "balsa.security.denied = [\"" + entry + "\"]"))
+                .hasMessageContainingAll("balsa.security.denied", "\"client:" + entry + "\"");
+    }
+
+    private String handshakeOf(String client, Credentials.View server) {
+        return Handshakes.between(
+                        Credentials.load(authority.client(client, WRITE).config("require")), server)
+                .atServer();
+    }
+
     @Test
     void anUnusualNameStillDeniesTheClientThatHasIt() {
-        Credentials.View client =
-                Credentials.load(authority.client("Shop 1", WRITE).config("require"));
-        try (Credentials credentials = open(own.hocon("require") + "balsa.security.denied = [Shop 1]")) {
-            assertThat(Handshakes.between(client, credentials.current()).atServer())
-                    .startsWith("denied: client Shop 1");
+        try (Credentials credentials = open(own.hocon("require") + "balsa.security.denied = [\"client:Shop 1\"]")) {
+            assertThat(handshakeOf("Shop 1", credentials.current())).startsWith("denied: client Shop 1");
+            assertThat(handshakeOf("shop 1", credentials.current())).doesNotContain("denied");
         }
     }
 

@@ -69,14 +69,14 @@ class ConfigCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\"shop:write\"", "'shop'", "Shop", "shop.pem", "shop audit"})
-    void aDeniedNameThatIsProbablyWrongIsReported(String name) throws IOException {
+    @ValueSource(strings = {"node-2", "shop audit"})
+    void anUnclearDeniedNameIsRefused(String name) throws IOException {
         String secure = RIGHT + new TestCertificates(folder, "test").member(1).hocon("require");
 
         assertThat(run(secure + "balsa.security.denied = [" + name + "]", "check"))
-                .isZero();
+                .isEqualTo(2);
 
-        assertThat(out.toString()).contains("balsa.security.denied: ", "\"shop\"");
+        assertThat(out.toString()).contains("balsa.security.denied: ", "\"client:" + name + "\"");
     }
 
     @ParameterizedTest
