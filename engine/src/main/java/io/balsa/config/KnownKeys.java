@@ -156,6 +156,13 @@ final class KnownKeys {
         }
         boolean hasStem = leaf.length() > 3 && candidate.startsWith(path.substring(0, path.length() - 1));
         int slips = Spelling.distance(path, candidate);
+        if (slips == 2
+                && Arrays.equals(
+                        path.chars().sorted().toArray(),
+                        candidate.chars().sorted().toArray())) {
+            // Two swapped letters are one slip.
+            return 1;
+        }
         return hasStem ? Math.min(slips, 2 - 1.0 / Math.max(1, slips)) : slips;
     }
 
