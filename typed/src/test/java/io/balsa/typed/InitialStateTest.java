@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -82,6 +83,19 @@ class InitialStateTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway")
+    void theInitialStateMayBeNullUntilTheConstructorAssignsOne() {
+        class Assigning extends Tenant {
+            Assigning() {
+                super(BINARY, null);
+                state = new State();
+            }
+        }
+
+        assertThat(TestDriver.of(BINARY, Assigning::new).submit(1L)).isEqualTo("{0=0, 1=1} {a=[1]} 1 1");
+    }
+
+    @Test
     void alsoWithAnApplicationsOwnCodec() {
         var protocol = Protocol.of(AtomicLong.class, AtomicLong.class, AtomicLong.class, new Numbers());
         AtomicLong constant = new AtomicLong(10);
@@ -115,6 +129,16 @@ class InitialStateTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Tenant(BINARY, initial))
                 .withMessageContainingAll("initial state", "twice", "State.lists[]");
+    }
+
+    @Test
+    void anEmptyListOfFixedSizeMayBeHeldTwice() {
+        State initial = new State();
+        List<Long> none = Arrays.asList(new Long[0]);
+        initial.lists.putAll(Map.of("b", none, "c", none));
+
+        assertThat(TestDriver.of(BINARY, () -> new Tenant(BINARY, initial)).query(0L))
+                .isEqualTo("{0=0} {a=[], b=[], c=[]} 0 0");
     }
 
     private static final class Numbers implements Codec.Factory {

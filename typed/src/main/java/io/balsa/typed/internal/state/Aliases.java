@@ -2,10 +2,12 @@ package io.balsa.typed.internal.state;
 
 import java.lang.reflect.Array;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * reference for each mutable collection or array, and visits neither the rows of tables nor what is immutable by its type.
  */
 public final class Aliases {
+    private static final Class<?> FIXED_SIZE_LIST = Arrays.asList(1, 2).getClass();
+
     private final Predicate<Object> isSought;
     /** The path to the object that was found, built on the way back. */
     private final Deque<String> path = new ArrayDeque<>();
@@ -68,6 +72,9 @@ public final class Aliases {
     }
 
     private static boolean isMutable(Object value) {
+        if (value.getClass() == FIXED_SIZE_LIST) {
+            return !((List<?>) value).isEmpty();
+        }
         return value.getClass().isArray()
                 ? Array.getLength(value) > 0
                 : !CollectionClasses.isReadOnly(value.getClass());

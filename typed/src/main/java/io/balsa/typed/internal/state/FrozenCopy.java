@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +42,9 @@ public final class FrozenCopy {
     }
 
     /** A copy of any size that shares nothing mutable with the state, and may be changed. */
-    @SuppressWarnings("unchecked")
+    @SuppressWarnings({"unchecked", "NullAway"}) // only a null state has a null copy
     public static <S> S independentOf(Part root, S state) {
-        return (S) Objects.requireNonNull(new FrozenCopy(null).copy(root, state));
+        return (S) new FrozenCopy(null).copy(root, state);
     }
 
     public static boolean declaresTable(Part root) {
