@@ -51,12 +51,12 @@ final class DivergenceLog {
                         + " with balsa dispute resolve: see docs/divergence.md");
     }
 
-    static void logWithheld(Envelope self, int member) {
+    static void logWithheld(Envelope self, int member, String need) {
         log(
                 self,
                 Level.ERROR,
-                "sends no snapshot to node " + member
-                        + ", which has lost its state, while it differs from another member. Find out which state is"
+                "sends no snapshot to node " + member + ", which " + need
+                        + ", while its own state differs from another member's. Find out which state is"
                         + " right, and name its member with balsa dispute resolve: see docs/divergence.md");
     }
 

@@ -575,7 +575,11 @@ public final class DivergenceMonitor implements LoopPart {
 
     /** Whether a member that has no other way to catch up may get a snapshot without a witness. Asked again until it may. */
     public boolean mayOfferUnwitnessed(int member, SnapshotHead head) {
-        return parts == null || (!hasOpponent() && parts.witnesses.endsWaitFor(member, head));
+        if (hasOpponent()) {
+            logWithheld(member, "is behind the log");
+            return false;
+        }
+        return parts == null || parts.witnesses.endsWaitFor(member, head);
     }
 
     private boolean hasOpponent() {
@@ -631,11 +635,15 @@ public final class DivergenceMonitor implements LoopPart {
         if (parts != null) {
             countVotes(parts);
         }
+        logWithheld(member, "has lost its state");
+        return isUndecided();
+    }
+
+    private void logWithheld(int member, String need) {
         if (dispute != null && !dispute.hasLoggedWithholding) {
             dispute.hasLoggedWithholding = true;
-            DivergenceLog.logWithheld(context.raft().envelope(), member);
+            DivergenceLog.logWithheld(context.raft().envelope(), member, need);
         }
-        return isUndecided();
     }
 
     /**

@@ -2,11 +2,13 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.CapturedLog;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +32,23 @@ class WitnessedStateTest extends DisputeFixture {
 
         assertThat(node(3).adder.sum()).isEqualTo(sum);
         assertDisputeStays();
+    }
+
+    @Test
+    void theLeaderLogsWhyALaggingMemberGetsNoSnapshot() {
+        Node paused = leaveThirdBehind(true);
+        node(1).adder.corrupt(100);
+        write(1);
+        purge();
+
+        try (CapturedLog log = new CapturedLog("io.balsa.node")) {
+            resume(paused);
+            cluster.turns(2_000);
+
+            Awaitility.await()
+                    .until(() -> !log.containing("sends no snapshot to node 3, which is behind the log")
+                            .isEmpty());
+        }
     }
 
     @Test
