@@ -183,6 +183,7 @@ final class StateHasher {
     }
 
     private void onFailure(Throwable cause) {
+        isRunning = false;
         ProcessErrors.rethrow(cause);
         disable("threw " + cause, cause);
     }
