@@ -134,6 +134,27 @@ class LongResultsTest {
         assertThat(heard.getLast()).startsWith("257 bytes: the command was applied at index");
     }
 
+    @Test
+    void aHandlerThatReadsTheMissingResultFailsOnlyItsCall() {
+        resultsHave(LIMIT + 1);
+        List<String> heard = new ArrayList<>();
+        OutcomeHandler reading = new Unaware(heard) {
+            @Override
+            public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
+                heard.add("applied");
+                heard.add("read " + result.getLong(offset));
+            }
+        };
+        SessionCluster clients = new SessionCluster(cluster);
+        for (CallForms calls : List.of(cluster.follower().calls, clients.client().calls)) {
+            UnsafeBuffer command = new UnsafeBuffer(Adder.add(4));
+            calls.call(CallForms.SUBMIT, command, 0, Long.BYTES, 1, reading);
+            assertTooLong(clients.await(calls.call(CallForms.SUBMIT, command, 0, Long.BYTES)));
+        }
+
+        assertThat(heard).containsExactly("applied", "applied");
+    }
+
     private static boolean isReply(UnsafeBuffer frame) {
         return new MessageHeaderDecoder().wrap(frame, 0).templateId() == RepliesDecoder.TEMPLATE_ID;
     }
