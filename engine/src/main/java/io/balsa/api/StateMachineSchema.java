@@ -46,6 +46,11 @@ public interface StateMachineSchema {
         return true;
     }
 
+    /** Whether these types may write a reply with other bytes than those of a stored schema, although no rule has changed. */
+    default boolean changesRepliesOf(String stored) {
+        return false;
+    }
+
     /** Calls {@link StateMachine#restore}. */
     default DecodedState decodeState(StateMachine machine, InputStream state) throws IOException {
         return new DecodedState(machine.restore(state), _ -> {});

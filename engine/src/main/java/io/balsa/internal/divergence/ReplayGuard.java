@@ -211,17 +211,22 @@ public final class ReplayGuard {
         if (index < present.end.index()) {
             return;
         }
+        boolean hasSameOutputs = outputs == present.end.outputs();
         if (inputs != present.end.inputs()) {
             beginRecord();
-        } else if (outputs != present.end.outputs()) {
+        } else if (!hasSameOutputs && !service.schemas().changesReplies()) {
             throw difference("other results, messages or timers", present.base.index(), index, on);
         } else if (!present.hasher.isRunning()) {
             StateHash expected = present.expected;
             if (expected != null && present.stateHash != 0 && present.stateHash != expected.hash()) {
                 throw difference("another state", present.base.index(), expected.index(), on);
             }
-            on.eraseAfter(index);
-            endVerification();
+            if (hasSameOutputs) {
+                on.eraseAfter(index);
+                endVerification();
+            } else {
+                beginRecord();
+            }
         }
     }
 

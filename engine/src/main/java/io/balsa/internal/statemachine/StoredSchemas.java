@@ -204,6 +204,11 @@ public final class StoredSchemas {
                 : inForce;
     }
 
+    /** As {@link StateMachineSchema#changesRepliesOf}, for the last committed schema. */
+    public boolean changesReplies() {
+        return own != null && committed() instanceof String stored && own.changesRepliesOf(stored);
+    }
+
     /**
      * Checks the types of a starting node against the log after its snapshot.
      *

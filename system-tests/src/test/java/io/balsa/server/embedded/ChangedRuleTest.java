@@ -16,7 +16,10 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.harness.Program;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.node.StateMachineException;
+import io.balsa.server.client.ClientTls;
+import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.FreePorts;
+import io.balsa.server.node.RunningNode;
 import io.balsa.transport.aeron.AeronTransport;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.TypedStateMachine;
@@ -29,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -108,6 +112,38 @@ class ChangedRuleTest {
         @Override
         protected Long query(String query) {
             return state;
+        }
+    }
+
+    record Receipt(long amount, long balance) {}
+
+    record Reordered(long balance, long amount) {}
+
+    record Longer(long amount, long balance, long bonus) {}
+
+    private static final class JsonWallet<R> extends TypedStateMachine<Long, String, R, Long> {
+        private final transient long fee;
+        private final transient BiFunction<Long, Long, R> reply;
+
+        JsonWallet(long fee, Class<R> type, BiFunction<Long, Long, R> reply) {
+            super(protocol(type), Long.class, 0L);
+            this.fee = fee;
+            this.reply = reply;
+        }
+
+        static <R> Protocol<Long, String, R> protocol(Class<R> type) {
+            return Protocol.of(Long.class, String.class, type);
+        }
+
+        @Override
+        protected R apply(Long amount, Command entry) {
+            state += amount - fee;
+            return reply.apply(amount, state);
+        }
+
+        @Override
+        protected R query(String query) {
+            return reply.apply(0L, state);
         }
     }
 
@@ -233,6 +269,46 @@ class ChangedRuleTest {
     }
 
     @Test
+    void aSafeChangeOfAJsonReplyStopsNoStart() throws Exception {
+        assertThat(depositJson(Receipt.class, Receipt::new)).isEqualTo(new Receipt(100, 100));
+        assertThat(depositJson(Reordered.class, (amount, balance) -> new Reordered(balance, amount)))
+                .isEqualTo(new Reordered(200, 100));
+        assertThat(depositJson(Longer.class, (amount, balance) -> new Longer(amount, balance, 0)))
+                .isEqualTo(new Longer(100, 300, 0));
+
+        assertRefused(
+                restart(new JsonWallet<>(0, Longer.class, (amount, balance) -> new Longer(amount, balance, 1))), 1);
+    }
+
+    @Test
+    void aRuleThatChangesTogetherWithAJsonReplyIsFoundInTheState() throws Exception {
+        depositJson(Receipt.class, Receipt::new);
+
+        assertRefused(
+                restart(new JsonWallet<>(2, Longer.class, (amount, balance) -> new Longer(amount, balance, 0))), 1);
+    }
+
+    @Test
+    void theRedisServerReplaysWhatItComputed() throws Exception {
+        List<String> limits = List.of("", "", "balsa.server.max-scan = 64", "balsa.limits.max-result-length = 768KiB");
+        for (int run = 0; run < limits.size(); run++) {
+            settings = "balsa.server.port = 0\nbalsa.warm-up.duration = 0s\n" + limits.get(run);
+            try (RunningNode node = RunningNode.start(BalsaConfig.parse(text(1), "test"));
+                    RedisClient client = new RedisClient(node.address(), PATIENCE, ClientTls.OFF)) {
+                assertThat(client.call("INCR", "starts")).hasToString(Integer.toString(run + 1));
+                client.call("SET", "brief", "value", "PX", "1");
+                client.call("SADD", "set", "a", "b", "c", "d");
+                client.call("SPOP", "set");
+                client.call("MULTI");
+                client.call("SCAN", "0");
+                client.call("RANDOMKEY");
+                client.call("HSET", "hash", "field", "value");
+                client.call("EXEC");
+            }
+        }
+    }
+
+    @Test
     void changedLimitsStopNoStart() throws Exception {
         deposit(start(new Wallet(0)));
         settings = """
@@ -328,6 +404,11 @@ class ChangedRuleTest {
         assertThat(node.awaitStop())
                 .isInstanceOf(StateMachineException.class)
                 .hasMessageContaining(ACCEPT + acceptance);
+    }
+
+    private <R> R depositJson(Class<R> type, BiFunction<Long, Long, R> reply) throws Exception {
+        var client = JsonWallet.protocol(type).client(restart(new JsonWallet<>(0, type, reply)));
+        return client.submitAndWait(100L, PATIENCE).result();
     }
 
     private static long deposit(RaftNode node) {

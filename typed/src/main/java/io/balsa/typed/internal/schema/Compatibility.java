@@ -39,6 +39,8 @@ public final class Compatibility {
     final Map<String, Set<String>> retired = new HashMap<>();
     /** Whether a record lost a component or gained a required one, so that the stored schema cannot read even its old values. */
     boolean changesEveryValue;
+    /** Whether the components of a record have another order, in which JSON writes them. */
+    boolean reordersComponents;
 
     /** Members that the current schema lacks, even on purpose, or cannot read. */
     private final Set<String> differing = new TreeSet<>();
@@ -218,6 +220,7 @@ public final class Compatibility {
 
     private void compareNames(String typeName, Definition before, Definition after) {
         boolean isRecord = after.kind() == Definition.Kind.RECORD;
+        reordersComponents |= isRecord && !shared(before, after).equals(shared(after, before));
         for (Member member : after.members()) {
             Name name = new Name(typeName, member.name(), isRecord);
             Member earlier = before.member(member.name());

@@ -241,6 +241,14 @@ public final class OwnSchema implements StateMachineSchema {
     }
 
     @Override
+    public boolean changesRepliesOf(String storedText) {
+        Schema stored = stored(storedText).schema();
+        Compatibility replies = Compatibility.compare(stored, schema, Schema.Root.REPLIES);
+        return replies.changesEveryValue
+                || (replies.reordersComponents && !stored.formats().equals(List.of(Schema.BINARY)));
+    }
+
+    @Override
     public DecodedState decodeState(StateMachine machine, InputStream state) throws IOException {
         AbsentPrimitives absent = new AbsentPrimitives();
         return new DecodedState(
