@@ -3,6 +3,7 @@ package io.balsa.core;
 import io.balsa.spi.EntryFrame;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Entries that were read from the journal for one member, because they had left memory. One read brings more than one append
@@ -14,7 +15,9 @@ final class ColdFrames {
     /** Bytes that are read at once; more where one append may be longer. */
     static final int READ_BYTES = 1024 * 1024;
 
-    private final EntryFrame entry = new EntryFrame();
+    /** Made at the first read: most groups of a host never need one. */
+    private @Nullable EntryFrame reader;
+
     private Run present = new Run();
     /** Begins where the present one ends. */
     private Run following = new Run();
@@ -119,6 +122,8 @@ final class ColdFrames {
      * @return its last index
      */
     long run(long from, int maxBytes) {
+        reader = reader == null ? new EntryFrame() : reader;
+        EntryFrame entry = reader;
         while (entry.wrap(present.frames, present.offset).lastIndex() < from) {
             present.nextIndex = entry.lastIndex() + 1;
             present.offset += entry.frameLength();

@@ -20,9 +20,8 @@ public class Counters {
     private final long[] values = new long[Counter.values().length];
     private final long[] drops = new long[DropReason.values().length];
     private final FailureLog failureLog = new FailureLog(Counters.class.getName());
-    /** Made at the first refusal for a reason: most groups of a host never have one. */
-    private final AtomicReferenceArray<@Nullable LongAdder> refusals =
-            new AtomicReferenceArray<>(Reason.values().length);
+    /** Made at the first refusal: most groups of a host never have one. */
+    private volatile @Nullable AtomicReferenceArray<@Nullable LongAdder> refusals;
 
     private volatile String diskShortage = "";
     private volatile String holdingCursor = "";
@@ -46,7 +45,8 @@ public class Counters {
 
     /** The number of calls and requests that ended as not applied or unknown for this reason. Any thread. */
     public long get(Reason reason) {
-        LongAdder count = refusals.get(reason.ordinal());
+        var all = refusals;
+        LongAdder count = all == null ? null : all.get(reason.ordinal());
         return count == null ? 0 : count.sum();
     }
 
@@ -126,9 +126,20 @@ public class Counters {
 
     /** Any thread. */
     void refused(Reason reason) {
-        if (refusals.get(reason.ordinal()) == null) {
-            refusals.compareAndSet(reason.ordinal(), null, new LongAdder());
+        var all = refusals;
+        all = all == null ? makeRefusals() : all;
+        if (all.get(reason.ordinal()) == null) {
+            all.compareAndSet(reason.ordinal(), null, new LongAdder());
         }
-        Objects.requireNonNull(refusals.get(reason.ordinal())).increment();
+        Objects.requireNonNull(all.get(reason.ordinal())).increment();
+    }
+
+    private synchronized AtomicReferenceArray<@Nullable LongAdder> makeRefusals() {
+        var all = refusals;
+        if (all == null) {
+            all = new AtomicReferenceArray<>(Reason.values().length);
+            refusals = all;
+        }
+        return all;
     }
 }

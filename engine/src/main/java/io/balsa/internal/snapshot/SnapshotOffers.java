@@ -17,7 +17,6 @@ import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.function.Predicate;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,6 @@ public final class SnapshotOffers {
     private final SnapshotSource source;
     private final UsableSnapshots usable;
     private final Permission permission;
-    private final Predicate<SnapshotHead> isWitnessed;
     private final long intervalNs;
     private final long minSparedBytes;
     /** Of snapshots that were offered, by their ids. Null until one is, because a host has very many loops. */
@@ -86,7 +84,6 @@ public final class SnapshotOffers {
         this.source = source;
         this.usable = usable;
         this.permission = permission;
-        this.isWitnessed = permission::isWitnessed;
         this.intervalNs = intervalNs;
         this.minSparedBytes = Math.max(1, config.minLogBytes() / SHORTER_BY);
     }
@@ -133,7 +130,7 @@ public final class SnapshotOffers {
 
     /** Prefers an older snapshot with a witness: the member computes the rest from the log, and so becomes a witness itself. */
     private void offerWitnessed(Raft raft, int member, SnapshotHead newest, long leastIndex) {
-        SnapshotHead witnessed = usable.newest(isWitnessed);
+        SnapshotHead witnessed = usable.newest(permission::isWitnessed);
         if (witnessed != null && (witnessed.isSame(newest) || witnessed.index() >= leastIndex)) {
             offer(raft, member, witnessed);
         } else if (permission.mayOfferUnwitnessed(member, newest)) {
