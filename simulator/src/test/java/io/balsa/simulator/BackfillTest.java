@@ -174,7 +174,10 @@ class BackfillTest {
         List<Node> members = replaceAllMembers();
         members.forEach(Node::stop);
         simulation.divergences.begin(Duration.ofMillis(200));
-        members.subList(0, 2).forEach(Node::start);
+        // Copies that nobody has confirmed would keep their log for the third member.
+        members.forEach(Node::start);
+        simulation.advance(Duration.ofSeconds(2));
+        members.getLast().stop();
         holdLog();
         Node node = members.getFirst();
         simulation.divergences.cause(node, Divergences.Symptom.STATE);

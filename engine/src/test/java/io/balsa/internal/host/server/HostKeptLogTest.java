@@ -23,6 +23,8 @@ class HostKeptLogTest {
         hosts.create(GROUPS.size());
         hosts.kill(3);
         writeAndSnapshot(5);
+        // The leaders take their next snapshots once the one that host 3 needs has a witness.
+        hosts.pass(5000);
         TurnedHosts.Host slow = hosts.start(3);
         hosts.until(
                 "its replicas run",
