@@ -3,14 +3,14 @@ package io.balsa.simulator.check;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
-import java.util.HashMap;
+import java.util.TreeMap;
 import java.util.Map;
 import org.agrona.collections.IntHashSet;
 
 /** 39: in a dispute, only nodes with their leader's state answer queries. States are told apart by the injected fault. */
 final class OneSideAnswers extends HistoryChecker {
     /** By node: the others that have had another state ever since its dispute began. */
-    private final Map<Integer, IntHashSet> otherSides = new HashMap<>();
+    private final Map<Integer, IntHashSet> otherSides = new TreeMap<>();
 
     /** In this turn. A node takes an exception in a query for a failure of that call. */
     private boolean hasAnsweredWrongly;

@@ -57,7 +57,8 @@ final class SpreadTrouble {
             trouble.at(atMs, new MemberAction.Transfer(1 + chance.below(2)));
         }
         trouble.at(chance.between(3 * FAULT_MS, SAFETY_MS - 1), new LifeAction.Start(NODES));
-        return trouble.plan(drawn);
+        Plan plan = trouble.plan(drawn);
+        return drawn.parameters().hasDefaultSettings() ? plan.with(plan.parameters().withDefaultSettings()) : plan;
     }
 
     private void at(long atMs, Action action) {
