@@ -17,8 +17,6 @@ class Bank extends TypedStateMachine<Bank.Request, Bank.GetBalance, Bank.Reply, 
 
     sealed interface Request {
         String key();
-
-        String account();
     }
 
     record Deposit(String key, String account, int cents) implements Request, Returns<Balance> {
@@ -63,19 +61,14 @@ class Bank extends TypedStateMachine<Bank.Request, Bank.GetBalance, Bank.Reply, 
         }
     }
 
-    /** Here a user is an account. */
-    private static IdempotencyKeys.Key keyOf(Request request) {
-        return new IdempotencyKeys.Key(request.account(), request.key());
-    }
-
     @Override
     protected @Nullable String reasonToReject(Request request, Command entry) {
-        return state.keys().conflicts(keyOf(request), request) ? "the key belongs to another request" : null;
+        return state.keys().conflicts(request.key(), request) ? "the key belongs to another request" : null;
     }
 
     @Override
     protected Reply apply(Request request, Command entry) {
-        return state.keys().once(keyOf(request), request, entry.index(), () -> switch (request) {
+        return state.keys().once(request.key(), request, entry.index(), () -> switch (request) {
             case Deposit(var _, String account, int cents) -> add(account, cents);
             case Withdraw(var _, String account, int cents) ->
                 cents > balanceOf(account) ? new Declined(cents - balanceOf(account)) : add(account, -cents);

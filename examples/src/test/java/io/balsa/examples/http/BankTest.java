@@ -35,14 +35,6 @@ class BankTest {
     }
 
     @Test
-    void twoAccountsCanUseTheSameKey() {
-        assertThat(bank.execute(new Deposit("1", "ann", 5)).cents()).isEqualTo(5);
-        assertThat(bank.execute(new Deposit("1", "bob", 7)).cents()).isEqualTo(7);
-        bank.restart();
-        assertThat(bank.execute(new Deposit("1", "ann", 5)).cents()).isEqualTo(5);
-    }
-
-    @Test
     void onlyTheNewestKeysAreKept() {
         for (String key : new String[] {"d", "c", "b", "a"}) {
             bank.execute(new Deposit(key, "ann", 1));
@@ -57,7 +49,7 @@ class BankTest {
         byte[] deposit = Bank.PROTOCOL.encodeCommand(new Deposit("a", "ann", 1));
         Outcome applied = new Outcome.Applied(1, 1, bytes.submit(deposit));
         Outcome refused =
-                new Outcome.Applied(1, 1, bytes.submit(Bank.PROTOCOL.encodeCommand(new Deposit("a", "ann", 2))));
+                new Outcome.Applied(1, 1, bytes.submit(Bank.PROTOCOL.encodeCommand(new Deposit("a", "bob", 1))));
         Supplier<Outcome> unknownCommand =
                 () -> new Outcome.Applied(1, 1, bytes.submit(Bank.PROTOCOL.encodeQuery(new GetBalance("ann"))));
 
