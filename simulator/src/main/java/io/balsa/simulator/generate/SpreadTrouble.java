@@ -34,6 +34,10 @@ final class SpreadTrouble {
 
     /** Members join and need a snapshot, the wrong leader is removed, and the journals of the right members are damaged. */
     static Plan withNewMembers(Chance chance, Plan drawn) {
+        if (drawn.parameters().hasDefaultSettings()) {
+            // No run fills a segment of the default size, so nobody would need a snapshot.
+            return withOpenDispute(chance, drawn);
+        }
         SpreadTrouble trouble = new SpreadTrouble(chance);
         long joinMs = FAULT_MS + chance.between(SECOND / 2, 2 * SECOND);
         trouble.at(joinMs, new MemberAction.Change(List.of(4, 5, 6), List.of()));
