@@ -178,6 +178,7 @@ class BackfillTest {
         members.forEach(Node::start);
         simulation.advance(Duration.ofSeconds(2));
         members.getLast().stop();
+        simulation.advance(Duration.ofSeconds(2));
         holdLog();
         Node node = members.getFirst();
         simulation.divergences.cause(node, Divergences.Symptom.STATE);
