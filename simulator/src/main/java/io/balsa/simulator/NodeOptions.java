@@ -7,8 +7,8 @@ import io.balsa.config.SessionConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.journal.Durability;
 import io.balsa.journal.JournalConfig;
-import java.time.Duration;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,8 @@ public record NodeOptions(
                     .tailBytes(64 * KIB)
                     .tailEntries(KIB)
                     // A test may stop or isolate a node before the first election.
-                    .changes(RaftConfig.Changes.USUAL.bootstrapWaitNs(Duration.ofSeconds(5).toNanos()))
+                    .changes(RaftConfig.Changes.USUAL.bootstrapWaitNs(
+                            Duration.ofSeconds(5).toNanos()))
                     .build(),
             LimitsConfig.builder()
                     .maxCommandLength(KIB)

@@ -3,8 +3,8 @@ package io.balsa.simulator.check;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
-import java.util.TreeMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.agrona.collections.IntHashSet;
 
 /** 39: in a dispute, only nodes with their leader's state answer queries. States are told apart by the injected fault. */

@@ -62,7 +62,9 @@ final class SpreadTrouble {
         }
         trouble.at(chance.between(3 * FAULT_MS, SAFETY_MS - 1), new LifeAction.Start(NODES));
         Plan plan = trouble.plan(drawn);
-        return drawn.parameters().hasDefaultSettings() ? plan.with(plan.parameters().withDefaultSettings()) : plan;
+        return drawn.parameters().hasDefaultSettings()
+                ? plan.with(plan.parameters().withDefaultSettings())
+                : plan;
     }
 
     private void at(long atMs, Action action) {
