@@ -9,6 +9,7 @@ import io.balsa.simulator.machine.Sources;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import io.balsa.spi.SnapshotHead;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +107,7 @@ public interface NodeObserver {
      *
      * @hidden Internal, not part of the API.
      */
-    default void onQuery(Node node) {}
+    default void onQuery(Node node, DirectBuffer query, int offset, int length) {}
 
     /**
      * Somebody, in the process of a node or in another, is about to hear a message of the state machine.

@@ -42,7 +42,7 @@ final class ObservedStateMachine implements StateMachine {
 
     @Override
     public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
-        simulation.observers().onQuery(node);
+        simulation.observers().onQuery(node, query, offset, length);
         machine.query(query, offset, length, result);
     }
 

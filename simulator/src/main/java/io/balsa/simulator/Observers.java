@@ -147,8 +147,8 @@ final class Observers {
         }
     }
 
-    void onQuery(Node node) {
-        of(node).forEach(observer -> observer.onQuery(node));
+    void onQuery(Node node, DirectBuffer query, int offset, int length) {
+        of(node).forEach(observer -> observer.onQuery(node, query, offset, length));
     }
 
     void onEvictionHeard(Sources sources, long session) {

@@ -205,6 +205,15 @@ public final class Registers implements StateMachine {
         return isTooShort || operation < WRITE || operation > READ ? 0 : operation;
     }
 
+    /**
+     * The register that a command names.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public static long keyOf(Command command) {
+        return keyOf(command.buffer(), command.offset(), command.length());
+    }
+
     private static long keyOf(DirectBuffer command, int offset, int length) {
         return length < LONG_LENGTH ? command.getByte(offset) & KEY_MASK : longAt(command, offset + KEY);
     }
@@ -243,7 +252,7 @@ public final class Registers implements StateMachine {
         if (operation == 0) {
             return;
         }
-        long key = keyOf(command.buffer(), command.offset(), command.length());
+        long key = keyOf(command);
         Register register = find(key);
         answer(register, result);
         if (operation == WRITE || operation == COMPARE_AND_SET && register.value == expectedBy(command)) {

@@ -257,7 +257,7 @@ final class Replica implements StateMachine {
     public void query(@Nullable Identity caller, DirectBuffer query, int offset, int length, ResultWriter writer) {
         requireState("a query");
         coverage.exercised(Coverage.Feature.QUERY);
-        simulation.observers().onQuery(node);
+        simulation.observers().onQuery(node, query, offset, length);
         long before = hashOf(first);
         try {
             first.query(caller, query, offset, length, result.over(writer));

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes what happens on any node to the record and to the {@link HistoryChecker}s of that node's history. */
@@ -100,7 +101,7 @@ final class HistoryCheckers implements NodeObserver {
     }
 
     @Override
-    public void onQuery(Node node) {
+    public void onQuery(Node node, DirectBuffer query, int offset, int length) {
         if (!node.isApart()) {
             ofFollowed().forEach(checker -> checker.onQuery(cluster.viewOf(node), node.virtualTimeNs()));
         }

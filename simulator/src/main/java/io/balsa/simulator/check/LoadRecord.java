@@ -36,13 +36,14 @@ public final class LoadRecord implements NodeObserver, StepObserver {
     static final long SECOND = 1_000 * MS;
     static final long NEVER = Long.MAX_VALUE;
 
-    /** A register that the linearizability search does not know. */
-    private static final int KEY = 100;
-
     final Simulation simulation;
     final long sinceNs;
     final long timeoutNs;
     final List<Operation> offered = new ArrayList<>();
+    /** Those of the offered calls that {@code serve-light-callers} protects. */
+    final List<Operation> light = new ArrayList<>();
+
+    final List<Costly> costly = new ArrayList<>();
     final List<Operation> ofBystander = new ArrayList<>();
     final List<Election> elections = new ArrayList<>();
     final List<Outage> outages = new ArrayList<>();
@@ -77,6 +78,8 @@ public final class LoadRecord implements NodeObserver, StepObserver {
             return "node " + leader + " at " + Seconds.limit(atNs);
         }
     }
+
+    record Costly(Operation call, long costNs) {}
 
     private record FirstApplied(long index, long atNs) {}
 
@@ -115,18 +118,18 @@ public final class LoadRecord implements NodeObserver, StepObserver {
         simulation.observe((StepObserver) this);
     }
 
-    /** A command that carries a number and changes nothing, because its comparison fails. */
-    public static byte[] command(long number, int bytes) {
-        return Registers.compareAndSet(KEY, -number, 0, Math.max(bytes, Registers.LONG_LENGTH));
-    }
-
-    public static byte[] query() {
-        return Registers.read(KEY);
-    }
-
-    /** @param number of a {@link #command}, from 1 */
-    public void onOffered(Operation call, long number) {
+    /**
+     * @param number what a command expects in its register, negated
+     * @param costNs its own time in the state machine
+     */
+    public void onOffered(Operation call, long number, long costNs, boolean isLight) {
         offered.add(call);
+        if (isLight) {
+            light.add(call);
+        }
+        if (costNs > 0) {
+            costly.add(new Costly(call, costNs));
+        }
         if (call.kind() == Operation.Kind.COMMAND) {
             commands.put(number, call);
             lastCommandNs.put(call.client().id(), call.invokedNs());
@@ -264,7 +267,11 @@ public final class LoadRecord implements NodeObserver, StepObserver {
 
     /** Of the bystander's calls of that kind before that time; {@link #NEVER} if that call failed. */
     long bystanderNs(Operation.Kind kind, long untilNs, int percentile) {
-        long[] latenciesNs = ofBystander.stream()
+        return latencyNs(ofBystander, kind, untilNs, percentile);
+    }
+
+    static long latencyNs(List<Operation> calls, Operation.Kind kind, long untilNs, int percentile) {
+        long[] latenciesNs = calls.stream()
                 .filter(call -> call.kind() == kind && call.invokedNs() < untilNs)
                 .mapToLong(call -> call.isApplied() ? call.endedNs() - call.invokedNs() : NEVER)
                 .sorted()

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Under a lasting overload the cluster serves at its capacity, refuses the rest with certainty, serves a bystander, keeps its leader, and recovers when the
@@ -29,6 +30,7 @@ public final class ServesAtCapacity {
 
     private static final int LEAST_PERCENT = 85;
     private static final int CALLS_PER_UNKNOWN = 1_000;
+    private static final int CALLS_PER_LIGHT_FAILURE = 100;
     private static final long BYSTANDER_NS = 250 * MS;
     /** What the overload may add to a failover. A successor must first apply its backlog, so this bounds that too. */
     private static final long FAILOVER_NS = SECOND;
@@ -53,7 +55,7 @@ public final class ServesAtCapacity {
     private final StringBuilder gains = new StringBuilder();
 
     /**
-     * @param perSecond the capacity
+     * @param perSecond the capacity; 0 for {@link #judgeLightCallers}
      * @param roundNs what the plan's distances and syncs add to a call
      * @param overloadNs how long the overload lasts, from now
      */
@@ -67,15 +69,49 @@ public final class ServesAtCapacity {
 
     /** Once the deadline of every call has passed. */
     public void judge() {
-        broken.addAll(record.firstDefects());
-        String figures = checkThroughput() + ", " + checkRecovery() + ", " + record.summary(untilNs) + gains;
-        checkOutcomes();
+        conclude(checkThroughput());
+    }
+
+    /**
+     * In place of {@link #judge}, where calls differ in their costs, so that there is no capacity in calls.
+     *
+     * @param leastPercent of the time, which the state machine must spend on calls that are answered
+     */
+    public void judgeLightCallers(int leastPercent) {
+        List<Operation> judged = Stream.concat(record.light.stream(), record.ofBystander.stream())
+                .filter(call -> !call.isLost() && !isInOutage(call))
+                .toList();
+        long failed = judged.stream().filter(call -> !call.isApplied()).count();
+        require(
+                failed == 0 || failed * CALLS_PER_LIGHT_FAILURE < judged.size(),
+                failed + " of " + judged.size() + " light calls failed");
+        long workNs = record.costly.stream()
+                .filter(each -> isAnswered(each.call()))
+                .mapToLong(LoadRecord.Costly::costNs)
+                .sum();
+        long percent = 100 * workNs / Math.max(1, servingNs());
+        String work = percent + " % of the time went into costly calls that were answered";
+        require(percent >= leastPercent, "only " + work);
+        conclude(work + ", light callers " + LoadRecord.outcomesOf(record.light.stream())
+                + checkMedians("the light callers'", record.light));
+    }
+
+    /** @return their figures */
+    private String checkMedians(String whose, List<Operation> calls) {
+        StringBuilder figures = new StringBuilder();
         for (Operation.Kind kind : Operation.Kind.values()) {
-            long medianNs = record.bystanderNs(kind, untilNs, 50);
-            require(
-                    medianNs < BYSTANDER_NS + roundNs,
-                    "the bystander's median for a " + kind + " is " + inMs(medianNs));
+            long medianNs = LoadRecord.latencyNs(calls, kind, untilNs, 50);
+            require(medianNs < BYSTANDER_NS + roundNs, whose + " median for a " + kind + " is " + inMs(medianNs));
+            figures.append(", ").append(kind).append(" median ").append(inMs(medianNs));
         }
+        return figures.toString();
+    }
+
+    private void conclude(String throughput) {
+        broken.addAll(0, record.firstDefects());
+        String figures = throughput + ", " + checkRecovery() + ", " + record.summary(untilNs) + gains;
+        checkOutcomes();
+        checkMedians("the bystander's", record.ofBystander);
         require(record.elections.size() <= record.outages.size() + preferredReturns(), "the lead did not stay");
         require(record.backlogNs <= FAILOVER_NS + roundNs, "the majority fell " + inMs(record.backlogNs) + " behind");
         record.outages.forEach(this::checkFailover);
@@ -88,7 +124,7 @@ public final class ServesAtCapacity {
         }
     }
 
-    private String checkThroughput() {
+    private long servingNs() {
         // The first answer needs a session, and then its own round.
         long servingNs = untilNs - record.sinceNs - 2 * roundNs;
         for (LoadRecord.Outage outage : record.outages) {
@@ -98,18 +134,31 @@ public final class ServesAtCapacity {
             // A member can only gain while the others work below the capacity.
             servingNs -= Math.max(0, untilNs - restart.atNs() + SECOND) * CATCH_UP_PERCENT / 100;
         }
+        return Math.max(0, servingNs);
+    }
+
+    private boolean isAnswered(Operation call) {
+        return record.isInTime(call) && call.endedNs() <= untilNs;
+    }
+
+    /** If the plan names no capacity, the rate of answers. */
+    private long capacity() {
+        return perSecond > 0
+                ? perSecond
+                : record.calls().filter(this::isAnswered).count() * SECOND / Math.max(1, servingNs());
+    }
+
+    private String checkThroughput() {
         // Reads use none of a capacity for commands.
         boolean countsReads = record.offered.stream().anyMatch(call -> call.kind() == Operation.Kind.QUERY);
         List<Operation> calls = record.calls()
                 .filter(call -> countsReads || call.kind() == Operation.Kind.COMMAND)
                 .toList();
-        long possible = perSecond * Math.max(0, servingNs) / SECOND;
+        long possible = perSecond * servingNs() / SECOND;
         long made = calls.stream()
                 .filter(call -> call.invokedNs() < untilNs - roundNs)
                 .count();
-        long answered = calls.stream()
-                .filter(call -> record.isInTime(call) && call.endedNs() <= untilNs)
-                .count();
+        long answered = calls.stream().filter(this::isAnswered).count();
         long percent = 100 * answered / Math.max(1, Math.min(possible, made));
         String figure = percent + " % of " + (made < possible ? "the load" : "the capacity") + " answered in time";
         require(percent >= LEAST_PERCENT || Math.min(possible, made) == 0, "only " + figure);
@@ -139,7 +188,7 @@ public final class ServesAtCapacity {
         long unknown = judged.size();
         long atKills = judged.stream().filter(this::isInOutage).count();
         // No more can be in flight to a leader than it could answer in the time that a failover may add.
-        long inFlight = record.outages.size() * perSecond * (FAILOVER_NS + roundNs) / SECOND;
+        long inFlight = record.outages.size() * capacity() * (FAILOVER_NS + roundNs) / SECOND;
         long calls = record.calls().count();
         require(
                 (unknown - Math.min(atKills, inFlight)) * CALLS_PER_UNKNOWN <= calls,
@@ -190,7 +239,7 @@ public final class ServesAtCapacity {
         String figure = "the lag of the restarted " + restart.node() + " went from " + restart.lag() + " to " + lag
                 + " in " + meanwhile + " entries";
         gains.append(", ").append(figure);
-        boolean isCurrent = lag <= perSecond * (BYSTANDER_NS + roundNs) / SECOND;
+        boolean isCurrent = lag <= capacity() * (BYSTANDER_NS + roundNs) / SECOND;
         require(isCurrent || 100 * (restart.lag() - lag) >= LEAST_GAIN_PERCENT * meanwhile, figure);
     }
 }

@@ -115,6 +115,25 @@ public sealed interface DemandAction extends Action {
         }
     }
 
+    /**
+     * For so long, the bystander and the callers of team 0 are light, and must be served whatever else loads the cluster. The verdict comes one timeout of a
+     * call later.
+     *
+     * @param roundMs what distances and slow syncs add to a call
+     * @param percent of that time, the state machine must at least spend on the {@link Work} of calls that are answered
+     */
+    record ServeLightCallers(long roundMs, int percent, long ms) implements DemandAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.clients.test(this);
+        }
+
+        @Override
+        public boolean repairs() {
+            return true;
+        }
+    }
+
     /** Each call that is offered for so long, and each of a bystander, must be applied. The verdict comes one timeout of a call later. */
     record AnswerAll(long ms) implements DemandAction {
         @Override

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine that behaves as if its state were large. The simulation checks that nothing calls it while it has no state, or pauses.
+ * Its results are as long as the {@link Work} of a call asks.
  *
  * @param discards whether it has no room for a second state
  * @param pauses whether its snapshots pause applying
@@ -47,6 +48,7 @@ record LargeState(StateMachine machine, boolean discards, boolean pauses, boolea
     @Override
     public void apply(Command command, ResultWriter result) {
         machine.apply(command, result);
+        Work.of(command).pad(result);
         if (hasLongResults) {
             LongOutput.pad(command, result);
         }
@@ -55,6 +57,7 @@ record LargeState(StateMachine machine, boolean discards, boolean pauses, boolea
     @Override
     public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
         machine.query(query, offset, length, result);
+        Work.ofQuery(query, offset, length).pad(result);
     }
 
     @Override

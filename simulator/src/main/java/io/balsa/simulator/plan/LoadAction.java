@@ -59,4 +59,28 @@ public sealed interface LoadAction extends Action {
             return stage.clients.test(this);
         }
     }
+
+    /**
+     * As {@link OfferLoad}, with calls of their own {@link Work}. Long results need {@link Parameter#RESULT_BYTES}.
+     *
+     * @param team offers of one team and place share their callers. Team 0 has those of {@link OfferLoad} and {@link OfferBurst}
+     */
+    record OfferWork(int team, Place at, int callers, Calls calls, long costUs, int resultBytes, int perSecond, long ms)
+            implements LoadAction {
+        @Override
+        public boolean perform(Stage stage) {
+            stage.sites().slowApplying.isHealed = false;
+            return stage.clients.test(this);
+        }
+    }
+
+    /** As {@link OfferWork}, with so many calls at once. */
+    record OfferWorkBurst(int team, Place at, int callers, Calls calls, long costUs, int resultBytes, int count)
+            implements LoadAction {
+        @Override
+        public boolean perform(Stage stage) {
+            stage.sites().slowApplying.isHealed = false;
+            return stage.clients.test(this);
+        }
+    }
 }

@@ -147,6 +147,8 @@ public enum Parameter {
     MIXED_LIMITS(0, 0, 4),
     /** 1: a node's heartbeat interval is a part of its own election timeout. 0: of the plan's. */
     OWN_HEARTBEATS(0, 0, 1),
+    /** The longest result, up to which those of {@code offer-work} may grow; 0: as {@link #COMMAND_BYTES}, and they do not grow. */
+    RESULT_BYTES(0, 0, 1 << 20),
     /** 1: windows, queues and the work of a turn have their default limits, whatever other parameters say, and buffers hold megabytes. */
     DEFAULT_LIMITS(0, 0, 1);
 
@@ -165,6 +167,7 @@ public enum Parameter {
         APART.add(SPARE_LINKS);
         APART.add(MIXED_LIMITS);
         APART.add(OWN_HEARTBEATS);
+        APART.add(RESULT_BYTES);
         APART.add(DEFAULT_LIMITS);
         APART.add(LEASE_DRIFT_PPM);
         APART.add(MESSAGES);

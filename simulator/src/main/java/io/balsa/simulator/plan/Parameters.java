@@ -229,7 +229,7 @@ public final class Parameters {
         boolean discards = get(Parameter.DISCARDS_STATE) != 0;
         boolean pauses = get(Parameter.SNAPSHOT_PAUSES) != 0;
         boolean isLong = get(Parameter.LONG_OUTPUT) != 0;
-        return discards || pauses || isLong
+        return discards || pauses || isLong || get(Parameter.RESULT_BYTES) != 0
                 ? new LargeState(plainStateMachine(), discards, pauses, isLong)
                 : plainStateMachine();
     }
@@ -318,7 +318,8 @@ public final class Parameters {
             limits.maxFeedEventBytes(FEW_EVENTS_BYTES);
         }
         return limits.maxCommandLength(get(Parameter.COMMAND_BYTES))
-                .maxResultLength(get(Parameter.COMMAND_BYTES))
+                .maxResultLength(
+                        get(get(Parameter.RESULT_BYTES) == 0 ? Parameter.COMMAND_BYTES : Parameter.RESULT_BYTES))
                 .submitRingBytes(ringBytes())
                 .maxPendingCalls(get(Parameter.PENDING_CALLS))
                 .maxPendingReads(get(Parameter.PENDING_READS))
@@ -328,7 +329,10 @@ public final class Parameters {
                 .appliesPerTurn(get(Parameter.APPLIES_PER_TURN))
                 .submitTimeoutNs(submitNs)
                 .closeTimeoutNs(submitNs)
-                .backlogs(LimitsConfig.Backlogs.behind(ringBytes()))
+                .backlogs(
+                        get(Parameter.RESULT_BYTES) == 0
+                                ? LimitsConfig.Backlogs.behind(ringBytes())
+                                : Reference.config().limits().backlogs())
                 .build();
     }
 

@@ -18,6 +18,7 @@ final class PlanCheck {
     private static final Set<String> ENDS = Set.of("from", "to", "successor");
 
     private static final Set<String> POSITIVE = Set.of("bytesPerSecond", "everyMs", "perSecond", "callers");
+    private static final Set<String> WORK = Set.of("costUs", "resultBytes");
     /** Clocks go back, too. */
     private static final Set<Class<?>> MAY_BE_NEGATIVE = Set.of(ClockAction.Jump.class, ClockAction.Drift.class);
 
@@ -158,6 +159,8 @@ final class PlanCheck {
                 requireNode(number.intValue(), nodes);
             } else if (ENDS.contains(name)) {
                 requireEnd(number.intValue(), nodes);
+            } else if (WORK.contains(name)) {
+                require(number.longValue(), 0, Work.MOST, name);
             } else if (name.equals(PERCENT)) {
                 require(number.longValue(), 0, ALL_PERCENT, name);
             } else if (!mayBeNegative) {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.agrona.DirectBuffer;
 
 /** The time that commands and queries cost the state machines of nodes, which their turns see on their clocks. */
 final class SlowApplying implements NodeObserver {
@@ -15,6 +16,8 @@ final class SlowApplying implements NodeObserver {
     private final Map<Node, Replay> replays = new LinkedHashMap<>();
     private final Map<Node, SlowCommand> slowCommands = new LinkedHashMap<>();
     private Duration queryCost = Duration.ZERO;
+    /** Then {@link Work} takes no more time, until more is offered. */
+    boolean isHealed;
 
     /** The first command after that index. */
     private record SlowCommand(long afterIndex, Duration cost) {}
@@ -51,6 +54,7 @@ final class SlowApplying implements NodeObserver {
     }
 
     void heal() {
+        isHealed = true;
         costs.clear();
         replays.clear();
         slowCommands.clear();
@@ -59,6 +63,7 @@ final class SlowApplying implements NodeObserver {
 
     @Override
     public void onApply(Node node, Command command) {
+        spend(node, Work.of(command));
         if (!costs.isEmpty() && costs.get(node.id()) instanceof Cost cost) {
             node.compute(node.isLeader() ? cost.leading : cost.following);
         }
@@ -74,9 +79,16 @@ final class SlowApplying implements NodeObserver {
     }
 
     @Override
-    public void onQuery(Node node) {
+    public void onQuery(Node node, DirectBuffer query, int offset, int length) {
         if (!queryCost.isZero()) {
             node.compute(queryCost);
+        }
+        spend(node, Work.ofQuery(query, offset, length));
+    }
+
+    private void spend(Node node, Work work) {
+        if (work.costUs() > 0 && !isHealed) {
+            node.compute(Duration.ofNanos(work.costNs()));
         }
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.simulator.run;
 
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
-import io.balsa.simulator.Registers;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.AnswersInTime;
@@ -17,19 +16,21 @@ import io.balsa.simulator.plan.Parameter;
 import io.balsa.simulator.plan.Parameters;
 import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.plan.Stage;
+import io.balsa.simulator.plan.Work;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs {@code offer-load} and {@code offer-burst}, and the demands on them: {@code keep-capacity} and {@code answer-all}. The offered calls bypass the
- * {@link Judge}, whose search could not cope with thousands that overlap. Those of the bystander do not.
+ * Performs the actions that offer calls, and the demands on them: {@code keep-capacity}, {@code serve-light-callers} and {@code answer-all}. The offered calls
+ * bypass the {@link Judge}, whose search could not cope with thousands that overlap. Those of the bystander do not.
  */
 final class OfferedLoad {
     private static final long SECOND_NS = 1_000 * Stage.MS;
@@ -46,14 +47,20 @@ final class OfferedLoad {
     /** The other groups of hosts have only their bystanders. */
     private final boolean isLoaded;
 
-    private final Map<Place, List<SimClient>> callers = new EnumMap<>(Place.class);
-    private final Set<Place> placed = EnumSet.noneOf(Place.class);
+    private final Map<Team, List<SimClient>> callers = new HashMap<>();
+    private final Set<Team> placed = new HashSet<>();
     private @Nullable SimClient bystander;
     /** Of the demand whose calls are being made. */
     private @Nullable LoadRecord record;
 
     private long lastNumber;
     private boolean isOver;
+
+    /** All offers of a team share its callers, so that a caller's history carries over. */
+    private record Team(int number, Place place) {}
+
+    /** @param bytes of each command, if more than the least */
+    private record Offer(Team team, int callers, Calls calls, int bytes, Work work) {}
 
     /** Before the {@link Stage} is made, which must know every remote client. @param group its number on its hosts, from 0 */
     OfferedLoad(Simulation simulation, Judge judge, Plan plan, Jury jury, int group) {
@@ -65,83 +72,105 @@ final class OfferedLoad {
         this.isLoaded = group == 0;
         for (Plan.Timed timed : plan.actions()) {
             switch (timed.action()) {
-                case LoadAction.OfferLoad offer -> addCallers(offer.at(), offer.callers());
-                case LoadAction.OfferBurst burst -> addCallers(burst.at(), burst.callers());
-                case DemandAction.KeepCapacity _, DemandAction.AnswerAll _ ->
+                case LoadAction.OfferLoad offer -> addCallers(new Team(0, offer.at()), offer.callers());
+                case LoadAction.OfferBurst burst -> addCallers(new Team(0, burst.at()), burst.callers());
+                case LoadAction.OfferWork offer -> addCallers(new Team(offer.team(), offer.at()), offer.callers());
+                case LoadAction.OfferWorkBurst burst -> addCallers(new Team(burst.team(), burst.at()), burst.callers());
+                case DemandAction.KeepCapacity _, DemandAction.ServeLightCallers _, DemandAction.AnswerAll _ ->
                     bystander = bystander == null ? simulation.remoteClient() : bystander;
                 default -> {}
             }
         }
     }
 
-    /** All offers at one place share their callers, so that a caller's history carries over. */
-    private void addCallers(Place place, int count) {
-        List<SimClient> clients = callers.computeIfAbsent(place, _ -> new ArrayList<>());
+    private void addCallers(Team team, int count) {
+        List<SimClient> clients = callers.computeIfAbsent(team, _ -> new ArrayList<>());
         while (isLoaded && clients.size() < count) {
             clients.add(
-                    place == Place.REMOTE
+                    team.place == Place.REMOTE
                             ? simulation.remoteClient()
                             : simulation.client(simulation.nodes().getFirst().id()));
         }
     }
 
-    boolean offer(LoadAction.OfferLoad offer) {
-        if (isLoaded) {
-            long endNs = simulation.nowNs() + offer.ms() * Stage.MS;
-            // As a step of its own, so that a demand of the same moment sees every call.
-            simulation.in(Duration.ZERO, () -> {
-                place(offer.at());
-                arrive(offer, endNs);
-            });
-        }
-        return isLoaded;
+    boolean offer(LoadAction.OfferLoad load) {
+        Offer offer = new Offer(new Team(0, load.at()), load.callers(), load.calls(), load.bytes(), Work.NONE);
+        return start(offer, load.ms(), endNs -> arrive(offer, load.perSecond(), endNs));
     }
 
-    private void arrive(LoadAction.OfferLoad offer, long endNs) {
-        if (!isOver && simulation.nowNs() < endNs) {
-            call(offer.at(), chance.below(offer.callers()), offer.calls(), offer.bytes());
-            long gapNs = chance.between(1, 2 * SECOND_NS / offer.perSecond());
-            simulation.in(Duration.ofNanos(gapNs), () -> arrive(offer, endNs));
-        }
+    boolean offer(LoadAction.OfferWork load) {
+        Work work = workOf(load.costUs(), load.resultBytes());
+        Offer offer = new Offer(new Team(load.team(), load.at()), load.callers(), load.calls(), 0, work);
+        return start(offer, load.ms(), endNs -> arrive(offer, load.perSecond(), endNs));
     }
 
     boolean offer(LoadAction.OfferBurst burst) {
+        Offer offer = new Offer(new Team(0, burst.at()), burst.callers(), burst.calls(), 0, Work.NONE);
+        return start(offer, burst.refillMs(), endNs -> refill(offer, burst.count(), new ArrayList<>(), endNs));
+    }
+
+    boolean offer(LoadAction.OfferWorkBurst burst) {
+        Work work = workOf(burst.costUs(), burst.resultBytes());
+        Offer offer = new Offer(new Team(burst.team(), burst.at()), burst.callers(), burst.calls(), 0, work);
+        return start(offer, 0, endNs -> refill(offer, burst.count(), new ArrayList<>(), endNs));
+    }
+
+    private Work workOf(long costUs, int resultBytes) {
+        if (resultBytes > 0 && parameters.get(Parameter.RESULT_BYTES) == 0) {
+            throw new UnfitPlanException(
+                    "long results need a limit: add result-bytes=" + resultBytes + " behind the seed");
+        }
+        return new Work(costUs, resultBytes);
+    }
+
+    /** @param calls is given the time of their end */
+    private boolean start(Offer offer, long ms, LongConsumer calls) {
         if (isLoaded) {
-            long endNs = simulation.nowNs() + burst.refillMs() * Stage.MS;
+            long endNs = simulation.nowNs() + ms * Stage.MS;
+            // As a step of its own, so that a demand of the same moment sees every call.
             simulation.in(Duration.ZERO, () -> {
-                place(burst.at());
-                refill(burst, new ArrayList<>(), endNs);
+                place(offer.team);
+                calls.accept(endNs);
             });
         }
         return isLoaded;
     }
 
-    private void refill(LoadAction.OfferBurst burst, List<Operation> open, long endNs) {
-        open.removeIf(call -> !call.isOpen());
-        while (!isOver && open.size() < burst.count()) {
-            open.add(call(burst.at(), chance.below(burst.callers()), burst.calls(), Registers.LONG_LENGTH));
-        }
-        if (!isOver && simulation.nowNs() + REFILL_INTERVAL.toNanos() < endNs) {
-            simulation.in(REFILL_INTERVAL, () -> refill(burst, open, endNs));
+    private void arrive(Offer offer, int perSecond, long endNs) {
+        if (!isOver && simulation.nowNs() < endNs) {
+            call(offer);
+            long gapNs = chance.between(1, 2 * SECOND_NS / perSecond);
+            simulation.in(Duration.ofNanos(gapNs), () -> arrive(offer, perSecond, endNs));
         }
     }
 
-    private List<SimClient> callersAt(Place place) {
-        return Objects.requireNonNull(callers.get(place));
+    private void refill(Offer offer, int count, List<Operation> open, long endNs) {
+        open.removeIf(call -> !call.isOpen());
+        while (!isOver && open.size() < count) {
+            open.add(call(offer));
+        }
+        if (!isOver && simulation.nowNs() + REFILL_INTERVAL.toNanos() < endNs) {
+            simulation.in(REFILL_INTERVAL, () -> refill(offer, count, open, endNs));
+        }
+    }
+
+    private List<SimClient> callersOf(Team team) {
+        return Objects.requireNonNull(callers.get(team));
     }
 
     /**
      * Moves the callers into the nodes that have that role now, or else into any that run. Later offers leave them in such a node, or
      * in a follower that has come to lead: another may just have restarted, and its own callers wait until it has caught up.
      */
-    private void place(Place place) {
+    private void place(Team team) {
+        Place place = team.place;
         List<Node> up = simulation.nodes().stream().filter(Node::isUp).toList();
         List<Node> fit = up.stream()
                 .filter(node -> node.isLeader() == (place == Place.LEADER))
                 .toList();
         List<Node> nodes = fit.isEmpty() ? up : fit;
-        List<SimClient> clients = callersAt(place);
-        boolean isFirst = placed.add(place);
+        List<SimClient> clients = callersOf(team);
+        boolean isFirst = placed.add(team);
         for (int i = 0; place != Place.REMOTE && !nodes.isEmpty() && i < clients.size(); i++) {
             if (isFirst
                     || !(place == Place.LEADER ? nodes : up)
@@ -151,18 +180,20 @@ final class OfferedLoad {
         }
     }
 
-    private Operation call(Place place, int caller, Calls calls, int bytes) {
-        SimClient client = callersAt(place).get(caller);
+    private Operation call(Offer offer) {
+        SimClient client = callersOf(offer.team).get(chance.below(offer.callers));
+        Calls calls = offer.calls;
         if (!client.isRemote() && !simulation.node(client.nodeId()).isUp()) {
-            place(place);
+            place(offer.team);
         }
         boolean isRead = calls == Calls.READS || (calls == Calls.MIXED && chance.below(2) == 0);
         client.useSession(calls != Calls.PLAIN);
         long number = ++lastNumber;
-        Operation call = isRead ? client.query(LoadRecord.query()) : client.propose(LoadRecord.command(number, bytes));
+        Operation call =
+                isRead ? client.query(offer.work.query()) : client.propose(offer.work.command(number, offer.bytes));
         client.useSession(true);
         if (record != null) {
-            record.onOffered(call, number);
+            record.onOffered(call, number, offer.work.costNs(), offer.team.number == 0);
         }
         return call;
     }
@@ -181,6 +212,14 @@ final class OfferedLoad {
         return true;
     }
 
+    boolean serveLightCallers(DemandAction.ServeLightCallers demand) {
+        LoadRecord begun = begin(demand.ms());
+        ServesAtCapacity checker = new ServesAtCapacity(begun, 0, demand.roundMs() * Stage.MS, demand.ms() * Stage.MS);
+        int percent = isLoaded ? demand.percent() : 0;
+        judgeAfter(demand.ms(), begun, ServesAtCapacity.NAME, () -> checker.judgeLightCallers(percent));
+        return true;
+    }
+
     boolean answerAll(DemandAction.AnswerAll demand) {
         LoadRecord begun = begin(demand.ms());
         judgeAfter(demand.ms(), begun, AnswersInTime.NAME, () -> AnswersInTime.judge(begun));
@@ -190,10 +229,10 @@ final class OfferedLoad {
     private LoadRecord begin(long ms) {
         if (!parameters.hasDefaultLimits()) {
             throw new UnfitPlanException(
-                    "keep-capacity and answer-all need default-limits=1: smaller queues refuse calls by themselves");
+                    "demands on an offered load need default-limits=1: smaller queues refuse calls by themselves");
         }
         if (record != null) {
-            throw new UnfitPlanException("keep-capacity and answer-all must not overlap");
+            throw new UnfitPlanException("demands on an offered load must not overlap");
         }
         LoadRecord begun = new LoadRecord(simulation);
         record = begun;

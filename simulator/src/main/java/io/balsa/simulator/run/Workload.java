@@ -64,6 +64,9 @@ final class Workload {
             case DemandAction.KeepConditions demand -> steady.keepConditions(stage, demand);
             case LoadAction.OfferLoad offer -> offered.offer(offer);
             case LoadAction.OfferBurst burst -> offered.offer(burst);
+            case LoadAction.OfferWork offer -> offered.offer(offer);
+            case LoadAction.OfferWorkBurst burst -> offered.offer(burst);
+            case DemandAction.ServeLightCallers demand -> offered.serveLightCallers(demand);
             case DemandAction.KeepCapacity demand -> offered.keepCapacity(demand);
             case DemandAction.AnswerAll demand -> offered.answerAll(demand);
             default -> false;

@@ -2,12 +2,15 @@ package io.balsa.simulator.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.simulator.Operation;
 import io.balsa.simulator.check.AnswersInTime;
 import io.balsa.simulator.check.ServesAtCapacity;
 import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +125,37 @@ class OverloadTest {
                 .extracting(Result.Failure::text)
                 .asString()
                 .containsPattern("only \\d+ % of the capacity");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"commands", "reads"})
+    void lightCallersThatAreNotServedAreNoticed(String calls) {
+        Result result = Run.of(plan(
+                "safety-ms=6000 submit-ms=1000",
+                0,
+                "2s serve-light-callers roundMs=0 percent=0 ms=2000; 2s offer-work team=0 at=remote callers=1 calls="
+                        + calls + " costUs=20000 resultBytes=0 perSecond=150 ms=2000"));
+
+        assertThat(result.failure()).extracting(Result.Failure::text).asString().contains("light calls failed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"commands", "reads"})
+    void offeredWorkHasItsOwnCostAndResult(String calls) {
+        List<Operation> ended = new ArrayList<>();
+        Plan plan = plan(
+                "safety-ms=5000 submit-ms=1000 result-bytes=500000",
+                0,
+                "2s serve-light-callers roundMs=0 percent=15 ms=1000; 2s offer-work-burst team=1 at=remote callers=1"
+                        + " calls=" + calls + " costUs=40000 resultBytes=500000 count=4");
+
+        assertPasses(
+                ServesAtCapacity.NAME,
+                Run.told(plan, false, _ -> {}, run -> run.observe((_, step) -> ended.addAll(step.ended()))));
+        assertThat(ended)
+                .filteredOn(call -> call.isApplied() && call.result().length == 500_000)
+                .hasSize(4)
+                .anyMatch(call -> call.endedNs() - call.invokedNs() >= 120_000_000);
     }
 
     @Tag("thorough")
