@@ -13,8 +13,13 @@ import org.agrona.concurrent.SystemNanoClock;
  * @param monotonic never falls; for every timeout
  * @param wall      for the time in entries
  * @param random    any 64 bits
+ * @param alarm     of the thread that turns the loop
  */
-public record Clocks(NanoClock monotonic, EpochClock wall, LongSupplier random) {
+public record Clocks(NanoClock monotonic, EpochClock wall, LongSupplier random, Alarm alarm) {
+    public Clocks(NanoClock monotonic, EpochClock wall, LongSupplier random) {
+        this(monotonic, wall, random, new Alarm());
+    }
+
     /** Those of this machine. */
     public static Clocks ofSystem() {
         return new Clocks(

@@ -6,6 +6,8 @@ import org.agrona.concurrent.NanoClock;
 
 /** Time as one turn of the loop sees it: read once, and the wall clock only when somebody asks. Loop thread. */
 public final class LoopClock {
+    final Alarm alarm;
+
     private final NanoClock monotonic;
     private final EpochClock wall;
     private long nowNs;
@@ -16,6 +18,11 @@ public final class LoopClock {
     private LongUnaryOperator correction = LongUnaryOperator.identity();
 
     public LoopClock(NanoClock monotonic, EpochClock wall) {
+        this(monotonic, wall, new Alarm());
+    }
+
+    public LoopClock(NanoClock monotonic, EpochClock wall, Alarm alarm) {
+        this.alarm = alarm;
         this.monotonic = monotonic;
         this.wall = wall;
     }

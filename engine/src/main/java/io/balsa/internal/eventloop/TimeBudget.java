@@ -10,16 +10,26 @@ public final class TimeBudget {
 
     private static final int MOST_BETWEEN_LOOKS = 64;
 
+    /** After a stride that took longer, the clock is read for the next piece again. */
+    private static final long QUICK_STRIDE_NS = 100_000;
+
     private final LoopClock clock;
+    private final Alarm alarm;
     private final long longestNs;
     private long limitNs;
     private long beganNs;
-    private int begun;
-    private int nextLook;
+
+    /** Pieces between two looks at the clock; 0 before the first look. */
+    private int stride;
+
+    /** Pieces that may still begin before the next look. */
+    private int unchecked;
+
     private long spentNs;
 
     public TimeBudget(LoopClock clock, long electionTimeoutNs) {
         this.clock = clock;
+        this.alarm = clock.alarm;
         this.longestNs = electionTimeoutNs / SHARES_OF_ELECTION_TIMEOUT;
         this.limitNs = longestNs;
     }
@@ -33,8 +43,8 @@ public final class TimeBudget {
     public void begin(long pieces, long sliceNs) {
         limitNs = Math.min(sliceNs, longestNs);
         beganNs = pieces > 1 ? clock.elapsedNs() : 0;
-        begun = 0;
-        nextLook = 1;
+        stride = 0;
+        unchecked = 1;
         spentNs = 0;
     }
 
@@ -43,24 +53,24 @@ public final class TimeBudget {
         beganNs = beganNs == 0 ? clock.elapsedNs() : beganNs;
     }
 
-    /** The piece that has begun says nothing about the cost of the next ones, so the clock is read as often as at the beginning. */
-    public void onTrivialPiece() {
-        begun = 1;
-        nextLook = 1;
-    }
-
     /**
-     * Whether one piece more may begin; the first always may. The clock is read after 1, 2, 4, 8 pieces and so on: slow ones are noticed
-     * at once, and quick ones hardly pay for it.
+     * Whether one piece more may begin; the first always may. While pieces are quick, the clock is read after 1, 2, 4, 8 of them and so on, so
+     * they hardly pay for it. The {@link Alarm} ends such a stride if slow ones follow.
      */
     public boolean allowsAnother() {
-        if (begun++ < nextLook) {
-            return true;
-        }
+        return (unchecked-- > 0 && (stride == 0 || alarm.isPending())) || hasTimeLeft();
+    }
+
+    private boolean hasTimeLeft() {
+        long beforeNs = spentNs;
         spentNs = spentNs >= limitNs ? spentNs : clock.elapsedNs() - beganNs;
-        boolean isUsedUp = spentNs >= limitNs;
-        nextLook = isUsedUp ? 0 : nextLook + Math.min(nextLook, MOST_BETWEEN_LOOKS);
-        return !isUsedUp;
+        boolean hasTime = spentNs < limitNs;
+        stride = hasTime && spentNs - beforeNs < QUICK_STRIDE_NS ? Math.clamp(2L * stride, 1, MOST_BETWEEN_LOOKS) : 1;
+        unchecked = stride - 1;
+        if (unchecked > 0) {
+            alarm.set();
+        }
+        return hasTime;
     }
 
     /** As of the last time that {@link #allowsAnother} read the clock. */

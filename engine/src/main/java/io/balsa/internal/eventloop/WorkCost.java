@@ -17,9 +17,15 @@ public final class WorkCost {
     private static final int OUTLIER_FACTOR = 4;
 
     /** Appends and acknowledgements wait for the end of a slice, so it is short. */
-    public static final long SHORTEST_SLICE_NS = 1_000_000;
+    public static final long SLICE_NS = 1_000_000;
 
-    /** While work waits, a slice is so many times the gap before it. Long turns or a busy machine then cost little throughput. */
+    /** A short queue is divided into about so many slices. Replication then goes on between its calls. */
+    private static final int SLICES_PER_QUEUE = 16;
+
+    /** No slice is shorter. Calls that cost less gain more from a batch than from a turn between them, so their queue is not divided. */
+    private static final long SHORTEST_SLICE_NS = 50_000;
+
+    /** In a long queue, a slice is so many times the gap before it. Long turns or a busy machine then cost little throughput. */
     private static final int SLICE_PER_GAP = 32;
 
     private final LoopClock clock;
@@ -40,10 +46,13 @@ public final class WorkCost {
         this.clock = clock;
     }
 
-    /** A slice begins. @return how long it should be */
-    public long begin() {
+    /** A slice begins, for which so many calls wait. @return how long it should be */
+    public long begin(long waiting) {
         beganNs = clock.nowNs() + clock.elapsedNs();
-        return Math.max(SHORTEST_SLICE_NS, SLICE_PER_GAP * gapNs());
+        long shortNs = Math.max(predictNs(waiting) / SLICES_PER_QUEUE, gapNs());
+        return shortNs < SLICE_NS && callNs() >= SHORTEST_SLICE_NS
+                ? Math.max(SHORTEST_SLICE_NS, shortNs)
+                : Math.max(SLICE_NS, SLICE_PER_GAP * gapNs());
     }
 
     private long gapNs() {

@@ -75,10 +75,14 @@ public final class LoadLimit implements LoopPart {
         replication.onLoad(commandCost.predictNs(1), commandCost.callNs(), commands.overloadedNs(nowNs));
     }
 
-    /** A slice of work begins. @return how long it should be. Other groups must not wait for long ones */
-    public long beginSlice(WorkCost cost) {
-        long sliceNs = cost.begin();
-        return host != null && host.isBusy() ? WorkCost.SHORTEST_SLICE_NS : sliceNs;
+    /**
+     * A slice of work begins, for which so many calls wait.
+     *
+     * @return how long it should be. On a busy host, other groups must not wait for long ones, and short ones would only add rounds
+     */
+    public long beginSlice(WorkCost cost, long waiting) {
+        long sliceNs = cost.begin(waiting);
+        return host != null && host.isBusy() ? WorkCost.SLICE_NS : sliceNs;
     }
 
     /**
@@ -86,7 +90,7 @@ public final class LoadLimit implements LoopPart {
      * turn. With one poll, a turn would read only as many single calls as it applies. The others would queue in the links, where nothing refuses them.
      */
     public int takePolls() {
-        long slices = (busyNs() - busyAtPollNs) / WorkCost.SHORTEST_SLICE_NS;
+        long slices = (busyNs() - busyAtPollNs) / WorkCost.SLICE_NS;
         busyAtPollNs = busyNs();
         return 1 + Math.clamp(slices, 0, MOST_EXTRA_POLLS);
     }

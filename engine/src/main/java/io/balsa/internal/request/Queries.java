@@ -301,7 +301,7 @@ public final class Queries implements LoopPart {
         if (roundNs >= 0) {
             load.readRounds.add(roundNs);
         }
-        share.begin(waiting, load.beginSlice(load.readCost));
+        share.begin(waiting, load.beginSlice(load.readCost, waiting));
         int served = serveConfirmed(confirmed, applied);
         warnIfSlow(load.readCost.end(served, questions.isAnswered(confirmed, applied)));
         context.counters().add(Counter.QUERIES, served);

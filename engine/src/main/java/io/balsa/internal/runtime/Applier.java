@@ -222,7 +222,7 @@ final class Applier implements LoopPart, CommittedEntries {
         long from = appliedIndex;
         long commit = raft.commitIndex();
         quota = context.limits().appliesPerTurn();
-        share.begin(commit - appliedIndex, load.beginSlice(cost));
+        share.begin(commit - appliedIndex, load.beginSlice(cost, commit - appliedIndex));
         boolean goesOn = true;
         long repliedAtNs = 0;
         // A batch is divided between turns only where it is too long for one.
@@ -284,7 +284,7 @@ final class Applier implements LoopPart, CommittedEntries {
         int at = offset;
         readEnd = end;
         quota = Integer.MAX_VALUE;
-        cost.begin();
+        cost.begin(lastIndex - from);
         share.begin(lastIndex - from);
         boolean goesOn = true;
         for (; goesOn && at < end && share.allowsAnother(); at += entry.frameLength()) {
@@ -371,8 +371,6 @@ final class Applier implements LoopPart, CommittedEntries {
         Reason refusal = machine.begin(entry);
         if (refusal != null || machine.isRepeated()) {
             service.feed().skip(entry);
-            // After a failover, many retries that cost nothing precede the new commands.
-            share.onTrivialPiece();
         } else if (entry.isCommand() || entry.isOnce()) {
             service.feed().onCommands(entry);
         }

@@ -96,7 +96,7 @@ final class LoopParts {
         long process = setup.clocks.random().getAsLong();
         NameSource names = new NameSource(process);
         raft = newRaft(setup, events, names);
-        clock = new LoopClock(setup.clocks.monotonic(), setup.clocks.wall());
+        clock = new LoopClock(setup.clocks.monotonic(), setup.clocks.wall(), setup.clocks.alarm());
         context = newContext(setup);
         admission = new Admission(raft.envelope(), counters, events);
         version = new ClusterVersion(context, service, admission.versions());

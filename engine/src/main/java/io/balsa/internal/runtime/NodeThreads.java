@@ -57,7 +57,7 @@ public final class NodeThreads {
             loop.deliverInOrder(heard);
         }
         MessageThread messages = heard == null || isOrdered ? null : startMessages(config, loop, heard);
-        threads.start(failure -> {
+        threads.start(setup.clocks.alarm(), failure -> {
             if (messages != null) {
                 messages.end();
             }

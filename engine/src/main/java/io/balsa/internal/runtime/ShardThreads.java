@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.api.RaftListener;
 import io.balsa.api.RemovedException;
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.eventloop.Alarm;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.platform.Interrupts;
@@ -113,10 +114,10 @@ public final class ShardThreads {
     }
 
     /** @param last takes the failure that ended the shard, or null, once everything else has ended */
-    public void start(Consumer<@Nullable Throwable> last) {
+    public void start(Alarm alarm, Consumer<@Nullable Throwable> last) {
         afterEnd = last;
         runner.start();
-        watchdog.start("balsa-watchdog-" + nodeId);
+        watchdog.start("balsa-watchdog-" + nodeId, alarm);
     }
 
     /** Blocks until the shard has ended. @return the cause, or null after {@link #close} */

@@ -1,6 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.config.RaftConfig;
+import io.balsa.internal.eventloop.Alarm;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.eventloop.LoopThread;
 import io.balsa.internal.eventloop.StackAdvice;
@@ -9,6 +10,7 @@ import io.balsa.spi.HelperThreads;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -77,9 +79,10 @@ public final class ShardWatchdog {
         return CHECKS * Math.max(LEAST_INTERVAL_NS, config.electionTimeoutNs());
     }
 
-    void start(String threadName) {
+    /** @param alarm of the shard, which this thread keeps between its checks */
+    void start(String threadName, Alarm alarm) {
         // Virtual threads that wait for the same class may pin every carrier of the JDK's scheduler.
-        Thread created = HelperThreads.create(threadName, HelperThreads.restarting(this::run));
+        Thread created = HelperThreads.create(threadName, HelperThreads.restarting(() -> run(alarm)));
         thread = created;
         created.start();
     }
@@ -99,8 +102,9 @@ public final class ShardWatchdog {
         return turn == null ? null : turn.group();
     }
 
-    private void run() {
-        for (long missed = 0; !hasEnded; LockSupport.parkNanos(this, intervalNs)) {
+    private void run(Alarm alarm) {
+        BooleanSupplier isOver = () -> hasEnded;
+        for (long missed = 0; !hasEnded; alarm.keep(intervalNs, isOver)) {
             if (!runner.isPinged()) {
                 if (isStalled) {
                     log.log(Level.INFO, "{0} is no longer stalled", name);

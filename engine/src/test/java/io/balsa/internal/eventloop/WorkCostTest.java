@@ -44,18 +44,28 @@ class WorkCostTest {
 
     @Test
     void aSliceIsShortUnlessTheRestOfTheTurnIsLong() {
-        assertThat(cost.begin()).isEqualTo(MS);
+        assertThat(cost.begin(100)).isEqualTo(MS);
         slices(1, 5, MS, 0);
         nowNs += 500 * US;
 
-        assertThat(cost.begin()).isEqualTo(16 * MS);
+        assertThat(cost.begin(100)).isEqualTo(16 * MS);
+    }
+
+    @Test
+    void aShortQueueHasShortSlicesThatAreNoShorterThanTheirGaps() {
+        slices(200, 5, MS, 0);
+        assertThat(cost.begin(2)).isEqualTo(50 * US);
+        assertThat(cost.begin(32)).isBetween(390 * US, 400 * US);
+
+        nowNs += 500 * US;
+        assertThat(cost.begin(2)).isEqualTo(500 * US);
     }
 
     private void slices(int count, int calls, long tookNs, long gapNs) {
         for (int i = 0; i < count; i++) {
             nowNs += gapNs;
             clock.turn();
-            cost.begin();
+            cost.begin(calls);
             nowNs += tookNs;
             cost.end(calls, true);
         }

@@ -17,6 +17,8 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What takes a state machine long is spread over turns, because answers and heartbeats leave at the end of one. */
 @Timeout(60)
@@ -81,6 +83,92 @@ class LongTurnsTest {
         assertThat(commands).allMatch(command -> cluster.outcome(command).isApplied());
         assertThat(leader.longestTurnNs).isBetween(LABOUR_NS, LONGEST_NS);
         assertThat(cluster.leader().loop.raft().term()).isEqualTo(term);
+    }
+
+    /** The next 65 calls are free, and those after them are slow. */
+    private void makeSlowLater(Node node) {
+        int[] calls = {0};
+        node.adder.labour = () -> cluster.clock.advanceNs(++calls[0] > 65 ? LABOUR_NS : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slowCallsBehindFreeOnesDoNotHoldUpTheLeadersHeartbeats(boolean areReads) {
+        Node leader = cluster.leader();
+        cluster.openSession(leader);
+        makeSlowLater(leader);
+        long term = leader.loop.raft().term();
+        List<CompletableFuture<Outcome>> calls = place(128, () -> areReads ? leader.sum() : leader.add(1));
+
+        assertThat(calls).allMatch(call -> cluster.outcome(call).isApplied());
+        assertThat(leader.longestTurnNs).isBetween(LABOUR_NS, LONGEST_NS);
+        assertThat(cluster.leader().loop.raft().term()).isEqualTo(term);
+    }
+
+    @Test
+    void slowTimersBehindFreeOnesDoNotHoldUpTheLeadersHeartbeats() {
+        long sum = setTimers(128);
+        Node leader = cluster.leader();
+        makeSlowLater(leader);
+        passTime();
+        cluster.until("the timers", () -> leader.adder.sum() == sum);
+
+        assertThat(leader.longestTurnNs).isBetween(LABOUR_NS, LONGEST_NS);
+    }
+
+    @Test
+    void slowCommandsBehindFreeOnesDoNotHoldUpAReplay() {
+        Node leader = cluster.leader();
+        place(128, () -> leader.add(1)).forEach(cluster::outcome);
+        cluster.kill(leader);
+        Node reborn = cluster.start(leader.id);
+        makeSlowLater(reborn);
+        cluster.until("a replay", () -> reborn.adder.sum() == 128);
+
+        assertThat(reborn.longestTurnNs).isBetween(LABOUR_NS, LONGEST_NS);
+    }
+
+    /** @return the most calls that one turn of the leader served, of so many that arrive together */
+    private long mostInOneTurn(int count, long costNs, boolean areReads) {
+        Node leader = cluster.leader();
+        cluster.openSession(leader);
+        leader.adder.labour = () -> cluster.clock.advanceNs(costNs);
+        Supplier<CompletableFuture<Outcome>> call = () -> areReads ? leader.sum() : leader.add(1);
+        for (int i = 0; i < 50; i++) {
+            cluster.outcome(call.get());
+        }
+        Counter counter = areReads ? Counter.QUERIES : Counter.APPLIED;
+        List<CompletableFuture<Outcome>> calls = place(count, call);
+        long most = 0;
+        while (!calls.stream().allMatch(CompletableFuture::isDone)) {
+            long before = leader.count(counter);
+            // Without the pause that the cluster makes between its turns.
+            cluster.nodes.values().forEach(node -> node.loop.turn());
+            most = Math.max(most, leader.count(counter) - before);
+            if (leader.count(counter) == before) {
+                leader.loop.pendingCalls().completions().drain();
+                cluster.clock.advanceNs(10_000);
+            }
+        }
+        return most;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replicationWaitsForOneCallWhileTheQueueIsShort(boolean areReads) {
+        assertThat(mostInOneTurn(10, 200_000, areReads)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongQueueHasLongSlices(boolean areReads) {
+        assertThat(mostInOneTurn(100, 200_000, areReads)).isGreaterThanOrEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBatchOfCheapCallsIsNotDivided(boolean areReads) {
+        assertThat(mostInOneTurn(200, 2_000, areReads)).isEqualTo(200);
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.CallStream;
 import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.SessionMessage;
+import io.balsa.internal.eventloop.Alarm;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.spi.NodeIdentity;
@@ -68,6 +69,9 @@ class LoopAllocationTest {
 
     LoopAllocationTest(boolean isElastic, boolean hasCallers) {
         BufferPool pool = isElastic ? new BufferPool(1 << 20) : BufferPool.NONE;
+        // As on a real node, cheap commands do not read the clock, which would make time pass here.
+        Alarm alarm = new Alarm();
+        alarm.keep(0, () -> true);
         RingNetwork network = new RingNetwork();
         network.offersTls = hasCallers;
         List<Member> members = List.of(new Member(1, "a:1", 1), new Member(2, "b:1", 1), new Member(3, "c:1", 1));
@@ -80,7 +84,7 @@ class LoopAllocationTest {
                             new CountingJournal(),
                             network.open(id),
                             io.balsa.internal.statemachine.Service.of(new Service()),
-                            new Clocks(this::nowNs, () -> EPOCH_MS + nowNs / 1_000_000, random::nextLong))
+                            new Clocks(this::nowNs, () -> EPOCH_MS + nowNs / 1_000_000, random::nextLong, alarm))
                     .bufferPool(pool)
                     .assemble();
             loop.deliverTo(tally);

@@ -35,6 +35,7 @@ public final class HostThreads {
     private static final long STALL_CHECK_MS = 100;
     private static final RaftListener SILENT = new RaftListener() {};
 
+    private final Clocks clocks = Clocks.ofSystem();
     private final Shard shard;
     private final ShardThreads threads;
     private final String name;
@@ -55,7 +56,6 @@ public final class HostThreads {
         FrameFit.check(transport.maxFrameLength(), config.limits());
         name = "host " + id + " of " + identity.clusterName();
         ListenerThread listener = ShardThreads.listener(identity, config, application.listener());
-        Clocks clocks = Clocks.ofSystem();
         shard = new Shard(new HostSetup(
                 config,
                 SharedJournal.open(journal, Shard.journalSettings(host)),
@@ -96,7 +96,7 @@ public final class HostThreads {
                 "{0} starts with {1} groups",
                 name,
                 Integer.toString(shard.replicas().size() - 1));
-        threads.start(_ -> {});
+        threads.start(clocks.alarm(), _ -> {});
         try {
             catalogue();
         } catch (CompletionException e) {

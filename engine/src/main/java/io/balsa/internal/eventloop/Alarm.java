@@ -1,0 +1,43 @@
+package io.balsa.internal.eventloop;
+
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a loop that some milliseconds have passed, for the price of reading a flag. Reading the clock costs as much as a cheap command. A helper
+ * thread clears the flag, and sleeps while it is not set. Without such a thread, as in the simulator, it is never set, and the loop reads its clock.
+ */
+public final class Alarm {
+    static final long DELAY_NS = 10_000_000;
+
+    private volatile @Nullable Thread keeper;
+    private volatile boolean isPending;
+
+    /** Sets the alarm, unless it is pending. Loop thread. */
+    void set() {
+        if (!isPending && keeper instanceof Thread thread) {
+            isPending = true;
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /** Whether it was set and has not gone off. Loop thread. */
+    boolean isPending() {
+        return isPending;
+    }
+
+    /** Lets the alarm go off whenever it is due, for about that long. One helper thread, which must be unparked when it {@code hasEnded}. */
+    public void keep(long forNs, BooleanSupplier hasEnded) {
+        keeper = Thread.currentThread();
+        long untilNs = System.nanoTime() + forNs;
+        for (long leftNs = forNs; leftNs > 0 && !hasEnded.getAsBoolean(); leftNs = untilNs - System.nanoTime()) {
+            if (isPending) {
+                LockSupport.parkNanos(this, DELAY_NS);
+                isPending = false;
+            } else {
+                LockSupport.parkNanos(this, leftNs);
+            }
+        }
+    }
+}
