@@ -47,6 +47,12 @@ public final class BackupSessions {
     /** The cluster's version and the forks follow, with their length as an {@code int} before them, and then the sessions. It comes after the feed. */
     public static final long VERSION = -20;
 
+    /**
+     * The first indexes of the last terms follow, with their length as an {@code int} before them, and then the sessions. It comes after the version,
+     * because the backup of 0.9.0 reads up to there.
+     */
+    public static final long TERMS = -21;
+
     /** The marks that say which rules the sessions follow, oldest first. */
     public static final List<Long> RULES = List.of(EVENTS, ORDER, STRICT_ORDER, MANAGED, LEADER_EXPIRY);
 
@@ -75,20 +81,29 @@ public final class BackupSessions {
     }
 
     public static byte[] withSchemas(byte[] schemas, byte[] sessions) {
-        ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + Integer.BYTES + schemas.length + sessions.length)
+        return with(SCHEMAS, schemas, sessions);
+    }
+
+    public static byte[] with(long mark, byte[] section, byte[] sessions) {
+        ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + Integer.BYTES + section.length + sessions.length)
                 .order(ByteOrder.LITTLE_ENDIAN);
-        mark(bytes, SCHEMAS);
-        return bytes.putInt(schemas.length).put(schemas).put(sessions).array();
+        mark(bytes, mark);
+        return bytes.putInt(section.length).put(section).put(sessions).array();
     }
 
     /** Empty if there are none. */
     public static byte[] schemasIn(byte[] sessions) {
-        return hasMark(sessions, SCHEMAS)
+        return section(SCHEMAS, sessions);
+    }
+
+    /** Empty unless the sessions begin with that section. */
+    public static byte[] section(long mark, byte[] sessions) {
+        return hasMark(sessions, mark)
                 ? Arrays.copyOfRange(sessions, MARK_LENGTH + Integer.BYTES, sectionEnd(sessions))
                 : new byte[0];
     }
 
-    /** What follows the section {@link #SCHEMAS} or {@link #VERSION}; unchanged unless it begins with that. */
+    /** What follows the section {@link #SCHEMAS}, {@link #VERSION} or {@link #TERMS}; unchanged unless it begins with that. */
     public static byte[] without(long mark, byte[] sessions) {
         return hasMark(sessions, mark) ? Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length) : sessions;
     }
@@ -152,6 +167,9 @@ public final class BackupSessions {
         if (hasMark(sessions, VERSION)) {
             // Without the forks, because the restored log gets a root of its own.
             return withVersion(versionIn(sessions), new byte[0], afterRestore(without(VERSION, sessions)));
+        }
+        if (hasMark(sessions, TERMS)) {
+            return afterRestore(without(TERMS, sessions));
         }
         if (positionOfRules(sessions) < 0) {
             return hasMark(sessions, EVICTED) ? sessions : new byte[0];

@@ -44,7 +44,7 @@ final class OwnHistory {
                 : Lineage.NONE;
     }
 
-    /** As {@link Lineage#lastKept}, on a leader. The log decides as far as it reaches. */
+    /** As {@link Lineage#lastKept}, on a leader. The log decides as far as it reaches, and then the terms that the state has recorded. */
     static @Nullable Entry lastKept(Raft raft, Service service, Entry seen, long committedByTerm) {
         Entry purged = purged(raft);
         long index = raft.lastIndexWithTermAtMost(seen.term(), seen.index());
@@ -52,6 +52,9 @@ final class OwnHistory {
             return new Entry(raft.termAt(index), index);
         }
         Lineage lineage = beforeLog(raft, service);
+        if (!lineage.forks().isEmpty() && service.lastAppliedAtMost(seen) instanceof Entry recorded) {
+            return recorded;
+        }
         if (lineage.covers(seen.index(), seen.term())) {
             return lineage.lastKept(seen, committedByTerm, purged);
         }

@@ -11,6 +11,7 @@ import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
 import io.balsa.codec.EntryType;
 import io.balsa.config.SessionConfig;
+import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.UnknownEntryException;
@@ -42,6 +43,7 @@ public final class Service {
     private Sessions sessions = new Sessions();
     private FeedState feed = new FeedState();
     private AppliedForks forks = new AppliedForks();
+    private long[] terms = AppliedTerms.NONE;
 
     /** First index of the last entry that has begun. */
     private long reachedIndex;
@@ -435,6 +437,7 @@ public final class Service {
             // A leader of 0.4.0 or 0.5.0 has heard an older member.
             assumedVersion = (int) Math.min(assumedVersion, entry.sequence());
         }
+        terms = clusterVersion >= Features.APPLIED_TERMS ? AppliedTerms.after(terms, entry) : terms;
         long messageStep = clusterVersion >= Features.LINEAGE ? forks.onEntry(entry) : 0;
         if (messageStep > 0) {
             skipMessages(messageStep);
@@ -450,6 +453,11 @@ public final class Service {
     /** A restore replaces them. */
     public AppliedForks forks() {
         return forks;
+    }
+
+    /** As {@link AppliedTerms#lastAtMost}. */
+    public @Nullable Entry lastAppliedAtMost(Entry limit) {
+        return AppliedTerms.lastAtMost(terms, limit);
     }
 
     /** An earlier release passes this entry, so it switches nothing on. Releases before 0.4.0 did not record their older members. */
@@ -668,7 +676,8 @@ public final class Service {
         if (state == null) {
             return null;
         }
-        byte[] versioned = BackupSessions.withVersion(clusterVersion, forks.toBytes(), sessions.toBytes());
+        byte[] versioned = BackupSessions.withVersion(
+                clusterVersion, forks.toBytes(), AppliedTerms.before(terms, sessions.toBytes()));
         return new ServiceSnapshot(state, schemas.before(feed.before(versioned)), timers.toBytes());
     }
 
@@ -713,7 +722,9 @@ public final class Service {
         byte[] kept = BackupSessions.without(BackupSessions.SCHEMAS, content.sessions());
         byte[] versioned = FeedState.sessionsIn(kept);
         int restoredVersion = UnknownEntryException.checkVersion(BackupSessions.versionIn(versioned));
-        Sessions restoredSessions = Sessions.of(BackupSessions.without(BackupSessions.VERSION, versioned));
+        byte[] afterVersion = BackupSessions.without(BackupSessions.VERSION, versioned);
+        long[] restoredTerms = AppliedTerms.in(afterVersion);
+        Sessions restoredSessions = Sessions.of(BackupSessions.without(BackupSessions.TERMS, afterVersion));
         FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(kept, restoredSessions.callers);
         AppliedForks restoredForks = AppliedForks.in(versioned);
         Timers restoredTimers = Timers.of(content.timers());
@@ -730,6 +741,7 @@ public final class Service {
             sessions = restoredSessions;
             feed = restoredFeed;
             forks = restoredForks;
+            terms = restoredTerms;
             timers = restoredTimers;
             effects.outbox.onSessionsChanged();
         };

@@ -133,5 +133,8 @@ public final class Features {
     /** A cursor belongs to the first authenticated name that uses it. */
     public static final int CURSOR_RIGHTS = 19;
 
+    /** The state records where the last terms of its log begin. */
+    public static final int APPLIED_TERMS = 19;
+
     private Features() {}
 }

@@ -23,6 +23,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 82: after a recovery, a client learns whether what it has seen is lost, and keeps its session as far as the log allows. */
@@ -86,8 +87,9 @@ class LostResultsTest {
 
     /** Raft, Figure 8: the survivor has led between the term of a command and the term that has committed it. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aResultIsLostIfTheSurvivorHasAnEntryOfALaterTermInItsPlace(boolean isReplicated) throws IOException {
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void aResultIsLostIfTheSurvivorHasAnEntryOfALaterTermInItsPlace(boolean isReplicated, boolean isCompacted)
+            throws IOException {
         Remote client = cluster.client();
         var kept = (Outcome.Applied) client.submit(Adder.add(1));
         cluster.pass(100);
@@ -114,7 +116,7 @@ class LostResultsTest {
         assertThat(delayed.term()).isEqualTo(kept.term());
         assertThat(later.term()).isGreaterThan(kept.term() + 1);
 
-        nodes.recover(survivor.id);
+        recoverUnseenBy(client, survivor.id, isCompacted);
 
         assertThat(client.submit(Adder.add(0)).asLong()).isEqualTo(isReplicated ? 11 : 1);
         assertThat(client.losses).singleElement().satisfies(notice -> {
@@ -123,6 +125,15 @@ class LostResultsTest {
             assertThat(notice.includes(later)).isTrue();
             assertThat(notice.lastIndex()).isEqualTo(isReplicated ? lastIndex : before);
         });
+    }
+
+    private void recoverUnseenBy(Remote client, int survivor, boolean compacts) throws IOException {
+        client.isPaused = true;
+        nodes.recover(survivor);
+        if (compacts) {
+            compact();
+        }
+        client.isPaused = false;
     }
 
     /** @return a leader whose first entry is durable only in its own log */

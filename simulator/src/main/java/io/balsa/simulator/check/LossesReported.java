@@ -1,5 +1,6 @@
 package io.balsa.simulator.check;
 
+import io.balsa.internal.statemachine.AppliedTerms;
 import io.balsa.simulator.LossNotice;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Provisioning;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /**
  * 65: before a history applies a command of a remote client, that client is told of each of its results that the history lacks. No client is told of the
@@ -88,9 +90,17 @@ final class LossesReported extends Checker {
                 && notice.lastIndex() <= notice.seenIndex()
                 && heard.stream().anyMatch(one -> !one.shares(heard.getFirst(), firstLost));
         boolean isTrue = isExact || (isVague && heard.stream().anyMatch(this::allowsVagueNotice));
-        if (!isTrue && !isUndecidable(notice, heard)) {
+        if (!isTrue && !(heard.stream().anyMatch(LossesReported::hasForgottenTerms) && isUndecidable(notice, heard))) {
             throw cluster.violation(name(), "a client is told " + notice + ", although more has survived in " + heard);
         }
+    }
+
+    private static boolean hasForgottenTerms(HistoryRecord history) {
+        long terms = LongStream.rangeClosed(1, history.commitIndex())
+                .map(history::termAt)
+                .distinct()
+                .count();
+        return terms > AppliedTerms.MAX_TERMS;
     }
 
     /** The case of docs/develop/client.md: a survivor had missed an election, and the last entry that the client shares with it is compacted. */
