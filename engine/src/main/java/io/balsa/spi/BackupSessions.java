@@ -1,5 +1,8 @@
 package io.balsa.spi;
 
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -58,8 +61,52 @@ public final class BackupSessions {
 
     private BackupSessions() {}
 
-    public static void mark(ByteBuffer into, long mark) {
+    private static void mark(ByteBuffer into, long mark) {
         into.putLong(0).putLong(mark);
+    }
+
+    public static byte[] mark(long mark) {
+        ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+        mark(bytes, mark);
+        return bytes.array();
+    }
+
+    /** The sessions of a snapshot, for {@link #peekMark} and {@link #readSection}. */
+    public static InputStream open(SnapshotStore.Content content) throws IOException {
+        return new BufferedInputStream(content.readSessions());
+    }
+
+    /** The mark that comes next, which stays unread; 0 for none. */
+    public static long peekMark(InputStream sessions) throws IOException {
+        return markOf(peek(sessions, MARK_LENGTH));
+    }
+
+    private static byte[] peek(InputStream sessions, int length) throws IOException {
+        sessions.mark(length);
+        byte[] next = sessions.readNBytes(length);
+        sessions.reset();
+        return next;
+    }
+
+    /** Reads the next section with its mark and length, if it has one of these marks. Otherwise it reads and returns nothing. */
+    public static byte[] readSection(InputStream sessions, long... marks) throws IOException {
+        int headerLength = MARK_LENGTH + Integer.BYTES;
+        byte[] header = peek(sessions, headerLength);
+        if (Arrays.stream(marks).noneMatch(mark -> hasMark(header, mark))) {
+            return new byte[0];
+        }
+        int length = header.length < headerLength ? 0 : sectionEnd(header);
+        if (length < headerLength || length > sessions.available()) {
+            throw new IOException("the snapshot has sessions that this release cannot read");
+        }
+        byte[] section = new byte[length];
+        sessions.readNBytes(section, 0, length);
+        return section;
+    }
+
+    /** The section {@link #SCHEMAS} of a snapshot; empty for none. */
+    public static byte[] readSchemas(SnapshotStore.Content content) throws IOException {
+        return readSection(open(content), SCHEMAS);
     }
 
     public static boolean hasMark(byte[] sessions, long mark) {
@@ -72,12 +119,8 @@ public final class BackupSessions {
     }
 
     /** Of their mark in {@link #RULES}; -1 if the state machine was not told of these sessions. */
-    public static int positionOfRules(byte[] sessions) {
+    private static int positionOfRules(byte[] sessions) {
         return RULES.indexOf(markOf(sessions));
-    }
-
-    public static byte[] withoutMark(byte[] sessions) {
-        return Arrays.copyOfRange(sessions, MARK_LENGTH, sessions.length);
     }
 
     public static byte[] withSchemas(byte[] schemas, byte[] sessions) {

@@ -1,5 +1,7 @@
 package io.balsa.spi;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -161,6 +163,20 @@ public interface SnapshotStore extends Closeable {
             throw new IOException("this store keeps no sessions");
         }
 
+        /**
+         * As {@link #keepSessions}, without an array that holds them all. They are complete when the stream is closed.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        default OutputStream writeSessions() throws IOException {
+            return new ByteArrayOutputStream() {
+                @Override
+                public void close() throws IOException {
+                    keepSessions(toByteArray());
+                }
+            };
+        }
+
         /** Stores the state machine's timers, if there are any, after the sessions. */
         default void keepTimers(byte[] timers) throws IOException {
             throw new IOException("this store keeps no timers");
@@ -204,6 +220,16 @@ public interface SnapshotStore extends Closeable {
         /** The stored client sessions; empty if there were none. Reads to the end of the snapshot. */
         default byte[] sessions() throws IOException {
             return new byte[0];
+        }
+
+        /**
+         * As {@link #sessions}, without an array that holds them all. Each call begins at their start. {@link InputStream#available} is all
+         * that is left. The stream need not be closed.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        default InputStream readSessions() throws IOException {
+            return new ByteArrayInputStream(sessions());
         }
 
         /** The stored timers; empty if there were none. Reads to the end of the snapshot. */

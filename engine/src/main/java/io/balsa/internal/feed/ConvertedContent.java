@@ -29,6 +29,11 @@ record ConvertedContent(SnapshotStore.Content stored, InputStream state) impleme
     }
 
     @Override
+    public InputStream readSessions() throws IOException {
+        return stored.readSessions();
+    }
+
+    @Override
     public byte[] timers() throws IOException {
         return stored.timers();
     }

@@ -66,6 +66,11 @@ final class RestoreProgress {
         }
 
         @Override
+        public InputStream readSessions() throws IOException {
+            return content.readSessions();
+        }
+
+        @Override
         public byte[] timers() throws IOException {
             return content.timers();
         }

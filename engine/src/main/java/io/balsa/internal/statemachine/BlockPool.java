@@ -8,6 +8,9 @@ final class BlockPool {
     private static final int SMALLEST_BITS = 4;
     private static final int LARGEST_BITS = 15;
 
+    /** A longer block takes exactly its length, and is not used again. */
+    static final int LARGEST = 1 << LARGEST_BITS;
+
     /** Beyond this, blocks are left to the garbage collector. */
     private static final int MAX_BYTES = 16 << 20;
 
@@ -52,7 +55,7 @@ final class BlockPool {
 
     void give(Block block) {
         int bits = bitsFor(block.bytes.capacity());
-        if (bits <= LARGEST_BITS && bytes < MAX_BYTES) {
+        if (bits <= LARGEST_BITS && bytes < MAX_BYTES && !block.isLent) {
             if (free == NONE) {
                 free = NONE.clone();
             }

@@ -61,7 +61,7 @@ public final class Callers {
     }
 
     /** @throws java.nio.BufferUnderflowException when these bytes are no callers; so does an {@link IllegalArgumentException} say */
-    void read(ByteBuffer from) {
+    void read(SectionInput from) {
         for (int left = from.getInt(); left > 0; left--) {
             byId.add(readOne(from));
         }
@@ -77,7 +77,7 @@ public final class Callers {
         into.putChar((char) bytes.length).put(bytes);
     }
 
-    static Identity readOne(ByteBuffer from) {
+    static Identity readOne(SectionInput from) {
         byte[] bytes = new byte[from.getChar()];
         from.get(bytes);
         return CallerCodec.decode(bytes);

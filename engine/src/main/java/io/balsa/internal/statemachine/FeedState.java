@@ -6,6 +6,8 @@ import io.balsa.codec.FeedMode;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.spi.BackupSessions;
 import io.balsa.spi.EntryFrame;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -244,10 +246,10 @@ public final class FeedState {
         }
     }
 
-    /** What a snapshot keeps in the place of these sessions. */
-    byte[] before(byte[] sessions) {
+    /** Its section of a snapshot; empty for none. */
+    byte[] toSection() {
         if (cursors == null) {
-            return sessions;
+            return new byte[0];
         }
         byte[] named = cursors.toSnapshot();
         int length = 4 * Long.BYTES + skipped.length() + stretches.length() + Integer.BYTES + named.length;
@@ -258,7 +260,7 @@ public final class FeedState {
         }
         length += events.isRequested() ? events.length() : 0;
         long mark = cursors.hasOwners() ? BackupSessions.FEED_WITH_OWNERS : MARK;
-        ByteBuffer bytes = wrap(new byte[Math.addExact(HEADER_LENGTH + length, sessions.length)]);
+        ByteBuffer bytes = wrap(new byte[HEADER_LENGTH + length]);
         bytes.putLong(0)
                 .putLong(events.isRequested() ? BackupSessions.FEED_WITH_EVENTS : mark)
                 .putInt(length);
@@ -279,13 +281,13 @@ public final class FeedState {
         if (events.isRequested()) {
             events.write(bytes);
         }
-        return bytes.put(named).put(sessions).array();
+        return bytes.put(named).array();
     }
 
-    /** The sessions among what {@link #before} returned. */
-    static byte[] sessionsIn(byte[] content) {
-        int length = lengthIn(content);
-        return length < 0 ? content : Arrays.copyOfRange(content, HEADER_LENGTH + length, content.length);
+    /** Reads its section, if that comes next. */
+    static byte[] readSection(InputStream sessions) throws IOException {
+        return BackupSessions.readSection(
+                sessions, MARK, BackupSessions.FEED_WITH_OWNERS, BackupSessions.FEED_WITH_EVENTS);
     }
 
     /** @return negative if there is no such state */
@@ -306,7 +308,7 @@ public final class FeedState {
     }
 
     /**
-     * Reads what {@link #before} returned.
+     * Reads what {@link #toSection} returned.
      *
      * @param callers of the same snapshot, for one that has no such state
      * @return null if the bytes are damaged

@@ -1,6 +1,5 @@
 package io.balsa.internal.statemachine;
 
-import java.nio.ByteBuffer;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -33,18 +32,16 @@ final class HeldNumbers {
         byNumber.values().forEach(RetainedResults::discard);
     }
 
+    /** As {@link RetainedResults#clear}. */
+    void clearResults() {
+        byNumber.values().forEach(RetainedResults::clear);
+    }
+
     int size() {
         return byNumber.size();
     }
 
-    /** Most bytes that {@link #write} takes after the count. */
-    long maxLength() {
-        return byNumber.values().stream()
-                .mapToLong(results -> Long.BYTES + results.maxLength())
-                .sum();
-    }
-
-    static void write(@Nullable HeldNumbers held, ByteBuffer into) {
+    static void write(@Nullable HeldNumbers held, SectionOutput into) {
         into.putInt(held == null ? 0 : held.size());
         if (held != null) {
             held.byNumber.forEach((number, results) -> results.write(into.putLong(number)));
@@ -52,7 +49,7 @@ final class HeldNumbers {
     }
 
     /** @return null for none */
-    static @Nullable HeldNumbers read(ByteBuffer from, BlockPool pool) {
+    static @Nullable HeldNumbers read(SectionInput from, BlockPool pool) {
         HeldNumbers held = new HeldNumbers();
         for (int left = from.getInt(); left > 0; left--) {
             RetainedResults results = new RetainedResults(pool);

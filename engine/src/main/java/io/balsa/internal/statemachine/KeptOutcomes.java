@@ -1,6 +1,5 @@
 package io.balsa.internal.statemachine;
 
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +42,12 @@ final class KeptOutcomes {
         return Objects.requireNonNull(byNumber.firstEntry()).getValue();
     }
 
-    /** Most bytes that {@link #write} takes after the count. */
+    /** The heap that they take. */
     long maxLength() {
         return bytes;
     }
 
-    static void write(@Nullable KeptOutcomes kept, ByteBuffer into) {
+    static void write(@Nullable KeptOutcomes kept, SectionOutput into) {
         into.putInt(kept == null ? 0 : kept.byNumber.size());
         if (kept != null) {
             kept.byNumber.forEach((number, answer) -> into.putLong(number)
@@ -59,7 +58,7 @@ final class KeptOutcomes {
     }
 
     /** @return null for none */
-    static @Nullable KeptOutcomes read(ByteBuffer from) {
+    static @Nullable KeptOutcomes read(SectionInput from) {
         int count = from.getInt();
         if (count == 0) {
             return null;

@@ -2,7 +2,10 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +57,9 @@ final class RetainedResults {
         @Nullable
         Block next;
 
+        /** Whether a snapshot refers to it. Another thread reads it then, so it must never change or be used again. */
+        boolean isLent;
+
         private long first;
         private int count;
         private long index;
@@ -75,6 +82,23 @@ final class RetainedResults {
             view.at(index, term, false);
             return (count == 1 ? view.single(bytes, 0, Math.max(0, length)) : view.prefixed(bytes, 0, length, count))
                     .skip((int) (number - first));
+        }
+
+        /** Writes its commands from that number on, as a snapshot lists them. */
+        private void writeTo(OutputStream out, long firstNumber) throws IOException {
+            ByteBuffer header = ByteBuffer.allocate(COMMAND_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+            ResultBlock rest = from(firstNumber, new ResultBlock());
+            ResultBlock one = new ResultBlock();
+            for (long number = firstNumber; number < end(); rest.skip(1), number++) {
+                one.firstOf(rest, 1, 0);
+                header.clear().putLong(number).putLong(one.index()).putLong(one.term());
+                out.write(header.putInt(length < 0 ? length : one.length()).array());
+                out.write(array(), one.offset(), one.length());
+            }
+        }
+
+        private byte[] array() {
+            return Objects.requireNonNull(bytes.byteArray());
         }
     }
 
@@ -130,6 +154,16 @@ final class RetainedResults {
     void discard() {
         pool.addRetained(-heapBytes);
         heapBytes = 0;
+    }
+
+    /** Frees the results of a state that a snapshot is about to replace. */
+    void clear() {
+        discard();
+        blocks = new Block[FIRST_SLOTS];
+        head = 0;
+        tail = 0;
+        late = null;
+        resultBytes = 0;
     }
 
     /** The client asks for no lower number any more. */
@@ -288,11 +322,6 @@ final class RetainedResults {
         return all;
     }
 
-    /** Most bytes that {@link #write} takes. */
-    long maxLength() {
-        return 2 * Long.BYTES + Integer.BYTES + (long) commands(inOrder()) * COMMAND_LENGTH + resultBytes;
-    }
-
     private int commands(List<Block> all) {
         return all.stream()
                 .mapToInt(block -> (int) (block.end() - Math.max(block.first, lowest)))
@@ -300,19 +329,19 @@ final class RetainedResults {
     }
 
     /** In the order of the numbers, so that all replicas write the same. */
-    void write(ByteBuffer into) {
+    void write(SectionOutput into) {
         List<Block> all = inOrder();
+        long from = lowest;
         into.putLong(lowest).putLong(highest).putInt(commands(all));
-        ResultBlock rest = new ResultBlock();
-        ResultBlock one = new ResultBlock();
         for (Block block : all) {
-            long number = Math.max(block.first, lowest);
-            for (block.from(number, rest); number < block.end(); rest.skip(1), number++) {
-                one.firstOf(rest, 1, 0);
-                into.putLong(number).putLong(one.index()).putLong(one.term());
-                into.putInt(block.length == NEVER ? NEVER : one.length());
-                one.buffer().getBytes(one.offset(), into, one.length());
-            }
+            block.isLent = true;
+        }
+        if (!all.isEmpty()) {
+            into.put(out -> {
+                for (Block block : all) {
+                    block.writeTo(out, Math.max(block.first, from));
+                }
+            });
         }
     }
 
@@ -321,17 +350,19 @@ final class RetainedResults {
      *
      * @throws java.nio.BufferUnderflowException when these bytes are no commands; so does an {@link IllegalArgumentException} say
      */
-    void read(ByteBuffer from) {
+    void read(SectionInput from) {
         lowest = from.getLong();
         long highestThen = from.getLong();
         int commands = from.getInt();
+        Run run = new Run();
         for (int i = 0; i < commands; i++) {
-            readCommand(from);
+            readCommand(from, run);
         }
+        run.end();
         highest = highestThen;
     }
 
-    private void readCommand(ByteBuffer from) {
+    private void readCommand(SectionInput from, Run run) {
         long number = from.getLong();
         long index = from.getLong();
         long term = from.getLong();
@@ -343,9 +374,55 @@ final class RetainedResults {
                 || number - lowest > MOST_NUMBERS) {
             throw new IllegalArgumentException("command " + number + " with a result of " + length + " bytes");
         }
+        highest = number;
+        if (length >= 0 && length <= BlockPool.LARGEST) {
+            run.add(number, index, term, from, length);
+            return;
+        }
+        run.end();
         Block block = pool.take(Math.max(0, length));
-        block.bytes.putBytes(0, from, Math.max(0, length));
+        from.get(block.array(), 0, Math.max(0, length));
         block.length = length;
         add(block, number, 1, index, term);
+    }
+
+    /** Joins the consecutive commands of a snapshot into blocks. A block for each short result would take many times the heap that its batch took. */
+    private final class Run {
+        private final ExpandableArrayBuffer results = new ExpandableArrayBuffer(0);
+        private long first;
+        private long firstIndex;
+        private long runTerm;
+        private int count;
+        private int length;
+
+        void add(long number, long index, long term, SectionInput from, int resultLength) {
+            if (number != first + count || index != firstIndex + count || term != runTerm) {
+                end();
+            }
+            if (count == 0) {
+                first = number;
+                firstIndex = index;
+                runTerm = term;
+            }
+            int at = length + ResultBlock.PREFIX_LENGTH;
+            results.checkLimit(at + resultLength);
+            results.putInt(length, resultLength, ByteOrder.LITTLE_ENDIAN);
+            from.get(results.byteArray(), at, resultLength);
+            length = at + resultLength;
+            count++;
+            if (length > BlockPool.LARGEST) {
+                end();
+            }
+        }
+
+        void end() {
+            if (count > 0) {
+                keep(
+                        first,
+                        new ResultBlock().prefixed(results, 0, length, count).at(firstIndex, runTerm, false));
+            }
+            count = 0;
+            length = 0;
+        }
     }
 }

@@ -20,6 +20,7 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * said.
  */
 public final class Service {
+    /** More retained results than this are freed before a snapshot is restored, which may bring as many again. */
+    private static final int MAX_RESULTS_BESIDE = 4 << 20;
 
     private final StateMachine stateMachine;
     private final SessionConfig config;
@@ -57,6 +60,10 @@ public final class Service {
     private long nowMs;
     private long era;
     private boolean isDiscarded;
+
+    /** Whether the state machine has room for the snapshot that is being installed, and so is not asked to discard its state. */
+    private boolean keepsOwnState;
+
     private boolean isFenced;
     private boolean isPaused;
     private boolean isUnverified;
@@ -676,9 +683,10 @@ public final class Service {
         if (state == null) {
             return null;
         }
-        byte[] versioned = BackupSessions.withVersion(
-                clusterVersion, forks.toBytes(), AppliedTerms.before(terms, sessions.toBytes()));
-        return new ServiceSnapshot(state, schemas.before(feed.before(versioned)), timers.toBytes());
+        SectionOutput kept = new SectionOutput().put(schemas.toSection()).put(feed.toSection());
+        kept.put(BackupSessions.withVersion(clusterVersion, forks.toBytes(), AppliedTerms.before(terms, new byte[0])));
+        sessions.write(kept);
+        return new ServiceSnapshot(state, kept, timers.toBytes());
     }
 
     /** Goes by the version that the snapshot itself stores, so that pages exclude no release that could otherwise restore it. */
@@ -695,9 +703,10 @@ public final class Service {
         }
     }
 
-    /** As {@link StateMachine#canRestoreBeside}. */
+    /** As {@link StateMachine#canRestoreBeside}, and the sessions' results need room too. */
     public boolean canRestoreBeside(long snapshotBytes) {
-        return stateMachine.canRestoreBeside(snapshotBytes);
+        keepsOwnState = stateMachine.canRestoreBeside(snapshotBytes);
+        return keepsOwnState && sessions.retainedBytes() <= MAX_RESULTS_BESIDE;
     }
 
     /** The state that precedes the log is lost. Nothing is applied or read until a snapshot is in place. */
@@ -708,7 +717,10 @@ public final class Service {
     /** Makes room for {@link #restore}, which must follow. */
     public void discardState() {
         isDiscarded = true;
-        stateMachine.discardState();
+        sessions.clearResults();
+        if (!keepsOwnState) {
+            stateMachine.discardState();
+        }
     }
 
     /**
@@ -718,14 +730,14 @@ public final class Service {
      */
     public Runnable restore(SnapshotStore.Content content) throws IOException {
         Runnable state = schemas.restoreState(stateMachine, content);
-        Runnable restoredSchemas = schemas.restore(content.sessions());
-        byte[] kept = BackupSessions.without(BackupSessions.SCHEMAS, content.sessions());
-        byte[] versioned = FeedState.sessionsIn(kept);
+        InputStream kept = BackupSessions.open(content);
+        Runnable restoredSchemas = schemas.restore(BackupSessions.readSection(kept, BackupSessions.SCHEMAS));
+        byte[] ofFeed = FeedState.readSection(kept);
+        byte[] versioned = BackupSessions.readSection(kept, BackupSessions.VERSION);
         int restoredVersion = UnknownEntryException.checkVersion(BackupSessions.versionIn(versioned));
-        byte[] afterVersion = BackupSessions.without(BackupSessions.VERSION, versioned);
-        long[] restoredTerms = AppliedTerms.in(afterVersion);
-        Sessions restoredSessions = Sessions.of(BackupSessions.without(BackupSessions.TERMS, afterVersion));
-        FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(kept, restoredSessions.callers);
+        long[] restoredTerms = AppliedTerms.in(BackupSessions.readSection(kept, BackupSessions.TERMS));
+        Sessions restoredSessions = Sessions.of(kept);
+        FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(ofFeed, restoredSessions.callers);
         AppliedForks restoredForks = AppliedForks.in(versioned);
         Timers restoredTimers = Timers.of(content.timers());
         if (restoredSessions == null || restoredFeed == null || restoredTimers == null) {

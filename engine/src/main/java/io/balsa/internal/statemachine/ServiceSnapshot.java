@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /** The whole state of a {@link Service} at one moment. Later commands do not change it. */
 public final class ServiceSnapshot implements AutoCloseable {
     private final StateSnapshot state;
-    private final byte[] sessions;
+    private final SectionOutput sessions;
     private final byte[] timers;
 
-    ServiceSnapshot(StateSnapshot state, byte[] sessions, byte[] timers) {
+    ServiceSnapshot(StateSnapshot state, SectionOutput sessions, byte[] timers) {
         this.state = state;
         this.sessions = sessions;
         this.timers = timers;
@@ -46,8 +46,10 @@ public final class ServiceSnapshot implements AutoCloseable {
             state.writeTo(out);
         }
         out.flush();
-        if (sessions.length > 0) {
-            file.keepSessions(sessions);
+        if (!sessions.isEmpty()) {
+            try (OutputStream section = file.writeSessions()) {
+                sessions.writeTo(section);
+            }
         }
         if (timers.length > 0) {
             file.keepTimers(timers);

@@ -3,17 +3,10 @@ package io.balsa.internal.statemachine;
 import io.balsa.api.Identity;
 import io.balsa.codec.CommandOrder;
 import io.balsa.internal.wire.ResultBlock;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** What is remembered of one client. A part of the replicated state. Loop thread. */
 final class Session {
-    private static final int HEADER_LENGTH = 3 * Long.BYTES;
-    private static final int TERMS_LENGTH = 3 * Long.BYTES + 2 * Integer.BYTES;
-    private static final int ORDER_LENGTH = Long.BYTES + 1 + Integer.BYTES;
-
-    private static final int ACTIVITY_LENGTH = 3 * Long.BYTES;
-
     // Flags in a snapshot.
     private static final int HAS_CHAIN = 1;
     private static final int IS_EVICTED = 2;
@@ -195,18 +188,7 @@ final class Session {
         return activeMs + allowedSilenceMs();
     }
 
-    /** Most bytes that {@link #write} takes. */
-    long maxLength() {
-        return HEADER_LENGTH
-                + results.maxLength()
-                + TERMS_LENGTH
-                + ORDER_LENGTH
-                + ACTIVITY_LENGTH
-                + (held == null ? 0 : held.maxLength())
-                + keptBytes();
-    }
-
-    void write(ByteBuffer into) {
+    void write(SectionOutput into) {
         into.putLong(id).putLong(timeoutMs).putLong(activeMs);
         results.write(into);
     }
@@ -216,19 +198,19 @@ final class Session {
      *
      * @throws java.nio.BufferUnderflowException when these bytes are no session; so does an {@link IllegalArgumentException} say
      */
-    static Session read(long id, ByteBuffer from, BlockPool pool) {
+    static Session read(long id, SectionInput from, BlockPool pool) {
         Session session = new Session(id, from.getLong(), from.getLong(), pool);
         session.results.read(from);
         return session;
     }
 
     /** Follows {@link #write} once session events are on. */
-    void writeTerms(ByteBuffer into) {
+    void writeTerms(SectionOutput into) {
         into.putLong(publicId).putLong(holder).putLong(idleMs).putInt(check);
         KeptOutcomes.write(kept, into);
     }
 
-    void readTerms(ByteBuffer from) {
+    void readTerms(SectionInput from) {
         publicId = from.getLong();
         holder = from.getLong();
         idleMs = from.getLong();
@@ -237,12 +219,12 @@ final class Session {
     }
 
     /** Follows {@link #writeTerms} once the order is on. */
-    void writeOrder(ByteBuffer into) {
+    void writeOrder(SectionOutput into) {
         int flags = (hasChain ? HAS_CHAIN : 0) | (isEvicted ? IS_EVICTED : 0) | (wasEvicted ? WAS_EVICTED : 0);
         into.putLong(nextNumber).put((byte) flags);
     }
 
-    void readOrder(ByteBuffer from) {
+    void readOrder(SectionInput from) {
         nextNumber = from.getLong();
         int flags = from.get();
         hasChain = (flags & HAS_CHAIN) != 0;
@@ -251,11 +233,11 @@ final class Session {
     }
 
     /** Follows its held numbers once the leader expires sessions. */
-    void writeActivity(ByteBuffer into) {
+    void writeActivity(SectionOutput into) {
         into.putLong(activeIndex).putLong(activeTerm).putLong(silentMs);
     }
 
-    void readActivity(ByteBuffer from) {
+    void readActivity(SectionInput from) {
         activeIndex = from.getLong();
         activeTerm = from.getLong();
         silentMs = from.getLong();

@@ -4,6 +4,9 @@ import io.balsa.api.Identity;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.BackupSessions;
 import io.balsa.spi.EntryFrame;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -47,8 +50,6 @@ final class Sessions {
             Features.MANAGED_SESSIONS,
             Features.LEADER_EXPIRY);
 
-    private static final int MESSAGES_LENGTH = 2 * Long.BYTES;
-
     /** A busy client makes its slots again after each time. */
     private static final long TRIM_INTERVAL_MS = 60_000;
 
@@ -78,7 +79,7 @@ final class Sessions {
     private @Nullable TreeMap<Long, Session> ended;
 
     /** The sessions of a backup, from the restore until {@link #takeEvicted}. */
-    private byte @Nullable [] backup;
+    private @Nullable Sessions backup;
 
     /** The public ids of the open sessions that are not evicted; null until the state machine asks. */
     private @Nullable SessionList listed;
@@ -347,6 +348,19 @@ final class Sessions {
         }
     }
 
+    /** Frees all results, before a snapshot replaces these sessions. */
+    void clearResults() {
+        pool.clear();
+        forEach(session -> {
+            session.results.clear();
+            addKeptBytes(-session.keptBytes());
+            session.kept = null;
+            if (session.held != null) {
+                session.held.clearResults();
+            }
+        });
+    }
+
     private void forget(Session session) {
         if (session.isOpen()) {
             unlist(session);
@@ -372,7 +386,7 @@ final class Sessions {
 
     /** The sessions that were open in the backup from which this state was restored; once. */
     List<Session> takeEvicted() {
-        Sessions before = backup == null ? null : of(BackupSessions.withoutMark(backup));
+        Sessions before = backup;
         backup = null;
         return before == null ? List.of() : before.allOpen();
     }
@@ -473,24 +487,19 @@ final class Sessions {
         return visits;
     }
 
-    /** All of them as bytes, in the order of their ids; none for none. */
-    byte[] toBytes() {
+    /** All of them, in the order of their ids; nothing for none. */
+    void write(SectionOutput bytes) {
         if (backup != null) {
-            return backup;
+            backup.write(bytes.put(BackupSessions.mark(BackupSessions.EVICTED)));
+            return;
         }
         List<Session> open = inOrder();
         List<Session> sent =
                 open.stream().filter(session -> session.messages() > 0).toList();
-        long length = BackupSessions.MARK_LENGTH
-                + 2 * Long.BYTES
-                + open.stream().mapToLong(Session::maxLength).sum();
-        long messagesLength = Long.BYTES + (long) sent.size() * MESSAGES_LENGTH;
         byte[] identities = callers.isEmpty() ? new byte[0] : callersToBytes(open);
         byte[] tokens = tokensToBytes(open);
-        ByteBuffer bytes = buffer(
-                new byte[Math.toIntExact(length + messagesLength + identities.length + tokens.length + Long.BYTES)]);
         if (has(Features.SESSION_EVENTS)) {
-            BackupSessions.mark(bytes, BackupSessions.RULES.get(VERSIONS.indexOf(version)));
+            bytes.put(BackupSessions.mark(BackupSessions.RULES.get(VERSIONS.indexOf(version))));
             bytes.putLong(term);
         }
         if (has(Features.LEADER_EXPIRY)) {
@@ -505,10 +514,9 @@ final class Sessions {
         if (hasBatches) {
             bytes.putLong(BATCHES);
         }
-        return Arrays.copyOf(bytes.array(), bytes.position());
     }
 
-    private void write(Session session, ByteBuffer bytes) {
+    private void write(Session session, SectionOutput bytes) {
         session.write(bytes);
         if (has(Features.SESSION_EVENTS)) {
             session.writeTerms(bytes);
@@ -522,11 +530,6 @@ final class Sessions {
         if (has(Features.LEADER_EXPIRY)) {
             session.writeActivity(bytes);
         }
-    }
-
-    private static int versionOf(byte[] content) {
-        int position = BackupSessions.positionOfRules(content);
-        return position < 0 ? 0 : VERSIONS.get(position);
     }
 
     private byte[] callersToBytes(List<Session> open) {
@@ -558,19 +561,25 @@ final class Sessions {
         return bytes.array();
     }
 
-    /** @return null when these bytes are no sessions */
-    static @Nullable Sessions of(byte[] content) {
+    /**
+     * @param content as {@link BackupSessions#open} returns it, after the sections before the sessions
+     * @return null when these bytes are no sessions
+     */
+    static @Nullable Sessions of(InputStream content) throws IOException {
         Sessions sessions = new Sessions();
-        if (BackupSessions.hasMark(content, BackupSessions.EVICTED)) {
-            sessions.version = versionOf(BackupSessions.withoutMark(content));
-            sessions.backup = content;
-            return of(BackupSessions.withoutMark(content)) == null ? null : sessions;
+        long mark = BackupSessions.peekMark(content);
+        if (mark == BackupSessions.EVICTED) {
+            content.skipNBytes(BackupSessions.MARK_LENGTH);
+            sessions.backup = of(content);
+            sessions.version = sessions.backup == null ? 0 : sessions.backup.version;
+            return sessions.backup == null ? null : sessions;
         }
-        ByteBuffer bytes = buffer(content);
+        SectionInput bytes = new SectionInput(content);
         try {
-            sessions.version = versionOf(content);
-            if (sessions.has(Features.SESSION_EVENTS)) {
-                sessions.term = bytes.position(BackupSessions.MARK_LENGTH).getLong();
+            if (BackupSessions.RULES.contains(mark)) {
+                content.skipNBytes(BackupSessions.MARK_LENGTH);
+                sessions.version = VERSIONS.get(BackupSessions.RULES.indexOf(mark));
+                sessions.term = bytes.getLong();
             }
             sessions.countedMs = sessions.has(Features.LEADER_EXPIRY) ? bytes.getLong() : 0;
             boolean areMessages = false;
@@ -588,11 +597,13 @@ final class Sessions {
             }
         } catch (BufferUnderflowException | IllegalArgumentException damaged) {
             return null;
+        } catch (UncheckedIOException unreadable) {
+            throw unreadable.getCause();
         }
         return sessions;
     }
 
-    private void readSession(long id, ByteBuffer from) {
+    private void readSession(long id, SectionInput from) {
         Session session = Session.read(id, from, pool);
         if (has(Features.SESSION_EVENTS)) {
             session.readTerms(from);
@@ -610,7 +621,7 @@ final class Sessions {
         add(session);
     }
 
-    private void readBehindSessions(long id, ByteBuffer from) {
+    private void readBehindSessions(long id, SectionInput from) {
         if (id == CALLERS) {
             readCallers(from);
         } else if (id == TOKENS) {
@@ -623,7 +634,7 @@ final class Sessions {
         }
     }
 
-    private void readCallers(ByteBuffer from) {
+    private void readCallers(SectionInput from) {
         callers.read(from);
         for (int left = from.getInt(); left > 0; left--) {
             Session session = require(from.getLong());

@@ -311,10 +311,10 @@ public final class StoredSchemas {
         return defersSnapshots;
     }
 
-    /** What a snapshot keeps in the place of these sessions. Unchanged until the log has a schema, so that earlier releases can read it. */
-    byte[] before(byte[] sessions) {
+    /** Their section of a snapshot. Empty until the log has a schema, so that earlier releases can read it. */
+    byte[] toSection() {
         if (inForce == null && parts.isEmpty() && !version.isInUse()) {
-            return sessions;
+            return new byte[0];
         }
         Map<String, String> lines = history.toLines();
         version.addTo(lines);
@@ -326,7 +326,7 @@ public final class StoredSchemas {
             // The state has the types of this node, which differ from those in force during an upgrade.
             lines.put(SchemaLines.WRITER, SchemaLines.toLine(own.text()));
         }
-        return BackupSessions.withSchemas(Notes.write(lines), sessions);
+        return BackupSessions.withSchemas(Notes.write(lines), new byte[0]);
     }
 
     /** Reads the state. The schemas follow it in the file; if it cannot be decoded, they name the change that is the cause. */
@@ -339,7 +339,7 @@ public final class StoredSchemas {
             state = own.decodeState(stateMachine, content.state());
         } catch (IOException | RuntimeException e) {
             if (!(e instanceof DamagedSnapshotException)) {
-                restore(content.sessions());
+                restore(BackupSessions.readSchemas(content));
                 // A safe successor may have stored a value that only it knows.
                 StateMachineSchema types = own;
                 checkWriter(content, writer -> types.checkSnapshot(writer, false));
@@ -376,7 +376,7 @@ public final class StoredSchemas {
             throw damaged;
         } catch (IOException | RuntimeException failure) {
             try {
-                restore(content.sessions());
+                restore(BackupSessions.readSchemas(content));
             } catch (IOException | RuntimeException e) {
                 if (e.getCause() instanceof IncompatibleException) {
                     throw e;
@@ -387,7 +387,7 @@ public final class StoredSchemas {
     }
 
     /**
-     * Reads what {@link #before} returned, and checks the types against it. A thread that may wait.
+     * Reads what {@link #toSection} returned, and checks the types against it. A thread that may wait.
      *
      * @return puts the schemas in place; for the loop
      * @throws IOException if this node's types cannot restore the snapshot

@@ -24,7 +24,7 @@ public final class SchemaLines {
 
     /** The schema of the node that wrote a snapshot; null for none. The state cannot be read afterwards. */
     public static @Nullable String writerOf(SnapshotStore.Content content) throws IOException {
-        byte[] section = BackupSessions.schemasIn(content.sessions());
+        byte[] section = BackupSessions.schemasIn(BackupSessions.readSchemas(content));
         return section.length > 0 && Notes.read("schemas", section).get(WRITER) instanceof String line
                 ? fromLine(line)
                 : null;

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.balsa.internal.client.LengthPrefixed;
 import io.balsa.internal.wire.ResultBlock;
+import java.io.ByteArrayInputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,14 +100,12 @@ class RetainedResultsTest {
     }
 
     private static byte[] snapshot(RetainedResults of) {
-        ByteBuffer bytes = ByteBuffer.allocate((int) of.maxLength()).order(LITTLE_ENDIAN);
-        of.write(bytes);
-        return Arrays.copyOf(bytes.array(), bytes.position());
+        return Sections.bytesOf(of::write);
     }
 
     private RetainedResults restored() {
         RetainedResults read = new RetainedResults(pool);
-        read.read(ByteBuffer.wrap(snapshot(results)).order(LITTLE_ENDIAN));
+        read.read(new SectionInput(new ByteArrayInputStream(snapshot(results))));
         return read;
     }
 

@@ -32,17 +32,19 @@ class SessionTest {
     @Test
     void asBytesSessionsHoldHowManyMessagesWereSentAndNothingWhereNoneWas() {
         Sessions sessions = open(2, 3, 4);
-        byte[] withoutMessages = sessions.toBytes();
+        byte[] withoutMessages = Sections.bytesOf(sessions::write);
         find(sessions, 2).messages(1);
         find(sessions, 4).messages(7);
-        byte[] bytes = sessions.toBytes();
+        byte[] bytes = Sections.bytesOf(sessions::write);
         assertThat(bytes).hasSize(withoutMessages.length + 5 * Long.BYTES).startsWith(withoutMessages);
-        assertThat(LongStream.of(2, 3, 4).map(id -> find(Sessions.of(bytes), id).messages()))
+        assertThat(LongStream.of(2, 3, 4)
+                        .map(id -> find(Sections.sessionsIn(bytes), id).messages()))
                 .containsExactly(1L, 0L, 7L);
-        assertThat(find(Sessions.of(withoutMessages), 4).messages()).isZero();
+        assertThat(find(Sections.sessionsIn(withoutMessages), 4).messages()).isZero();
         for (int length = withoutMessages.length + 1; length < bytes.length; length++) {
             boolean isWhole = (length - withoutMessages.length) % (2 * Long.BYTES) == Long.BYTES;
-            assertThat(Sessions.of(Arrays.copyOf(bytes, length)) != null).isEqualTo(isWhole);
+            assertThat(Sections.sessionsIn(Arrays.copyOf(bytes, length)) != null)
+                    .isEqualTo(isWhole);
         }
     }
 
@@ -51,14 +53,17 @@ class SessionTest {
         Sessions withMessages = open(2, 3);
         find(withMessages, 3).messages(7);
         for (Sessions sessions : List.of(open(), open(2), withMessages)) {
-            byte[] before = sessions.toBytes();
+            byte[] before = Sections.bytesOf(sessions::write);
             sessions.onBatch();
-            byte[] after = sessions.toBytes();
+            byte[] after = Sections.bytesOf(sessions::write);
 
             assertThat(Arrays.copyOf(after, after.length - Long.BYTES)).isEqualTo(before);
-            assertThat(Objects.requireNonNull(Sessions.of(before)).hasBatches()).isFalse();
-            assertThat(Objects.requireNonNull(Sessions.of(after)).hasBatches()).isTrue();
-            assertThat(Objects.requireNonNull(Sessions.of(after)).toBytes()).isEqualTo(after);
+            assertThat(Objects.requireNonNull(Sections.sessionsIn(before)).hasBatches())
+                    .isFalse();
+            assertThat(Objects.requireNonNull(Sections.sessionsIn(after)).hasBatches())
+                    .isTrue();
+            assertThat(Sections.bytesOf(Objects.requireNonNull(Sections.sessionsIn(after))::write))
+                    .isEqualTo(after);
         }
     }
 
@@ -68,15 +73,15 @@ class SessionTest {
         Sessions sessions = open(2);
         UnsafeBuffer result = new UnsafeBuffer(new byte[3]);
         find(sessions, 2).results.keep(5, new ResultBlock().single(result, 0, 3).at(50, 3, false));
-        byte[] once = sessions.toBytes();
+        byte[] once = Sections.bytesOf(sessions::write);
         int head = 5 * Long.BYTES;
         ByteBuffer twice =
                 ByteBuffer.allocate(2 * once.length - head - Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         twice.put(once)
                 .put(once, head + Integer.BYTES, once.length - head - Integer.BYTES)
                 .putInt(head, 2);
-        assertThat(Sessions.of(once)).isNotNull();
-        assertThat(Sessions.of(twice.array())).isNull();
+        assertThat(Sections.sessionsIn(once)).isNotNull();
+        assertThat(Sections.sessionsIn(twice.array())).isNull();
     }
 
     @Test

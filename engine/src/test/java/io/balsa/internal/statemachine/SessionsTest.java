@@ -3,10 +3,12 @@ package io.balsa.internal.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.internal.wire.Features;
+import io.balsa.internal.wire.ResultBlock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 class SessionsTest {
@@ -29,14 +31,51 @@ class SessionsTest {
 
         session.kept = new KeptOutcomes();
         session.kept.add(1, new byte[100], 1000);
-        Sessions expiring = Objects.requireNonNull(Sessions.of(sessions.toBytes()));
-        Sessions evicted = Objects.requireNonNull(Sessions.of(sessions.toBytes()));
+        Sessions expiring = Objects.requireNonNull(Sections.sessionsIn(Sections.bytesOf(sessions::write)));
+        Sessions evicted = Objects.requireNonNull(Sections.sessionsIn(Sections.bytesOf(sessions::write)));
         assertThat(expiring.retainedBytes()).isEqualTo(3 * each + session.keptBytes());
 
         expiring.reach(1000);
         evicted.evictAll();
         assertThat(expiring.retainedBytes()).isZero();
         assertThat(evicted.retainedBytes()).isZero();
+    }
+
+    @Test
+    void shortResultsTakeNoMoreHeapAfterARestore() {
+        Sessions sessions = new Sessions();
+        Session session = sessions.open(1, 1000, 0);
+        UnsafeBuffer empty = new UnsafeBuffer(new byte[1024 * ResultBlock.PREFIX_LENGTH]);
+        for (int first = 1; first < 100_000; first += 1024) {
+            session.results.keep(
+                    first,
+                    new ResultBlock().prefixed(empty, 0, empty.capacity(), 1024).at(first, 1, false));
+        }
+        byte[] snapshot = Sections.bytesOf(sessions::write);
+
+        Sessions restored = Objects.requireNonNull(Sections.sessionsIn(snapshot));
+
+        assertThat(restored.retainedBytes()).isLessThanOrEqualTo(sessions.retainedBytes());
+        assertThat(Sections.bytesOf(restored::write)).isEqualTo(snapshot);
+    }
+
+    @Test
+    void aSnapshotKeepsResultsThatAreReleasedBeforeItIsWritten() {
+        Sessions sessions = new Sessions();
+        RetainedResults results = sessions.open(1, 1000, 0).results;
+        results.keep(
+                1,
+                new ResultBlock().single(new UnsafeBuffer(new byte[] {1}), 0, 1).at(5, 1, false));
+        SectionOutput snapshot = new SectionOutput();
+        sessions.write(snapshot);
+        byte[] before = Sections.bytesOf(snapshot);
+
+        results.release(2);
+        results.keep(
+                2,
+                new ResultBlock().single(new UnsafeBuffer(new byte[] {2}), 0, 1).at(6, 1, false));
+
+        assertThat(Sections.bytesOf(snapshot)).isEqualTo(before);
     }
 
     @Test
@@ -83,7 +122,7 @@ class SessionsTest {
                 ends.put(other, nowMs + timeoutOf(other));
             }
             if (id % 500 == 0) {
-                sessions = Objects.requireNonNull(Sessions.of(sessions.toBytes()));
+                sessions = Objects.requireNonNull(Sections.sessionsIn(Sections.bytesOf(sessions::write)));
             }
         }
     }

@@ -65,6 +65,22 @@ final class BlockReader {
         offset = SnapshotFormat.PREAMBLE_LENGTH;
     }
 
+    /** Where a reader is, between two blocks. */
+    record Position(int previous, int section, long blocks, long offset) {}
+
+    Position position() {
+        return new Position(previous, section, blocks, offset);
+    }
+
+    /** Goes on where another reader of the same snapshot was. */
+    BlockReader seek(Position position) {
+        previous = position.previous();
+        section = position.section();
+        blocks = position.blocks();
+        offset = position.offset();
+        return this;
+    }
+
     /** End of the last block that was read and is whole. */
     long offset() {
         return offset;

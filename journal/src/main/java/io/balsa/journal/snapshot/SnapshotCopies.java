@@ -3,6 +3,7 @@ package io.balsa.journal.snapshot;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,7 +81,9 @@ public final class SnapshotCopies {
         SnapshotWriter writer = new SnapshotWriter(folder, head, (written, file) -> {});
         try {
             content.state().transferTo(writer.state());
-            writer.keepSessions(content.sessions());
+            try (OutputStream sessions = writer.writeSessions()) {
+                content.readSessions().transferTo(sessions);
+            }
             writer.keepTimers(content.timers());
             return writer;
         } catch (IOException | RuntimeException failure) {

@@ -23,8 +23,11 @@ final class SnapshotWriter implements SnapshotStore.Writing {
     private final GrowingFile file;
     private final Path whole;
     private final ByteBuffer block = SnapshotFormat.buffer();
-    private final OutputStream state = new StateOutput();
+    private final OutputStream state = new Output(SnapshotFormat.STATE);
     private final AtomicBoolean isEnded = new AtomicBoolean();
+    /** Of the bytes in {@link #block}. */
+    private int openSection = SnapshotFormat.STATE;
+
     private int previous;
     private long blocks;
     private boolean hasEnd;
@@ -77,6 +80,11 @@ final class SnapshotWriter implements SnapshotStore.Writing {
     @Override
     public void keepSessions(byte[] sessions) throws IOException {
         writeSection(SnapshotFormat.SESSIONS, sessions);
+    }
+
+    @Override
+    public OutputStream writeSessions() {
+        return new Output(SnapshotFormat.SESSIONS);
     }
 
     @Override
@@ -138,32 +146,25 @@ final class SnapshotWriter implements SnapshotStore.Writing {
         blocks++;
     }
 
-    private void writeState() throws IOException {
+    private void endBlock() throws IOException {
         int length = block.position() - SnapshotFormat.BLOCK_HEADER;
         if (length > 0) {
-            writeBlock(SnapshotFormat.STATE, length);
+            writeBlock(openSection, length);
             beginBlock();
         }
     }
 
     /** Writes what belongs into a section behind the state. No more state may follow. */
     private void writeSection(int section, byte[] content) throws IOException {
-        writeState();
-        for (int at = 0; at < content.length; at += SnapshotFormat.MAX_CONTENT) {
-            int length = Math.min(SnapshotFormat.MAX_CONTENT, content.length - at);
-            beginBlock();
-            block.put(content, at, length);
-            writeBlock(section, length);
-        }
-        beginBlock();
+        new Output(section).write(content);
     }
 
-    /** Writes what is left of the state, and the end; durable on return. */
+    /** Writes what is left of the last section, and the end; durable on return. */
     private void writeEnd() throws IOException {
         if (hasEnd) {
             return;
         }
-        writeState();
+        endBlock();
         block.putLong(blocks).putLong(file.length() + SnapshotFormat.END_LENGTH).putInt(previous);
         writeBlock(SnapshotFormat.END, SnapshotFormat.END_LENGTH - SnapshotFormat.BLOCK_HEADER);
         file.sync();
@@ -171,7 +172,13 @@ final class SnapshotWriter implements SnapshotStore.Writing {
     }
 
     /** Closing it does nothing, because a state machine may do that before the snapshot is finished. */
-    private final class StateOutput extends OutputStream {
+    private final class Output extends OutputStream {
+        private final int section;
+
+        Output(int section) {
+            this.section = section;
+        }
+
         @Override
         public void write(int oneByte) throws IOException {
             write(new byte[] {(byte) oneByte}, 0, 1);
@@ -180,13 +187,17 @@ final class SnapshotWriter implements SnapshotStore.Writing {
         @Override
         public void write(byte[] bytes, int offset, int count) throws IOException {
             Objects.checkFromIndexSize(offset, count, bytes.length);
+            if (section != openSection && count > 0) {
+                endBlock();
+                openSection = section;
+            }
             int at = offset;
             while (at < offset + count) {
                 int part = Math.min(block.remaining(), offset + count - at);
                 block.put(bytes, at, part);
                 at += part;
                 if (!block.hasRemaining()) {
-                    writeState();
+                    endBlock();
                 }
             }
         }

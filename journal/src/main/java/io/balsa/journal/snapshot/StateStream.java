@@ -2,21 +2,20 @@ package io.balsa.journal.snapshot;
 
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The state in a snapshot. It ends only where the whole file was found intact, and what lies behind the state is known. One thread. */
+/** The state in a snapshot. It ends only where the whole file was found intact, so the sections behind it are read twice, and never held. One thread. */
 final class StateStream extends InputStream implements SnapshotStore.Content {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final SnapshotInUse file;
     private final SnapshotHead head;
-    private final ByteArrayOutputStream sessions = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream timers = new ByteArrayOutputStream();
+    private final Section sessions = new Section();
+    private final Section timers = new Section();
     private BlockReader blocks;
     private ByteBuffer content = NOTHING;
     private boolean isAtEnd;
@@ -65,11 +64,12 @@ final class StateStream extends InputStream implements SnapshotStore.Content {
     private void nextBlock() throws IOException {
         content = NOTHING;
         try {
+            BlockReader.Position before = blocks.position();
             int section = blocks.next();
             while (section != SnapshotFormat.STATE && section != SnapshotFormat.END) {
-                ByteBuffer block = blocks.content();
-                ByteArrayOutputStream kept = section == SnapshotFormat.SESSIONS ? sessions : timers;
-                kept.write(block.array(), block.position(), block.remaining());
+                (section == SnapshotFormat.SESSIONS ? sessions : timers)
+                        .add(before, blocks.content().remaining());
+                before = blocks.position();
                 section = blocks.next();
             }
             isAtEnd = section == SnapshotFormat.END;
@@ -87,14 +87,30 @@ final class StateStream extends InputStream implements SnapshotStore.Content {
 
     @Override
     public byte[] sessions() throws IOException {
-        skipState();
-        return sessions.toByteArray();
+        return readAll(open(sessions));
+    }
+
+    @Override
+    public InputStream readSessions() throws IOException {
+        return open(sessions);
     }
 
     @Override
     public byte[] timers() throws IOException {
+        return readAll(open(timers));
+    }
+
+    private InputStream open(Section section) throws IOException {
         skipState();
-        return timers.toByteArray();
+        return section.start == null
+                ? InputStream.nullInputStream()
+                : new SectionStream(file.blocks().seek(section.start), section.length);
+    }
+
+    private static byte[] readAll(InputStream section) throws IOException {
+        byte[] bytes = new byte[section.available()];
+        section.readNBytes(bytes, 0, bytes.length);
+        return bytes;
     }
 
     @Override
@@ -116,5 +132,58 @@ final class StateStream extends InputStream implements SnapshotStore.Content {
     @Override
     public void close() throws IOException {
         file.close();
+    }
+
+    /** Where a section behind the state lies. */
+    private static final class Section {
+        private BlockReader.@Nullable Position start;
+        private long length;
+
+        void add(BlockReader.Position block, int blockLength) {
+            start = start == null ? block : start;
+            length += blockLength;
+        }
+
+        void reset() {
+            start = null;
+            length = 0;
+        }
+    }
+
+    private static final class SectionStream extends InputStream {
+        private final BlockReader reader;
+        private ByteBuffer block = NOTHING;
+        private long left;
+
+        SectionStream(BlockReader reader, long length) {
+            this.reader = reader;
+            this.left = length;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int count) throws IOException {
+            if (left == 0) {
+                return count == 0 ? 0 : -1;
+            }
+            if (!block.hasRemaining()) {
+                reader.next();
+                block = reader.content();
+            }
+            int part = Math.min(count, block.remaining());
+            block.get(bytes, offset, part);
+            left -= part;
+            return part;
+        }
+
+        @Override
+        public int available() {
+            return (int) Math.min(left, Integer.MAX_VALUE);
+        }
     }
 }

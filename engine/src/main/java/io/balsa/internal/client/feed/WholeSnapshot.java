@@ -150,7 +150,7 @@ public final class WholeSnapshot {
             if (bytes.length == 0) {
                 section = switch (++sectionsDone) {
                     case 1 -> content.state();
-                    case 2 -> new ByteArrayInputStream(content.sessions());
+                    case 2 -> content.readSessions();
                     case 3 -> new ByteArrayInputStream(content.timers());
                     default -> null;
                 };
