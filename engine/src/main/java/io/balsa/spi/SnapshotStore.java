@@ -183,6 +183,20 @@ public interface SnapshotStore extends Closeable {
         }
 
         /**
+         * As {@link #writeSessions}, for {@link #keepTimers}.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        default OutputStream writeTimers() throws IOException {
+            return new ByteArrayOutputStream() {
+                @Override
+                public void close() throws IOException {
+                    keepTimers(toByteArray());
+                }
+            };
+        }
+
+        /**
          * Reads the state that was written, before {@link #finish}. Nothing more may be written.
          *
          * @return null if this store can read only finished snapshots
@@ -235,6 +249,15 @@ public interface SnapshotStore extends Closeable {
         /** The stored timers; empty if there were none. Reads to the end of the snapshot. */
         default byte[] timers() throws IOException {
             return new byte[0];
+        }
+
+        /**
+         * As {@link #readSessions}, for {@link #timers}.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        default InputStream readTimers() throws IOException {
+            return new ByteArrayInputStream(timers());
         }
 
         /**

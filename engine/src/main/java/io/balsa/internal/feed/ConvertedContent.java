@@ -39,6 +39,11 @@ record ConvertedContent(SnapshotStore.Content stored, InputStream state) impleme
     }
 
     @Override
+    public InputStream readTimers() throws IOException {
+        return stored.readTimers();
+    }
+
+    @Override
     public void close() throws IOException {
         stored.close();
     }

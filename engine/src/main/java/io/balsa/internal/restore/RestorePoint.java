@@ -208,7 +208,7 @@ public final class RestorePoint {
 
     /** Whether timers are pending in a snapshot. Without any, its section holds at most the sum of all time resets. */
     public static boolean hasTimers(SnapshotStore.Content snapshot) throws IOException {
-        return snapshot.timers().length > Long.BYTES;
+        return snapshot.readTimers().available() > Long.BYTES;
     }
 
     /** Whether the source has no committed entry after this point. */

@@ -76,6 +76,11 @@ final class RestoreProgress {
         }
 
         @Override
+        public InputStream readTimers() throws IOException {
+            return content.readTimers();
+        }
+
+        @Override
         public boolean rewind() throws IOException {
             return content.rewind();
         }

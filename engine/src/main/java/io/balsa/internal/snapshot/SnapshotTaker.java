@@ -93,7 +93,7 @@ public final class SnapshotTaker {
     /** What one snapshot became. */
     private record Written(SnapshotHead head, long bytes) {}
 
-    /** A snapshot that is written, but not yet verified and durable. */
+    /** A snapshot whose state is written, but which is not yet complete, verified and durable. */
     private record Draft(
             Written written,
             ServiceSnapshot state,
@@ -328,7 +328,7 @@ public final class SnapshotTaker {
     private void writeHere(SnapshotHead head, ServiceSnapshot state, SnapshotOutput out, long nowNs) {
         try {
             Draft draft = write(head, state, out);
-            if (state.verifier() == null) {
+            if (state.verifier() == null && !state.hasManyTimers()) {
                 written(finish(draft));
             } else {
                 tasks.submit(() -> finish(draft), this::written, e -> failed(e, nowNs));
@@ -345,7 +345,7 @@ public final class SnapshotTaker {
         try {
             file = store.write(head);
             out.open(file);
-            state.writeTo(out, file, () -> tasks.post(this::resume));
+            state.writeState(out, () -> tasks.post(this::resume));
             return new Draft(new Written(head, out.count()), state, file, event, out.pacer);
         } catch (Throwable e) {
             try (state;
@@ -358,6 +358,7 @@ public final class SnapshotTaker {
     private Written finish(Draft draft) throws IOException {
         try (ServiceSnapshot state = draft.state;
                 SnapshotStore.Writing file = draft.file) {
+            state.writeRest(file);
             StateSnapshot.Verifier verifier = state.verifier();
             boolean isVerified =
                     verifier != null && verify(in -> verifier.verify(draft.pace.pacing(in)), file.readBack());

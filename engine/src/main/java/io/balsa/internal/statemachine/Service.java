@@ -35,6 +35,9 @@ public final class Service {
     /** More retained results than this are freed before a snapshot is restored, which may bring as many again. */
     private static final int MAX_RESULTS_BESIDE = 4 << 20;
 
+    /** The same for timers. */
+    private static final int MAX_TIMERS_BESIDE = 50_000;
+
     private final StateMachine stateMachine;
     private final SessionConfig config;
     private final ServiceEffects effects;
@@ -686,7 +689,7 @@ public final class Service {
         SectionOutput kept = new SectionOutput().put(schemas.toSection()).put(feed.toSection());
         kept.put(BackupSessions.withVersion(clusterVersion, forks.toBytes(), AppliedTerms.before(terms, new byte[0])));
         sessions.write(kept);
-        return new ServiceSnapshot(state, kept, timers.toBytes());
+        return new ServiceSnapshot(state, kept, timers.freeze());
     }
 
     /** Goes by the version that the snapshot itself stores, so that pages exclude no release that could otherwise restore it. */
@@ -703,10 +706,10 @@ public final class Service {
         }
     }
 
-    /** As {@link StateMachine#canRestoreBeside}, and the sessions' results need room too. */
+    /** As {@link StateMachine#canRestoreBeside}, and the sessions' results and the timers need room too. */
     public boolean canRestoreBeside(long snapshotBytes) {
         keepsOwnState = stateMachine.canRestoreBeside(snapshotBytes);
-        return keepsOwnState && sessions.retainedBytes() <= MAX_RESULTS_BESIDE;
+        return keepsOwnState && sessions.retainedBytes() <= MAX_RESULTS_BESIDE && timers.size() <= MAX_TIMERS_BESIDE;
     }
 
     /** The state that precedes the log is lost. Nothing is applied or read until a snapshot is in place. */
@@ -718,6 +721,7 @@ public final class Service {
     public void discardState() {
         isDiscarded = true;
         sessions.clearResults();
+        timers.clear();
         if (!keepsOwnState) {
             stateMachine.discardState();
         }
@@ -739,7 +743,7 @@ public final class Service {
         Sessions restoredSessions = Sessions.of(kept);
         FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(ofFeed, restoredSessions.callers);
         AppliedForks restoredForks = AppliedForks.in(versioned);
-        Timers restoredTimers = Timers.of(content.timers());
+        Timers restoredTimers = Timers.read(content.readTimers());
         if (restoredSessions == null || restoredFeed == null || restoredTimers == null) {
             throw new IOException("the snapshot has sessions or timers that this release cannot read");
         }

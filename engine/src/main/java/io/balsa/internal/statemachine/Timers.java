@@ -1,25 +1,38 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.api.TimeReset;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Collections;
-import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.ArrayDeque;
+import java.util.Objects;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Timers that wait, the earliest first; of the same time in the order in which they were scheduled. Loop thread. */
+/**
+ * Timers that wait, the earliest first; of the same time in the order in which they were scheduled.
+ *
+ * <p>They form a treap whose nodes know the size of their subtrees. A snapshot only keeps the root: the nodes that exist by then are copied
+ * before they change. Loop thread.
+ */
 final class Timers {
     /** Instead of a time, where no timer waits. */
     static final long NEVER = Long.MAX_VALUE;
 
     private static final int LENGTH = 3 * Long.BYTES;
 
-    // Allocated with the first timer, because many groups of a host never have one.
-    private NavigableSet<Timer> waiting = Collections.emptyNavigableSet();
+    /** So many timers are written or read at a time. */
+    private static final int CHUNK = 256;
+
+    private @Nullable Timer root;
+
+    /** Allocated with the first timer, because many groups of a host never have one. */
     private @Nullable Long2ObjectHashMap<Timer> byId;
+
+    /** Nodes of an earlier generation may belong to a snapshot. */
+    private int generation;
 
     private long lastNumber;
     private long nextAtMs = NEVER;
@@ -27,56 +40,140 @@ final class Timers {
     private long setBackMs;
     private long hash;
 
-    private record Timer(long id, long atMs, long number) implements Comparable<Timer> {
+    private static final class Timer {
+        final long id;
+        final long atMs;
+        final long number;
+        final int generation;
+        int size = 1;
+
+        @Nullable
+        Timer left;
+
+        @Nullable
+        Timer right;
+
+        Timer(long id, long atMs, long number, int generation) {
+            this.id = id;
+            this.atMs = atMs;
+            this.number = number;
+            this.generation = generation;
+        }
+
         long hash() {
             return Digest.mix(Digest.mix(0, id), atMs);
         }
 
-        @Override
-        public int compareTo(Timer other) {
-            int byTime = Long.compare(atMs, other.atMs);
-            return byTime != 0 ? byTime : Long.compare(number, other.number);
+        boolean isBefore(Timer other) {
+            return atMs != other.atMs
+                    ? atMs < other.atMs
+                    : number != other.number ? number < other.number : id < other.id;
         }
+
+        /** The priority is a hash, which keeps the tree shallow in whatever order timers come. */
+        boolean isAbove(Timer other) {
+            return Digest.mix(Digest.mix(0, number), id) > Digest.mix(Digest.mix(0, other.number), other.id);
+        }
+
+        Timer link(@Nullable Timer before, @Nullable Timer after) {
+            left = before;
+            right = after;
+            size = sizeOf(before) + 1 + sizeOf(after);
+            return this;
+        }
+    }
+
+    private static int sizeOf(@Nullable Timer tree) {
+        return tree == null ? 0 : tree.size;
     }
 
     int size() {
-        return waiting.size();
+        return sizeOf(root);
     }
 
     void schedule(long id, long atMs) {
-        add(new Timer(id, atMs, ++lastNumber));
+        add(id, atMs, ++lastNumber);
     }
 
-    private void add(Timer timer) {
-        if (byId == null) {
-            byId = new Long2ObjectHashMap<>();
-            waiting = new TreeSet<>();
-        }
-        Timer before = byId.put(timer.id(), timer);
-        if (before != null) {
-            waiting.remove(before);
-            hash -= before.hash();
-        }
-        waiting.add(timer);
+    private void add(long id, long atMs, long number) {
+        cancel(id);
+        Timer timer = new Timer(id, atMs, number, generation);
+        index(timer);
+        root = insert(root, timer);
         hash += timer.hash();
-        nextAtMs = waiting.first().atMs();
+        nextAtMs = Math.min(nextAtMs, atMs);
+    }
+
+    private void index(Timer timer) {
+        byId = byId == null ? new Long2ObjectHashMap<>() : byId;
+        byId.put(timer.id, timer);
+    }
+
+    /** That node, or a copy if a snapshot may read it. */
+    private Timer changeable(Timer timer) {
+        if (timer.generation == generation) {
+            return timer;
+        }
+        Timer copy = new Timer(timer.id, timer.atMs, timer.number, generation).link(timer.left, timer.right);
+        index(copy);
+        return copy;
+    }
+
+    /** @return the new root of that tree, which is changeable */
+    private Timer insert(@Nullable Timer tree, Timer timer) {
+        if (tree == null) {
+            return timer;
+        }
+        Timer top = changeable(tree);
+        top.size++;
+        if (timer.isBefore(top)) {
+            Timer left = insert(top.left, timer);
+            top.left = left;
+            return left.isAbove(top) ? left.link(left.left, top.link(left.right, top.right)) : top;
+        }
+        Timer right = insert(top.right, timer);
+        top.right = right;
+        return right.isAbove(top) ? right.link(top.link(top.left, right.left), right.right) : top;
+    }
+
+    /** The timer is in that tree. */
+    private @Nullable Timer remove(@Nullable Timer tree, Timer timer) {
+        if (tree == null || tree.id == timer.id) {
+            return join(timer.left, timer.right);
+        }
+        Timer top = changeable(tree);
+        top.size--;
+        if (timer.isBefore(top)) {
+            top.left = remove(top.left, timer);
+        } else {
+            top.right = remove(top.right, timer);
+        }
+        return top;
+    }
+
+    private @Nullable Timer join(@Nullable Timer before, @Nullable Timer after) {
+        if (before == null || after == null) {
+            return before == null ? after : before;
+        }
+        return before.isAbove(after)
+                ? changeable(before).link(before.left, join(before.right, after))
+                : changeable(after).link(join(before, after.left), after.right);
     }
 
     /** 0 if that timer does not wait. */
     long deadlineMs(long id) {
         Timer timer = byId == null ? null : byId.get(id);
-        return timer == null ? 0 : timer.atMs();
+        return timer == null ? 0 : timer.atMs;
     }
 
     boolean cancel(long id) {
         Timer timer = byId == null ? null : byId.remove(id);
-        return timer != null && remove(timer);
-    }
-
-    private boolean remove(Timer timer) {
-        waiting.remove(timer);
+        if (timer == null) {
+            return false;
+        }
+        root = remove(root, timer);
         hash -= timer.hash();
-        nextAtMs = waiting.isEmpty() ? NEVER : waiting.first().atMs();
+        nextAtMs = timer.atMs == nextAtMs ? atMsAfter(0) : nextAtMs;
         return true;
     }
 
@@ -90,9 +187,35 @@ final class Timers {
         return nextAtMs;
     }
 
+    /** When the timer is due that has so many before it, or {@link #NEVER}. */
+    long atMsAfter(int others) {
+        Timer timer = after(others);
+        return timer == null ? NEVER : timer.atMs;
+    }
+
+    private @Nullable Timer after(int others) {
+        Timer tree = root;
+        int rank = others;
+        while (tree != null && rank != sizeOf(tree.left)) {
+            boolean isLeft = rank < sizeOf(tree.left);
+            rank -= isLeft ? 0 : sizeOf(tree.left) + 1;
+            tree = isLeft ? tree.left : tree.right;
+        }
+        return tree;
+    }
+
+    /** How many are due at that time or earlier. */
+    int countUntil(long timeMs) {
+        int count = 0;
+        for (Timer tree = root; tree != null; tree = tree.atMs <= timeMs ? tree.right : tree.left) {
+            count += tree.atMs <= timeMs ? sizeOf(tree.left) + 1 : 0;
+        }
+        return count;
+    }
+
     /** Takes out the first, which there is. @return its id */
     long takeFirst() {
-        long id = waiting.first().id();
+        long id = Objects.requireNonNull(after(0)).id;
         cancel(id);
         return id;
     }
@@ -100,11 +223,18 @@ final class Timers {
     /** Moves every timer as that reset says. Their order stays. */
     void onReset(TimeReset reset) {
         setBackMs += reset.fromMs() - reset.toMs();
-        List<Timer> before = List.copyOf(waiting);
-        waiting = Collections.emptyNavigableSet();
+        Walk before = new Walk(root);
+        clear();
+        for (Timer timer = before.next(); timer != null; timer = before.next()) {
+            add(timer.id, reset.deadlineMs(timer.atMs), timer.number);
+        }
+    }
+
+    void clear() {
+        root = null;
         byId = null;
         hash = 0;
-        before.forEach(timer -> add(new Timer(timer.id(), reset.deadlineMs(timer.atMs()), timer.number())));
+        nextAtMs = NEVER;
     }
 
     /** The time has an era above 0 from now on. */
@@ -123,34 +253,90 @@ final class Timers {
         return setBackMs;
     }
 
-    /** All of them as bytes; none for none. In a later era {@link #setBackMs} follows, which also makes earlier releases refuse the snapshot. */
-    byte[] toBytes() {
-        ByteBuffer bytes = buffer(new byte[waiting.size() * LENGTH + (hasEra ? Long.BYTES : 0)]);
-        waiting.forEach(timer -> bytes.putLong(timer.id()).putLong(timer.atMs()).putLong(timer.number()));
-        if (hasEra) {
-            bytes.putLong(setBackMs);
+    /** The timers as they are now, in constant time. */
+    Frozen freeze() {
+        generation++;
+        return new Frozen(this);
+    }
+
+    /** The timers of one moment. Any one thread. */
+    static final class Frozen {
+        private final Walk walk;
+        private final int size;
+        private final boolean hasEra;
+        private final long setBackMs;
+
+        private Frozen(Timers timers) {
+            walk = new Walk(timers.root);
+            size = timers.size();
+            hasEra = timers.hasEra;
+            setBackMs = timers.setBackMs;
         }
-        return bytes.array();
+
+        /** Of what {@link #writeTo} writes, in bytes. */
+        long length() {
+            return (long) size * LENGTH + (hasEra ? Long.BYTES : 0);
+        }
+
+        /** Once. In a later era {@link #setBackMs} follows the timers, which also makes earlier releases refuse the snapshot. */
+        void writeTo(OutputStream out) throws IOException {
+            ByteBuffer chunk = newChunk();
+            for (Timer timer = walk.next(); timer != null; timer = walk.next()) {
+                chunk.putLong(timer.id).putLong(timer.atMs).putLong(timer.number);
+                if (!chunk.hasRemaining()) {
+                    out.write(chunk.array());
+                    chunk.clear();
+                }
+            }
+            if (hasEra) {
+                chunk.putLong(setBackMs);
+            }
+            out.write(chunk.array(), 0, chunk.position());
+        }
+    }
+
+    /** Goes through a tree in order. */
+    private static final class Walk {
+        private final ArrayDeque<Timer> path = new ArrayDeque<>();
+
+        Walk(@Nullable Timer tree) {
+            descend(tree);
+        }
+
+        private void descend(@Nullable Timer tree) {
+            for (Timer timer = tree; timer != null; timer = timer.left) {
+                path.push(timer);
+            }
+        }
+
+        @Nullable
+        Timer next() {
+            Timer timer = path.poll();
+            descend(timer == null ? null : timer.right);
+            return timer;
+        }
     }
 
     /** @return null when these bytes are no timers */
-    static @Nullable Timers of(byte[] content) {
-        if (content.length % LENGTH != 0 && content.length % LENGTH != Long.BYTES) {
-            return null;
-        }
+    static @Nullable Timers read(InputStream content) throws IOException {
         Timers timers = new Timers();
-        ByteBuffer bytes = buffer(content);
-        while (bytes.remaining() >= LENGTH) {
-            Timer timer = new Timer(bytes.getLong(), bytes.getLong(), bytes.getLong());
-            timers.lastNumber = Math.max(timers.lastNumber, timer.number());
-            timers.add(timer);
-        }
-        timers.hasEra = bytes.hasRemaining();
-        timers.setBackMs = timers.hasEra ? bytes.getLong() : 0;
-        return timers;
+        ByteBuffer chunk = newChunk();
+        do {
+            chunk.clear().limit(content.readNBytes(chunk.array(), 0, chunk.capacity()));
+            while (chunk.remaining() >= LENGTH) {
+                long id = chunk.getLong();
+                long atMs = chunk.getLong();
+                long number = chunk.getLong();
+                timers.lastNumber = Math.max(timers.lastNumber, number);
+                timers.add(id, atMs, number);
+            }
+        } while (chunk.limit() == chunk.capacity());
+        timers.hasEra = chunk.remaining() == Long.BYTES;
+        timers.setBackMs = timers.hasEra ? chunk.getLong() : 0;
+        return chunk.hasRemaining() ? null : timers;
     }
 
-    private static ByteBuffer buffer(byte[] content) {
-        return ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
+    private static ByteBuffer newChunk() {
+        return ByteBuffer.allocate(CHUNK * LENGTH).order(ByteOrder.LITTLE_ENDIAN);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.internal.statemachine;
 
+import static io.balsa.internal.statemachine.TimersTest.bytesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Command;
@@ -8,6 +9,8 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.TimeReset;
 import io.balsa.codec.EntryType;
 import io.balsa.spi.TimeStamps;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -74,18 +77,20 @@ class ServiceResetTest {
     }
 
     @Test
-    void timersRememberEveryResetInALengthThatEarlierReleasesRefuse() {
+    void timersRememberEveryResetInALengthThatEarlierReleasesRefuse() throws IOException {
         Timers timers = new Timers();
         timers.schedule(1, FUTURE + 300);
-        assertThat(timers.toBytes()).hasSize(24);
+        assertThat(bytesOf(timers.freeze())).hasSize(24);
         timers.onEra();
         timers.onReset(new TimeReset(3, FUTURE, 5_000, false));
-        assertThat(timers.toBytes()).hasSize(32);
-        assertThat(Timers.of(timers.toBytes())).isNotNull().satisfies(read -> {
-            assertThat(read.nextAtMs()).isEqualTo(5_300);
-            assertThat(read.setBackMs()).isEqualTo(FUTURE - 5_000);
-            assertThat(read.toBytes()).isEqualTo(timers.toBytes());
-        });
+        assertThat(bytesOf(timers.freeze())).hasSize(32);
+        assertThat(Timers.read(new ByteArrayInputStream(bytesOf(timers.freeze()))))
+                .isNotNull()
+                .satisfies(read -> {
+                    assertThat(read.nextAtMs()).isEqualTo(5_300);
+                    assertThat(read.setBackMs()).isEqualTo(FUTURE - 5_000);
+                    assertThat(bytesOf(read.freeze())).isEqualTo(bytesOf(timers.freeze()));
+                });
     }
 
     @Test

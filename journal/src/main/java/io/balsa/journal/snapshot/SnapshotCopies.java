@@ -84,7 +84,7 @@ public final class SnapshotCopies {
             try (OutputStream sessions = writer.writeSessions()) {
                 content.readSessions().transferTo(sessions);
             }
-            writer.keepTimers(content.timers());
+            content.readTimers().transferTo(writer.writeTimers());
             return writer;
         } catch (IOException | RuntimeException failure) {
             writer.close();

@@ -93,6 +93,11 @@ final class SnapshotWriter implements SnapshotStore.Writing {
     }
 
     @Override
+    public OutputStream writeTimers() {
+        return new Output(SnapshotFormat.TIMERS);
+    }
+
+    @Override
     public InputStream readBack() throws IOException {
         writeEnd();
         SnapshotInUse written = file.readBack();

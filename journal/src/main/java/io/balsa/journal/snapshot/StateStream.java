@@ -100,6 +100,11 @@ final class StateStream extends InputStream implements SnapshotStore.Content {
         return readAll(open(timers));
     }
 
+    @Override
+    public InputStream readTimers() throws IOException {
+        return open(timers);
+    }
+
     private InputStream open(Section section) throws IOException {
         skipState();
         return section.start == null

@@ -151,7 +151,7 @@ public final class WholeSnapshot {
                 section = switch (++sectionsDone) {
                     case 1 -> content.state();
                     case 2 -> content.readSessions();
-                    case 3 -> new ByteArrayInputStream(content.timers());
+                    case 3 -> content.readTimers();
                     default -> null;
                 };
             }
