@@ -78,7 +78,7 @@ public final class Certificates {
         });
     }
 
-    private boolean isRequired() {
+    boolean isRequired() {
         return requiredAfter != Long.MAX_VALUE;
     }
 

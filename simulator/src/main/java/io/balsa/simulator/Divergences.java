@@ -5,6 +5,7 @@ import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.simulator.machine.Incarnation;
 import java.time.Duration;
+import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +52,21 @@ public final class Divergences {
         for (Node node : simulation.nodes()) {
             Incarnation process = node.host().process();
             if (process != null && node.isUp()) {
-                onStart(process.loop());
+                startChecks(node, process.loop());
             }
         }
     }
 
-    void onStart(NodeLoop loop) {
+    /** Null while the checks are off. */
+    @Nullable
+    DivergenceConfig config() {
+        return config;
+    }
+
+    private void startChecks(Node node, NodeLoop loop) {
         if (config != null) {
+            MutableDirectBuffer record = node.host().store.replayRecord(simulation.groupId());
+            loop.divergence().replay.start(record, 0, config, loop.appliedIndex(), false);
             loop.divergence().start(config);
         }
     }

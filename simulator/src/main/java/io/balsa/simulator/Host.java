@@ -43,6 +43,7 @@ abstract class Host implements Caller {
 
     final DiskPace pace;
     final VirtualClock clock;
+    final ChangedRule rule = new ChangedRule(this);
 
     /** What the journal of its next process says. */
     boolean storesBatches = true;
@@ -138,6 +139,7 @@ abstract class Host implements Caller {
     }
 
     final void beforeStart() {
+        rule.beforeStart(process);
         lives++;
         schema = "";
         failure = null;
@@ -151,6 +153,7 @@ abstract class Host implements Caller {
         process = begun;
         replica = stateMachine;
         isUp = true;
+        rule.onStarted(begun.recovered());
         if (lives > 1) {
             simulation.coverage().exercised(Coverage.Feature.RESTART);
         }
@@ -179,6 +182,12 @@ abstract class Host implements Caller {
         isUp = false;
         simulation.onDeath(node);
         pendingCalls.lose();
+        rule.onEnded();
+    }
+
+    /** Any other stop for a replay breaks the simulation, so that it fails also without checkers. */
+    final boolean isExpectedRefusal(Throwable cause) {
+        return rule.hasDiffered() && ChangedRule.isRefusal(cause);
     }
 
     /** The process of this life, or of the last one; null when there was none. */

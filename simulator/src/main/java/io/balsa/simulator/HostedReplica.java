@@ -182,7 +182,7 @@ public final class HostedReplica extends Host {
             if (cause instanceof AssertionError violation) {
                 throw violation;
             }
-            if (stateMachine != null && cause.equals(stateMachine.poison)) {
+            if (isExpectedRefusal(cause) || (stateMachine != null && cause.equals(stateMachine.poison))) {
                 return (RuntimeException) cause;
             }
         }

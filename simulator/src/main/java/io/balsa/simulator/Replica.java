@@ -220,7 +220,8 @@ final class Replica implements StateMachine {
         first.apply(command, result.over(writer));
         second.apply(command, repeated.over(null));
         // A rejection stays intact, or the node would apply the rest of its batch and differ in its state too.
-        if (symptom == Divergences.Symptom.RESULTS && !Guards.isRejection(result.bytes(), 0, result.length())) {
+        if (!Guards.isRejection(result.bytes(), 0, result.length())
+                && (node.host().rule.onCommand(command.index()) || symptom == Divergences.Symptom.RESULTS)) {
             writer.putByte((byte) 1);
         }
         long index = command.index();
@@ -319,6 +320,7 @@ final class Replica implements StateMachine {
         simulation.snapshotReleases.onSnapshot(
                 node, Objects.requireNonNull(echoed).first(null));
         requireState("a snapshot");
+        node.host().rule.onSnapshot();
         StateSnapshot state = failingTheTest("take a snapshot", () -> Optional.ofNullable(first.snapshot()))
                 .orElse(null);
         if (state == null) {
@@ -482,6 +484,9 @@ final class Replica implements StateMachine {
             isFaultInstalled = symptom != null && node.host().isUp();
             if (symptom != null) {
                 node.host().wasMadeToDiverge = true;
+            }
+            if (node.host().isUp()) {
+                node.host().rule.onInstalled();
             }
             isDiscarded = false;
             transcript.restartAfter(index);

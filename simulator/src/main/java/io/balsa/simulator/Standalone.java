@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.RemovedException;
+import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
@@ -48,7 +49,6 @@ final class Standalone extends Host {
                 new Process.Listeners(made, new Told(), simulation.observers().journalObserver(node), this::wake);
         try {
             Process begun = Process.start(machine(), settings, listeners, chance.branch(LIVES + lives));
-            simulation.divergences.onStart(begun.loop());
             own = begun;
             hardware.afterStart(options.durability());
             started(begun, made);
@@ -152,7 +152,9 @@ final class Standalone extends Host {
                 options.sessions(),
                 storesBatches,
                 this::allStoreBatches,
-                maxSyncDelayNs);
+                maxSyncDelayNs,
+                simulation.divergences.config(),
+                new FeedAccessConfig(NamedCursor.READERS));
     }
 
     /** Unasked, only for a state machine under test that has snapshots: a node whose machine has none would log that at every start. */
@@ -186,8 +188,10 @@ final class Standalone extends Host {
             die(e);
         } catch (RuntimeException e) {
             die(e);
-            throw new BrokenNodeException(
-                    "node " + node.id() + " broke at " + simulation.where() + ": " + e.getMessage(), e);
+            if (!isExpectedRefusal(e)) {
+                throw new BrokenNodeException(
+                        "node " + node.id() + " broke at " + simulation.where() + ": " + e.getMessage(), e);
+            }
         }
         if (isUp()) {
             busyUntilNs =

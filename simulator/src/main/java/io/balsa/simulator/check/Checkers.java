@@ -82,6 +82,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             SessionsLast::new,
             VersionAgreed::new,
             StandbyTruth::new,
+            ChangedReplayStops::new,
+            CursorsKept::new,
             LossesReported::new);
 
     private final ClusterView cluster;

@@ -74,7 +74,9 @@ public final class Generators {
             exclusive("lasting-overload", 0.055, Overloads::draw),
             of("empty-majority", 0.08, FeatureChoice::withEmptyMajority),
             exclusive("spreading-state", 0.03, SpreadTrouble::withNewMembers),
-            exclusive("open-dispute", 0.02, SpreadTrouble::withOpenDispute));
+            exclusive("open-dispute", 0.02, SpreadTrouble::withOpenDispute),
+            exclusive("foreign-cursor", 0.04, GuardTrouble::withCursorOfAnotherName),
+            of("changed-rule", 0.15, GuardTrouble::withChangedRules));
 
     private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
 
@@ -101,8 +103,12 @@ public final class Generators {
 
     /** The plan of a seed without the generators after that one. */
     public static Plan drawUpTo(String last, long seed) {
+        return drawUpTo(last, seed, Calamities.drawNodes(seed));
+    }
+
+    private static Plan drawUpTo(String last, long seed, int nodes) {
         List<Generator> first = ALL.subList(0, ALL.indexOf(named(last)) + 1);
-        return apply(drawnBy(seed, null).stream().filter(first::contains).toList(), drawWholeLogs(seed));
+        return apply(drawnBy(seed, null).stream().filter(first::contains).toList(), Calamities.draw(seed, nodes));
     }
 
     /** The plan that a seed has if it draws that generator. */
@@ -124,7 +130,11 @@ public final class Generators {
 
     /** A plan with {@link #ONE_HISTORY} and TLS, which most runs switch on under load. */
     public static Plan drawWithIdentities(long seed) {
-        Plan plan = drawUpTo(ONE_HISTORY, seed);
+        return drawWithIdentities(seed, Calamities.drawNodes(seed));
+    }
+
+    static Plan drawWithIdentities(long seed, int nodes) {
+        Plan plan = drawUpTo(ONE_HISTORY, seed, nodes);
         int remotePercent =
                 Math.max(FeatureChoice.LEAST_REMOTE_PERCENT, plan.parameters().get(Parameter.REMOTE_PERCENT));
         return plan.with(plan.parameters()

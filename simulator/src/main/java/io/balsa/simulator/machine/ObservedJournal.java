@@ -8,6 +8,7 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes everything on to a journal, and tells an observer of it. */
@@ -155,6 +156,11 @@ public final class ObservedJournal implements Journal {
     @Override
     public void keepNote(String name, byte[] content) {
         journal.keepNote(name, content);
+    }
+
+    @Override
+    public @Nullable MutableDirectBuffer replayRecord(int groupId) {
+        return journal.replayRecord(groupId);
     }
 
     @Override

@@ -3,8 +3,11 @@ package io.balsa.simulator.machine;
 import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.api.StateMachine;
+import io.balsa.config.DivergenceConfig;
+import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.config.ReplayConfig;
 import io.balsa.config.SessionConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
@@ -54,7 +57,9 @@ public final class Process implements Incarnation {
             SessionConfig sessions,
             boolean storesBatches,
             BooleanSupplier allStoreBatches,
-            long maxSyncDelayNs) {}
+            long maxSyncDelayNs,
+            @Nullable DivergenceConfig divergence,
+            FeedAccessConfig feedAccess) {}
 
     /** Who is told what happens. {@code wake}: there may be something to do. */
     public record Listeners(StateMachine stateMachine, RaftListener listener, JournalObserver journal, Runnable wake) {}
@@ -93,6 +98,7 @@ public final class Process implements Incarnation {
                     clocks);
             restore(assembly, journal, settings.snapshots(), tasks);
             assembly.listener(listeners.listener()).bufferPool(machine.pool());
+            guard(assembly, settings);
             return new Process(assembly.assemble(), transport, new Helpers(threads, tasks), journal);
         } catch (LostState.NoCopyException | StoredSchemas.IncompatibleException refusal) {
             transport.close();
@@ -100,6 +106,13 @@ public final class Process implements Incarnation {
         } catch (RuntimeException failure) {
             transport.close();
             throw failure;
+        }
+    }
+
+    private static void guard(ReplicaAssembly assembly, Settings settings) {
+        assembly.feedAccess(settings.feedAccess());
+        if (settings.divergence() instanceof DivergenceConfig config) {
+            assembly.divergenceChecks(config, null).replayGuard(new ReplayConfig(0));
         }
     }
 

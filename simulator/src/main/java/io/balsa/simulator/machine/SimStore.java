@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimStore implements RecordStore {
     private static final int MARKS = 8;
     private static final int SALT = 1;
+    private static final int REPLAYS = 2;
 
     private static final FailedNote[] FAILED_NOTES = FailedNote.values();
 
@@ -39,6 +40,7 @@ public final class SimStore implements RecordStore {
     private final Deque<StoredSegment> pool = new ArrayDeque<>();
 
     private final UnsyncedNames unsynced = new UnsyncedNames();
+    private final SimReplayRecords replays;
     private final SimReserve reserve = new SimReserve();
     private final long[] marks = new long[MARKS];
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -68,6 +70,7 @@ public final class SimStore implements RecordStore {
         this.chance = chance;
         this.faults = faults;
         this.segmentSize = segmentSize;
+        this.replays = new SimReplayRecords(chance.branch(REPLAYS));
     }
 
     /** Segments that begin from now on are that long. */
@@ -93,6 +96,7 @@ public final class SimStore implements RecordStore {
         pool.clear();
         segments.values().removeIf(segment -> !segment.losePower(chance, fate));
         unsynced.losePower(chance, fate, segments, notes);
+        replays.losePower(fate);
         boot++;
         voteCopy = fate == PageCache.KEPT ? voteCopy : storedVoteCopy;
         storedVoteCopy = voteCopy;
@@ -113,6 +117,7 @@ public final class SimStore implements RecordStore {
         other.segments.forEach((number, segment) -> segments.put(number, segment.copy()));
         notes.putAll(other.notes);
         unsynced.copyFrom(other.unsynced);
+        replays.copyFrom(other.replays);
         System.arraycopy(other.marks, 0, marks, 0, MARKS);
         lastMark = other.lastMark;
         voteCopy = other.voteCopy;
@@ -126,6 +131,7 @@ public final class SimStore implements RecordStore {
         pool.clear();
         segments.clear();
         notes.clear();
+        replays.wipe();
         unsynced.sync();
         isDamaged = false;
         isMetadataChanged = false;
@@ -234,6 +240,7 @@ public final class SimStore implements RecordStore {
             }
             segment.beginSync();
         }
+        replays.writeBackSometimes();
         long bytes = newBytes;
         newBytes = 0;
         return bytes;
@@ -446,7 +453,18 @@ public final class SimStore implements RecordStore {
     }
 
     @Override
+    public MutableDirectBuffer replayRecord(int groupId) {
+        return replays.of(groupId);
+    }
+
+    @Override
+    public void dropReplayRecord(int groupId) {
+        replays.drop(groupId);
+    }
+
+    @Override
     public void close() {
+        replays.sync();
         storedVoteCopy = voteCopy;
         current = null;
     }

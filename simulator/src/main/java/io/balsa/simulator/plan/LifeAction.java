@@ -1,5 +1,6 @@
 package io.balsa.simulator.plan;
 
+import io.balsa.simulator.ChangedRule;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
@@ -185,6 +186,15 @@ public sealed interface LifeAction extends Action {
         public boolean perform(Stage stage) {
             Simulation simulation = stage.simulation();
             return simulation.has(node) && simulation.divergences.cause(simulation.node(node), in);
+        }
+    }
+
+    /** Its next start has a rule that changes the result of the last command that it has applied. Needs {@code check-ms}. */
+    record ChangeRule(int node) implements LifeAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.find(node) instanceof Node changed
+                    && ChangedRule.of(changed).install();
         }
     }
 

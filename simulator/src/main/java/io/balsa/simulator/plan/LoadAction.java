@@ -1,5 +1,7 @@
 package io.balsa.simulator.plan;
 
+import io.balsa.simulator.NamedCursor;
+
 /** What clients do beside their steady load. */
 public sealed interface LoadAction extends Action {
     /**
@@ -13,6 +15,14 @@ public sealed interface LoadAction extends Action {
         @Override
         public boolean perform(Stage stage) {
             return stage.clients.test(this);
+        }
+    }
+
+    /** A reader of the feed tries to open or delete the cursor of another name. The first such action opens that cursor. Needs {@code identities}. */
+    record TouchCursor(NamedCursor.Touch how) implements LoadAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.simulation().namedCursor.touch(how);
         }
     }
 

@@ -125,7 +125,7 @@ public enum Parameter {
     MAX_SESSIONS(0, 0, 4),
     /** When the steady load begins. */
     FIRST_CALL_MS(0, 0, 4_000),
-    /** 1: the cluster goes from plain text to required TLS; 2: it requires TLS from the start. Clients change certificates. Never drawn. */
+    /** 1: the cluster goes from plain text to required TLS; 2: it requires TLS from the start. Clients change certificates. */
     IDENTITIES(0, 0, 2),
     /** 1: applying pauses while a snapshot is written. */
     SNAPSHOT_PAUSES(0, 0, 1),

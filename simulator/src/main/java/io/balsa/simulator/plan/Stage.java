@@ -1,5 +1,6 @@
 package io.balsa.simulator.plan;
 
+import io.balsa.simulator.ChangedRule;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Network;
 import io.balsa.simulator.Node;
@@ -511,8 +512,10 @@ public final class Stage implements Machines {
         sites.lost.end();
         sites.slowApplying.heal();
         sites.shortRecords.started().forEach(id -> ifUp(id, Node::crash));
+        simulation.namedCursor.end();
         healNetwork();
         for (Node node : simulation.nodes()) {
+            ChangedRule.of(node).heal();
             node.storage().heal();
             node.storage().syncDelay(usual().sync());
             node.storage().readDelay(usual().read());
