@@ -41,8 +41,9 @@ public sealed interface Outcome {
         }
 
         /**
-         * Whether the result is missing, because it is longer than the leader's {@code balsa.limits.max-result-length}. The command was applied
-         * like any other, so do not submit it again.
+         * Whether the result is missing, because it is longer than the leader's {@code balsa.limits.max-result-length}, or because
+         * its first reply was lost and the leader has dropped it at {@code balsa.sessions.max-total-result-bytes}. The command was applied like any
+         * other, so do not submit it again.
          */
         public boolean isResultTooLong() {
             return ResultNotice.lengthIn(index, result) != ResultNotice.NONE;

@@ -6,7 +6,7 @@ import java.lang.reflect.Proxy;
 import org.agrona.DirectBuffer;
 
 /**
- * The text that is sent in place of a result that exceeds its limit. It travels as an ordinary result, so that every release can retain,
+ * The text that is sent in place of a result that exceeds its limit, or that a replica has dropped. It travels as an ordinary result, so that every release can retain,
  * forward and print it. It names its own command's index, so a copy that a later command or query returns is not mistaken for one.
  *
  * @hidden Internal, not part of the API.
@@ -81,7 +81,7 @@ public final class ResultNotice {
     public static IllegalStateException error(long index, long resultLength) {
         return new IllegalStateException("the command was applied at index " + index
                 + ", so do not submit it again, but its result of " + resultLength
-                + " bytes is longer than balsa.limits.max-result-length; return less, or raise that limit on the"
-                + " nodes");
+                + " bytes is longer than balsa.limits.max-result-length, or was dropped at"
+                + " balsa.sessions.max-total-result-bytes; return less, or raise that limit on the nodes");
     }
 }

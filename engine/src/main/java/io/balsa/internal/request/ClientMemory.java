@@ -12,7 +12,6 @@ public final class ClientMemory {
     /** The groups of a host share one. */
     public static final class Budget {
         private final long limit;
-        private final ResultMemory.Total results = new ResultMemory.Total();
         private long used;
 
         public Budget(LimitsConfig limits) {
@@ -21,16 +20,12 @@ public final class ClientMemory {
         }
     }
 
-    /** Retained results have a limit of their own. */
-    final ResultMemory results;
-
     private final Budget budget;
     private long held;
     private boolean isClosed;
 
     public ClientMemory(Budget budget) {
         this.budget = budget;
-        this.results = new ResultMemory(budget.results);
     }
 
     /** Negative for what was released. */
@@ -58,7 +53,6 @@ public final class ClientMemory {
     /** The loop has ended, and all its buffers with it. */
     void close() {
         add(-held);
-        results.update(0);
         isClosed = true;
     }
 }

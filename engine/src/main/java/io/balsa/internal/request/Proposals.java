@@ -254,7 +254,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     private boolean hasRoomForResults(long session, long sequence, int count) {
         return service.limits().takes(session, sequence, count)
-                && context.clientMemory().results.admits(service, session, sequence, count);
+                && service.resultMemory().admits(session, sequence, count);
     }
 
     @Override
@@ -486,7 +486,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     /** Counts what this turn appended. */
     public void endTurn() {
         space.publish();
-        context.clientMemory().results.update(service.retainedBytes());
+        service.resultMemory().update();
         if (commandsInTurn > 0) {
             context.counters().add(Counter.BATCHES, 1);
             context.counters().add(Counter.COMMANDS, commandsInTurn);

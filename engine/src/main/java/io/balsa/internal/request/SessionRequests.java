@@ -121,8 +121,7 @@ final class SessionRequests {
         }
         if (!isMember
                 && !service.limits().hasOpened(token())
-                && !(service.limits().mayOpen()
-                        && context.clientMemory().results.mayOpen(service.sessionConfig()))) {
+                && !(service.limits().mayOpen() && service.resultMemory().mayOpen())) {
             return expireSessions() ? Reason.BUSY : Reason.NO_FREE_SESSION;
         }
         boolean knowsVersion = service.clusterVersion() > 0 || service.sessionsHave(Features.ORDER);

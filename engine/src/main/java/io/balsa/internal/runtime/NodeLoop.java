@@ -506,6 +506,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         raft.close();
         parts.queries.discard();
         parts.answers.discard();
+        parts.service.resultMemory().close();
         parts.feed.close();
     }
 

@@ -13,12 +13,17 @@ public final class StateGauges {
     private final CodeGauges code = new CodeGauges();
     private long sessions;
     private long timers;
+    private long resultBytes;
+    private long droppedResults;
 
     /** Of cursors with the same name, the one that is furthest behind counts. */
     public void add(LoopView loop) {
         Service service = loop.service();
         sessions += service.sessions();
         timers += service.pendingTimers();
+        // Both are totals of the host.
+        resultBytes = service.resultMemory().totalBytes();
+        droppedResults = service.resultMemory().droppedResults();
         service.feed().oldestUnreadMs().forEach((cursor, timeMs) -> oldestUnreadMs.merge(cursor, timeMs, Math::min));
     }
 
@@ -32,6 +37,20 @@ public final class StateGauges {
         long nowMs = System.currentTimeMillis();
         List<Metric> metrics = new ArrayList<>(code.metrics());
         metrics.add(count("balsa.sessions.open", "Open sessions of clients and members.", sessions));
+        metrics.add(new Metric(
+                Metric.Kind.GAUGE,
+                "balsa.results.retained",
+                "bytes",
+                "Heap of the results that sessions retain for retries.",
+                Map.of(),
+                (double) resultBytes));
+        metrics.add(new Metric(
+                Metric.Kind.COUNTER,
+                "balsa.results.dropped",
+                "",
+                "Retained results that were dropped at balsa.sessions.max-total-result-bytes.",
+                Map.of(),
+                (double) droppedResults));
         metrics.add(count("balsa.timers.pending", "Timers that are scheduled and have not fired.", timers));
         oldestUnreadMs.forEach((cursor, timeMs) -> metrics.add(new Metric(
                 Metric.Kind.GAUGE,

@@ -1,6 +1,5 @@
 package io.balsa.internal.statemachine;
 
-import io.balsa.internal.statemachine.RetainedResults.Block;
 import org.jspecify.annotations.Nullable;
 
 /** Blocks of results that sessions have released, by sizes that are powers of two, so that applying commands allocates nothing. Loop thread. */
@@ -18,13 +17,17 @@ final class BlockPool {
     private static final int OVERHEAD = 128;
 
     /** Shared by empty pools, and never written. */
-    private static final @Nullable Block[] NONE = new Block[LARGEST_BITS + 1];
+    private static final @Nullable RetainedBlock[] NONE = new RetainedBlock[LARGEST_BITS + 1];
 
-    private @Nullable Block[] free = NONE;
+    private @Nullable RetainedBlock[] free = NONE;
     private int bytes;
     private long retainedBytes;
 
-    static int heapBytes(Block block) {
+    // Since they were last taken.
+    private long addedBytes;
+    private int dropped;
+
+    static int heapBytes(RetainedBlock block) {
         return OVERHEAD + block.bytes.capacity();
     }
 
@@ -36,16 +39,40 @@ final class BlockPool {
     /** Negative for what was released. */
     void addRetained(long change) {
         retainedBytes += change;
+        addedBytes += Math.max(0, change);
     }
 
-    Block take(int length) {
+    /** Of the blocks that wait to be used again. */
+    int freeBytes() {
+        return bytes;
+    }
+
+    /** What was retained since the last call, whatever was released meanwhile. */
+    long takeAddedBytes() {
+        long added = addedBytes;
+        addedBytes = 0;
+        return added;
+    }
+
+    void onDropped(int results) {
+        dropped += results;
+    }
+
+    /** How many results were dropped since the last call. */
+    int takeDropped() {
+        int count = dropped;
+        dropped = 0;
+        return count;
+    }
+
+    RetainedBlock take(int length) {
         int bits = bitsFor(length);
         if (bits > LARGEST_BITS) {
-            return new Block(length);
+            return new RetainedBlock(length);
         }
-        Block block = free[bits];
+        RetainedBlock block = free[bits];
         if (block == null) {
-            return new Block(1 << bits);
+            return new RetainedBlock(1 << bits);
         }
         free[bits] = block.next;
         block.next = null;
@@ -53,12 +80,13 @@ final class BlockPool {
         return block;
     }
 
-    void give(Block block) {
+    void give(RetainedBlock block) {
         int bits = bitsFor(block.bytes.capacity());
         if (bits <= LARGEST_BITS && bytes < MAX_BYTES && !block.isLent) {
             if (free == NONE) {
                 free = NONE.clone();
             }
+            block.isPacked = false;
             block.next = free[bits];
             free[bits] = block;
             bytes += heapBytes(block);

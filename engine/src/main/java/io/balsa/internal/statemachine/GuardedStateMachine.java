@@ -182,6 +182,7 @@ public final class GuardedStateMachine {
             block.single(results.bytes(), 0, results.end()).at(entry.index(), entry.term(), false);
         }
         service.remaining(service.remaining() - block.count());
+        service.resultMemory().update();
         if (isGuarded && Guards.endsWithRejection(block)) {
             skipRest(entry);
         }
@@ -191,7 +192,7 @@ public final class GuardedStateMachine {
     /** Keeps the results of new commands for retries, and leaves in {@link #block} what their caller gets. */
     private void retain(@Nullable RetainedResults recorded, long number, int count) {
         boolean isTooLong = results.endsTooLong();
-        boolean keepsWhole = recorded != null && (!isTooLong || hasRoomForLast(recorded, count));
+        boolean keepsWhole = recorded != null && !results.isCut();
         if (recorded != null && keepsWhole) {
             recorded.keep(number, block.prefixed(results.bytes(), 0, results.end(), count));
         }
@@ -202,11 +203,6 @@ public final class GuardedStateMachine {
         if (recorded != null && !keepsWhole) {
             recorded.keep(number, block);
         }
-    }
-
-    private boolean hasRoomForLast(RetainedResults recorded, int count) {
-        long added = results.end() - (long) count * ResultBlock.PREFIX_LENGTH;
-        return !results.isCut() && recorded.unreleasedBytes() + added <= ResultLimit.RETAINED_BYTES;
     }
 
     /** Rule 72. A retry changes nothing, because a later chain may have begun. */

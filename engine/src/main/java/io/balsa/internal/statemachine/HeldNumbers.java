@@ -1,6 +1,7 @@
 package io.balsa.internal.statemachine;
 
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,15 @@ final class HeldNumbers {
         byNumber.values().forEach(RetainedResults::clear);
     }
 
+    long sum(ToLongFunction<RetainedResults> bytes) {
+        return byNumber.values().stream().mapToLong(bytes).sum();
+    }
+
+    /** As {@link RetainedResults#dropResults}. */
+    void dropResults(long untilRetained) {
+        byNumber.values().forEach(results -> results.dropResults(untilRetained));
+    }
+
     int size() {
         return byNumber.size();
     }
@@ -48,14 +58,12 @@ final class HeldNumbers {
         }
     }
 
-    /** @return null for none */
-    static @Nullable HeldNumbers read(SectionInput from, BlockPool pool) {
-        HeldNumbers held = new HeldNumbers();
+    /** Adds what {@link #write} wrote. */
+    void read(SectionInput from, BlockPool pool) {
         for (int left = from.getInt(); left > 0; left--) {
             RetainedResults results = new RetainedResults(pool);
-            held.byNumber.put(from.getLong(), results);
+            byNumber.put(from.getLong(), results);
             results.read(from);
         }
-        return held.size() == 0 ? null : held;
     }
 }

@@ -1,6 +1,8 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.internal.wire.SettledCommand;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class KeptOutcomes {
     /** Counted for each answer beside its bytes: about what it takes in memory, and more than in a snapshot. */
     private static final int OVERHEAD = 128;
+
+    /** No notice is longer. */
+    private static final int SHORT_ANSWER = SettledCommand.RESULT_AT + 2 * RetainedBlock.SHORT_RESULT;
 
     private final LinkedHashMap<Long, Answer> byNumber = new LinkedHashMap<>();
     private long bytes;
@@ -38,6 +43,27 @@ final class KeptOutcomes {
         }
     }
 
+    long droppableBytes() {
+        return byNumber.values().stream()
+                .mapToLong(answer -> answer.encoded().length)
+                .filter(length -> length > SHORT_ANSWER)
+                .sum();
+    }
+
+    /** As {@link RetainedResults#dropResults}. */
+    void dropResults(long untilRetained, BlockPool pool) {
+        for (Map.Entry<Long, Answer> entry : byNumber.entrySet()) {
+            byte[] whole = entry.getValue().encoded();
+            if (whole.length > SHORT_ANSWER && pool.retainedBytes() > untilRetained) {
+                byte[] rest = ResultLimit.withoutResult(whole);
+                entry.setValue(new Answer(entry.getValue().untilMs(), rest));
+                bytes += rest.length - whole.length;
+                pool.addRetained(rest.length - whole.length);
+                pool.onDropped(1);
+            }
+        }
+    }
+
     private Answer oldest() {
         return Objects.requireNonNull(byNumber.firstEntry()).getValue();
     }
@@ -57,14 +83,9 @@ final class KeptOutcomes {
         }
     }
 
-    /** @return null for none */
-    static @Nullable KeptOutcomes read(SectionInput from) {
-        int count = from.getInt();
-        if (count == 0) {
-            return null;
-        }
-        KeptOutcomes kept = new KeptOutcomes();
-        for (int i = 0; i < count; i++) {
+    /** Adds what {@link #write} wrote. */
+    void read(SectionInput from, BlockPool pool) {
+        for (int left = from.getInt(); left > 0; left--) {
             long number = from.getLong();
             long untilMs = from.getLong();
             int length = from.getInt();
@@ -73,8 +94,9 @@ final class KeptOutcomes {
             }
             byte[] encoded = new byte[length];
             from.get(encoded);
-            kept.add(number, encoded, untilMs);
+            add(number, encoded, untilMs);
+            pool.addRetained(OVERHEAD + length);
+            from.onResult.run();
         }
-        return kept;
     }
 }

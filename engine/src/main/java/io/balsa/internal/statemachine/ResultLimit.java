@@ -8,6 +8,7 @@ import io.balsa.internal.platform.FailureLog;
 import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.internal.wire.SettledCommand;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -16,10 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the state machine never notices it, the digest covers the whole result, and the session retains the whole result for retries. Loop thread.
  */
 final class ResultLimit {
-    /**
-     * A result above the limit is retained whole only while its session retains no more than this, or a burst of them would fill the heap of every
-     * replica. Beyond it the notice is retained, which is as true an answer. It is no setting, so that replicas write equal snapshots up to here.
-     */
+    /** A result above the limit is retained whole up to this length, for a retry at a leader with a higher limit. */
     static final int RETAINED_BYTES = 16 << 20;
 
     private static final FailureLog LOG = new FailureLog("io.balsa.node");
@@ -89,6 +87,17 @@ final class ResultLimit {
             byte[] substitute = substitute(index, length, answer.bytes(), at, length);
             answer.truncate(at).putBytes(substitute);
         }
+    }
+
+    /** The answer about an applied command, with the substitute in place of its result. */
+    static byte[] withoutResult(byte[] answer) {
+        int at = SettledCommand.RESULT_AT;
+        UnsafeBuffer whole = new UnsafeBuffer(answer);
+        byte[] substitute =
+                substitute(SettledCommand.index(whole, 0), answer.length - at, whole, at, answer.length - at);
+        byte[] rest = Arrays.copyOf(answer, at + substitute.length);
+        System.arraycopy(substitute, 0, rest, at, substitute.length);
+        return rest;
     }
 
     /** A retained notice can be longer than a very low limit. */

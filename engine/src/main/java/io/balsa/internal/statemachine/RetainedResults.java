@@ -2,9 +2,6 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,31 +11,30 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The results of one session's commands by their numbers, from the lowest that its client may ask for again. They are kept in the blocks in which
- * they were made. Where blocks end differs between replicas, so nothing replicated depends on it: a snapshot lists single commands. Loop thread.
+ * they were made. Where blocks end differs between replicas, so nothing replicated depends on it: a snapshot lists single commands. Nor does it depend on
+ * which results a replica has {@linkplain #dropResults dropped}. Loop thread.
  */
 final class RetainedResults {
     /** In a snapshot, instead of the length of a result: the command was not applied, and never will be. */
-    private static final int NEVER = -1;
+    private static final int NEVER = RetainedBlock.NEVER;
 
     private static final int MOST_NUMBERS = 1 << 26;
-    private static final int COMMAND_LENGTH = 3 * Long.BYTES + Integer.BYTES;
     private static final int FIRST_SLOTS = 4;
 
     private final BlockPool pool;
 
     /** From {@link #head} to before {@link #tail}, in the order of their numbers. */
-    private @Nullable Block[] blocks = new Block[FIRST_SLOTS];
+    private @Nullable RetainedBlock[] blocks = new RetainedBlock[FIRST_SLOTS];
 
     private int head;
     private int tail;
 
     /** Blocks that came after one with higher numbers, as retries do. */
-    private @Nullable TreeMap<Long, Block> late;
+    private @Nullable TreeMap<Long, RetainedBlock> late;
 
     private long lowest = 1;
     private long highest;
@@ -49,59 +45,6 @@ final class RetainedResults {
     private int newestLength;
     private int newestCount = 1;
 
-    /** Commands with consecutive numbers and indexes, and their results as a {@link ResultBlock} lays them out. */
-    static final class Block {
-        final UnsafeBuffer bytes;
-
-        /** In the pool. */
-        @Nullable
-        Block next;
-
-        /** Whether a snapshot refers to it. Another thread reads it then, so it must never change or be used again. */
-        boolean isLent;
-
-        private long first;
-        private int count;
-        private long index;
-        private long term;
-        private int length;
-
-        Block(int capacity) {
-            bytes = new UnsafeBuffer(new byte[capacity]);
-        }
-
-        private long end() {
-            return first + count;
-        }
-
-        private int resultBytes() {
-            return count == 1 ? Math.max(0, length) : length - count * ResultBlock.PREFIX_LENGTH;
-        }
-
-        private ResultBlock from(long number, ResultBlock view) {
-            view.at(index, term, false);
-            return (count == 1 ? view.single(bytes, 0, Math.max(0, length)) : view.prefixed(bytes, 0, length, count))
-                    .skip((int) (number - first));
-        }
-
-        /** Writes its commands from that number on, as a snapshot lists them. */
-        private void writeTo(OutputStream out, long firstNumber) throws IOException {
-            ByteBuffer header = ByteBuffer.allocate(COMMAND_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
-            ResultBlock rest = from(firstNumber, new ResultBlock());
-            ResultBlock one = new ResultBlock();
-            for (long number = firstNumber; number < end(); rest.skip(1), number++) {
-                one.firstOf(rest, 1, 0);
-                header.clear().putLong(number).putLong(one.index()).putLong(one.term());
-                out.write(header.putInt(length < 0 ? length : one.length()).array());
-                out.write(array(), one.offset(), one.length());
-            }
-        }
-
-        private byte[] array() {
-            return Objects.requireNonNull(bytes.byteArray());
-        }
-    }
-
     RetainedResults(BlockPool pool) {
         this.pool = pool;
     }
@@ -111,17 +54,6 @@ final class RetainedResults {
         return resultBytes;
     }
 
-    /** As {@link #resultBytes}, without the released part of a block, and so the same on every replica. */
-    long unreleasedBytes() {
-        Block block = floor(lowest - 1);
-        if (block == null || block.end() <= lowest) {
-            return resultBytes;
-        }
-        ResultBlock rest = block.from(lowest, new ResultBlock());
-        int restBytes = rest.length() - (rest.count() == 1 ? 0 : rest.count() * ResultBlock.PREFIX_LENGTH);
-        return resultBytes - block.resultBytes() + restBytes;
-    }
-
     /** Whether no more than {@code most} bytes of results are left once those before a number are released. */
     boolean fitsAfterRelease(long from, long most) {
         long bytes = resultBytes;
@@ -129,7 +61,7 @@ final class RetainedResults {
             bytes -= at(i).resultBytes();
         }
         if (late != null) {
-            for (Block block : late.headMap(from).values()) {
+            for (RetainedBlock block : late.headMap(from).values()) {
                 bytes -= block.end() <= from ? block.resultBytes() : 0;
             }
         }
@@ -159,7 +91,7 @@ final class RetainedResults {
     /** Frees the results of a state that a snapshot is about to replace. */
     void clear() {
         discard();
-        blocks = new Block[FIRST_SLOTS];
+        blocks = new RetainedBlock[FIRST_SLOTS];
         head = 0;
         tail = 0;
         late = null;
@@ -184,10 +116,15 @@ final class RetainedResults {
         }
     }
 
-    private void drop(Block block) {
-        resultBytes -= block.resultBytes();
-        addHeap(-BlockPool.heapBytes(block));
+    private void drop(RetainedBlock block) {
+        count(block, -1);
         pool.give(block);
+    }
+
+    /** Adds a block to the sums, or takes it out of them. */
+    private void count(RetainedBlock block, int sign) {
+        resultBytes += sign * block.resultBytes();
+        addHeap(sign * BlockPool.heapBytes(block));
     }
 
     /** Whether nothing is known of any of these commands, so that they are to be applied. */
@@ -195,7 +132,7 @@ final class RetainedResults {
         if (first > highest) {
             return true;
         }
-        Block nearest = floor(first + count - 1);
+        RetainedBlock nearest = floor(first + count - 1);
         return first >= lowest && (nearest == null || nearest.end() <= first);
     }
 
@@ -203,7 +140,7 @@ final class RetainedResults {
     boolean areKept(long first, int count) {
         long number = first;
         while (number < first + count) {
-            Block block = floor(number);
+            RetainedBlock block = floor(number);
             if (number < lowest || block == null || block.end() <= number || block.length == NEVER) {
                 return false;
             }
@@ -237,7 +174,7 @@ final class RetainedResults {
     }
 
     /** The block that begins at the highest number up to this one. */
-    private @Nullable Block floor(long number) {
+    private @Nullable RetainedBlock floor(long number) {
         int low = head;
         int high = tail;
         while (low < high) {
@@ -248,18 +185,18 @@ final class RetainedResults {
                 high = middle;
             }
         }
-        Block inOrder = low == head ? null : at(low - 1);
-        Map.Entry<Long, Block> other = late == null ? null : late.floorEntry(number);
+        RetainedBlock inOrder = low == head ? null : at(low - 1);
+        Map.Entry<Long, RetainedBlock> other = late == null ? null : late.floorEntry(number);
         return other != null && (inOrder == null || other.getKey() > inOrder.first) ? other.getValue() : inOrder;
     }
 
-    private Block at(int slot) {
+    private RetainedBlock at(int slot) {
         return Objects.requireNonNull(blocks[slot]);
     }
 
     /** Remembers the results of new commands, from that number on. */
     void keep(long first, ResultBlock results) {
-        Block block = pool.take(results.length());
+        RetainedBlock block = pool.take(results.length());
         block.bytes.putBytes(0, results.buffer(), results.offset(), results.length());
         block.length = results.length();
         add(block, first, results.count(), results.index(), results.term());
@@ -267,20 +204,20 @@ final class RetainedResults {
 
     /** A new command is never to be applied. */
     void refuse(long number, long index, long term) {
-        Block block = pool.take(0);
+        RetainedBlock block = pool.take(0);
         block.length = NEVER;
         add(block, number, 1, index, term);
     }
 
-    private void add(Block block, long first, int count, long index, long term) {
-        block.first = first;
-        block.count = count;
-        block.index = index;
-        block.term = term;
-        resultBytes += block.resultBytes();
-        addHeap(BlockPool.heapBytes(block));
+    private void add(RetainedBlock block, long first, int count, long index, long term) {
+        add(block.at(first, count, index, term));
+    }
+
+    private void add(RetainedBlock block) {
+        long first = block.first;
+        count(block, 1);
         newestLength = block.resultBytes();
-        newestCount = count;
+        newestCount = block.count;
         highest = Math.max(highest, block.end() - 1);
         if (head < tail && at(tail - 1).first > first) {
             late = late == null ? new TreeMap<>() : late;
@@ -288,12 +225,12 @@ final class RetainedResults {
             return;
         }
         if (tail == blocks.length) {
-            moveTo(2 * (tail - head) > blocks.length ? new Block[2 * blocks.length] : blocks);
+            moveTo(2 * (tail - head) > blocks.length ? new RetainedBlock[2 * blocks.length] : blocks);
         }
         blocks[tail++] = block;
     }
 
-    private void moveTo(@Nullable Block[] slots) {
+    private void moveTo(@Nullable RetainedBlock[] slots) {
         int used = tail - head;
         System.arraycopy(blocks, head, slots, 0, used);
         Arrays.fill(slots, used, slots.length, null);
@@ -302,16 +239,68 @@ final class RetainedResults {
         tail = used;
     }
 
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** The heap of the blocks that {@link #dropResults} can shrink. */
+    long droppableBytes() {
+        long bytes = 0;
+        for (int i = head; i < tail; i++) {
+            bytes += at(i).droppableBytes();
+        }
+        return late == null
+                ? bytes
+                : bytes
+                        + late.values().stream()
+                                .mapToLong(RetainedBlock::droppableBytes)
+                                .sum();
+    }
+
+    /** Drops long results until the pool retains at most that much. The oldest go first, because their caller most likely has them. */
+    void dropResults(long untilRetained) {
+        int to = head;
+        int from = head;
+        for (; from < tail && pool.retainedBytes() > untilRetained; from++) {
+            RetainedBlock previous = to > head ? at(to - 1) : null;
+            RetainedBlock rest = withoutLongResults(at(from), previous);
+            if (rest != previous) {
+                blocks[to++] = rest;
+            }
+        }
+        System.arraycopy(blocks, from, blocks, to, tail - from);
+        Arrays.fill(blocks, tail - (from - to), tail, null);
+        tail -= from - to;
+        if (late != null) {
+            late.replaceAll(
+                    (_, block) -> pool.retainedBytes() > untilRetained ? withoutLongResults(block, null) : block);
+        }
+    }
+
+    /** @return the block that has its commands from now on, which may be the previous one */
+    private RetainedBlock withoutLongResults(RetainedBlock block, @Nullable RetainedBlock previous) {
+        if (block.droppableBytes() == 0) {
+            return block;
+        }
+        boolean joins = previous != null && previous.canPack(block);
+        RetainedBlock packed = previous != null && joins ? previous : RetainedBlock.packedAt(block);
+        count(block, -1);
+        count(packed, joins ? -1 : 0);
+        pool.onDropped(packed.pack(block));
+        count(packed, 1);
+        return packed;
+    }
+
     /** Gives back slots that the client needed earlier. Now and then. */
     void trim() {
         int enough = Math.max(FIRST_SLOTS, 2 * (tail - head));
         if (blocks.length > 2 * enough) {
-            moveTo(new Block[enough]);
+            moveTo(new RetainedBlock[enough]);
         }
     }
 
-    private List<Block> inOrder() {
-        List<Block> all = new ArrayList<>(tail - head);
+    private List<RetainedBlock> inOrder() {
+        List<RetainedBlock> all = new ArrayList<>(tail - head);
         for (int i = head; i < tail; i++) {
             all.add(at(i));
         }
@@ -322,7 +311,7 @@ final class RetainedResults {
         return all;
     }
 
-    private int commands(List<Block> all) {
+    private int commands(List<RetainedBlock> all) {
         return all.stream()
                 .mapToInt(block -> (int) (block.end() - Math.max(block.first, lowest)))
                 .sum();
@@ -330,15 +319,15 @@ final class RetainedResults {
 
     /** In the order of the numbers, so that all replicas write the same. */
     void write(SectionOutput into) {
-        List<Block> all = inOrder();
+        List<RetainedBlock> all = inOrder();
         long from = lowest;
         into.putLong(lowest).putLong(highest).putInt(commands(all));
-        for (Block block : all) {
+        for (RetainedBlock block : all) {
             block.isLent = true;
         }
         if (!all.isEmpty()) {
             into.put(out -> {
-                for (Block block : all) {
+                for (RetainedBlock block : all) {
                     block.writeTo(out, Math.max(block.first, from));
                 }
             });
@@ -357,6 +346,7 @@ final class RetainedResults {
         Run run = new Run();
         for (int i = 0; i < commands; i++) {
             readCommand(from, run);
+            from.onResult.run();
         }
         run.end();
         highest = highestThen;
@@ -380,7 +370,7 @@ final class RetainedResults {
             return;
         }
         run.end();
-        Block block = pool.take(Math.max(0, length));
+        RetainedBlock block = pool.take(Math.max(0, length));
         from.get(block.array(), 0, Math.max(0, length));
         block.length = length;
         add(block, number, 1, index, term);

@@ -12,6 +12,9 @@ import java.nio.ByteOrder;
  * {@link UncheckedIOException} if the stream fails.
  */
 final class SectionInput {
+    /** Run after each retained result. It may drop those that were read so far, because the writer may have had a larger heap. */
+    Runnable onResult = () -> {};
+
     private final InputStream stream;
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
 

@@ -42,6 +42,7 @@ public final class Service {
     private final SessionConfig config;
     private final ServiceEffects effects;
     private final SessionLimits limits;
+    private final ResultMemory resultMemory = new ResultMemory(this);
     private final Consumer<Session> onExpired = this::onExpired;
     private final boolean wantsSessionEvents;
     private final StoredSchemas schemas = new StoredSchemas();
@@ -83,7 +84,7 @@ public final class Service {
         this.stateMachine = stateMachine;
         this.config = config;
         this.effects = new ServiceEffects(this, config);
-        this.limits = new SessionLimits(this, config);
+        this.limits = new SessionLimits(this);
         this.wantsSessionEvents = Arrays.stream(stateMachine.getClass().getMethods())
                 .anyMatch(method -> method.getDeclaringClass() != StateMachine.class
                         && (method.getName().equals("onSessionOpened")
@@ -567,6 +568,7 @@ public final class Service {
     /** Gives up the blocks that are kept for future results. */
     void releaseBuffers() {
         sessions.releaseBuffers();
+        resultMemory.update();
     }
 
     public int pendingTimers() {
@@ -576,6 +578,10 @@ public final class Service {
     /** The heap that the results of all sessions take on this replica. */
     public long retainedBytes() {
         return sessions.retainedBytes();
+    }
+
+    public ResultMemory resultMemory() {
+        return resultMemory;
     }
 
     /** How many sessions are open. */
@@ -740,7 +746,7 @@ public final class Service {
         byte[] versioned = BackupSessions.readSection(kept, BackupSessions.VERSION);
         int restoredVersion = UnknownEntryException.checkVersion(BackupSessions.versionIn(versioned));
         long[] restoredTerms = AppliedTerms.in(BackupSessions.readSection(kept, BackupSessions.TERMS));
-        Sessions restoredSessions = Sessions.of(kept);
+        Sessions restoredSessions = Sessions.of(kept, resultMemory.new RestoreLimit());
         FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(ofFeed, restoredSessions.callers);
         AppliedForks restoredForks = AppliedForks.in(versioned);
         Timers restoredTimers = Timers.read(content.readTimers());

@@ -164,6 +164,38 @@ final class Session {
         return kept == null ? 0 : kept.maxLength();
     }
 
+    /** Of its results and kept answers. */
+    long heapBytes() {
+        return results.heapBytes() + (held == null ? 0 : held.sum(RetainedResults::heapBytes)) + keptBytes();
+    }
+
+    /** The part of {@link #heapBytes} that {@link #dropResults} can shrink. */
+    long droppableBytes() {
+        return results.droppableBytes()
+                + (held == null ? 0 : held.sum(RetainedResults::droppableBytes))
+                + (kept == null ? 0 : kept.droppableBytes());
+    }
+
+    /** Drops long results until the pool retains at most that much. Kept answers go first, because each was given once. */
+    void dropResults(long untilRetained, BlockPool pool) {
+        if (kept != null) {
+            kept.dropResults(untilRetained, pool);
+        }
+        results.dropResults(untilRetained);
+        if (held != null) {
+            held.dropResults(untilRetained);
+        }
+    }
+
+    /** Forgets the oldest of its kept answers beyond so many bytes. */
+    void forgetAnswers(long maxBytes, BlockPool pool) {
+        if (kept != null) {
+            long before = keptBytes();
+            kept.trim(Long.MIN_VALUE, maxBytes);
+            pool.addRetained(keptBytes() - before);
+        }
+    }
+
     /** The client sent something. */
     void touch(long nowMs) {
         activeMs = Math.max(activeMs, nowMs);
@@ -194,14 +226,12 @@ final class Session {
     }
 
     /**
-     * Reads what {@link #write} wrote behind the id.
+     * Reads what {@link #write} wrote behind the id, up to the results.
      *
      * @throws java.nio.BufferUnderflowException when these bytes are no session; so does an {@link IllegalArgumentException} say
      */
     static Session read(long id, SectionInput from, BlockPool pool) {
-        Session session = new Session(id, from.getLong(), from.getLong(), pool);
-        session.results.read(from);
-        return session;
+        return new Session(id, from.getLong(), from.getLong(), pool);
     }
 
     /** Follows {@link #write} once session events are on. */
@@ -210,12 +240,14 @@ final class Session {
         KeptOutcomes.write(kept, into);
     }
 
-    void readTerms(SectionInput from) {
+    void readTerms(SectionInput from, BlockPool pool) {
         publicId = from.getLong();
         holder = from.getLong();
         idleMs = from.getLong();
         check = from.getInt();
-        kept = KeptOutcomes.read(from);
+        kept = new KeptOutcomes();
+        kept.read(from, pool);
+        kept = keptBytes() == 0 ? null : kept;
     }
 
     /** Follows {@link #writeTerms} once the order is on. */

@@ -1,6 +1,5 @@
 package io.balsa.internal.statemachine;
 
-import io.balsa.config.SessionConfig;
 import io.balsa.spi.CommandNumber;
 
 /** What a leader checks before it appends a request of a session. Nothing replicated depends on it. Loop thread. */
@@ -10,16 +9,14 @@ public final class SessionLimits {
     private static final int USUAL_CALLS = 1 << 20;
 
     private final Service service;
-    private final SessionConfig config;
 
-    SessionLimits(Service service, SessionConfig config) {
+    SessionLimits(Service service) {
         this.service = service;
-        this.config = config;
     }
 
     /** Whether another session may be opened. */
     public boolean mayOpen() {
-        return service.sessions() < config.maxOpen();
+        return service.sessions() < service.sessionConfig().maxOpen();
     }
 
     /** Whether a request with that token is a repetition, which needs no room. */
@@ -29,7 +26,7 @@ public final class SessionLimits {
 
     /** After which time without a command a new session ends. */
     public long sessionTimeoutMs() {
-        return config.timeoutNs() / NS_PER_MS;
+        return service.sessionConfig().timeoutNs() / NS_PER_MS;
     }
 
     /**
@@ -40,15 +37,20 @@ public final class SessionLimits {
         long number = CommandNumber.number(sequence);
         long lowest = CommandNumber.lowest(sequence);
         Session known = service.findSession(session);
-        return (number == lowest || number + count - 1 - lowest <= config.maxCommands())
+        return (number == lowest
+                        || number + count - 1 - lowest
+                                <= service.sessionConfig().maxCommands())
                 && (known == null
-                        || known.results.resultBytes() <= config.maxResultBytes()
+                        || known.results.resultBytes()
+                                <= service.sessionConfig().maxResultBytes()
                         || makesRoom(known.results, number, lowest));
     }
 
     /** Only a command releases earlier results. So a full session takes its oldest open command, one sent again, and one that releases enough. */
     private boolean makesRoom(RetainedResults full, long number, long lowest) {
-        return number == lowest || !full.areNew(number, 1) || full.fitsAfterRelease(lowest, config.maxResultBytes());
+        return number == lowest
+                || !full.areNew(number, 1)
+                || full.fitsAfterRelease(lowest, service.sessionConfig().maxResultBytes());
     }
 
     /** Whether a session is expected to retain at most that much heap with these commands, or needs them to make progress. */
@@ -65,7 +67,9 @@ public final class SessionLimits {
     /** Whether a session may hold one more reserved number. */
     public boolean mayHold(long session) {
         Session known = service.findSession(session);
-        return known == null || known.held == null || known.held.size() < Math.max(config.maxCommands(), USUAL_CALLS);
+        return known == null
+                || known.held == null
+                || known.held.size() < Math.max(service.sessionConfig().maxCommands(), USUAL_CALLS);
     }
 
     /**
@@ -77,6 +81,6 @@ public final class SessionLimits {
         // One that is not there has ended, or its first entry is still to be applied.
         return known == null
                 ? isCheckedByReplicas || session <= service.reachedIndex()
-                : known.results.isAmong(Math.max(config.maxCommands(), USUAL_CALLS), number);
+                : known.results.isAmong(Math.max(service.sessionConfig().maxCommands(), USUAL_CALLS), number);
     }
 }

@@ -104,7 +104,7 @@ final class Sessions {
     /** Of the last entry, once events are on. */
     private long term;
 
-    private final BlockPool pool = new BlockPool();
+    final BlockPool pool = new BlockPool();
     final Callers callers = new Callers();
 
     private @Nullable Session recent;
@@ -565,16 +565,17 @@ final class Sessions {
      * @param content as {@link BackupSessions#open} returns it, after the sections before the sessions
      * @return null when these bytes are no sessions
      */
-    static @Nullable Sessions of(InputStream content) throws IOException {
+    static @Nullable Sessions of(InputStream content, Consumer<Sessions> limitResults) throws IOException {
         Sessions sessions = new Sessions();
         long mark = BackupSessions.peekMark(content);
         if (mark == BackupSessions.EVICTED) {
             content.skipNBytes(BackupSessions.MARK_LENGTH);
-            sessions.backup = of(content);
+            sessions.backup = of(content, limitResults);
             sessions.version = sessions.backup == null ? 0 : sessions.backup.version;
             return sessions.backup == null ? null : sessions;
         }
         SectionInput bytes = new SectionInput(content);
+        bytes.onResult = () -> limitResults.accept(sessions);
         try {
             if (BackupSessions.RULES.contains(mark)) {
                 content.skipNBytes(BackupSessions.MARK_LENGTH);
@@ -605,15 +606,20 @@ final class Sessions {
 
     private void readSession(long id, SectionInput from) {
         Session session = Session.read(id, from, pool);
+        // So that its results can be dropped while they are read.
+        byId.put(id, session);
+        session.results.read(from);
         if (has(Features.SESSION_EVENTS)) {
-            session.readTerms(from);
-            addKeptBytes(session.keptBytes());
+            session.readTerms(from, pool);
         }
         if (has(Features.ORDER)) {
             session.readOrder(from);
         }
         if (has(Features.STRICT_ORDER)) {
-            session.held = HeldNumbers.read(from, pool);
+            HeldNumbers held = new HeldNumbers();
+            session.held = held;
+            held.read(from, pool);
+            session.held = held.size() == 0 ? null : held;
         }
         if (has(Features.LEADER_EXPIRY)) {
             session.readActivity(from);

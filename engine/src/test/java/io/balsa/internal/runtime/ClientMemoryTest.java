@@ -143,20 +143,35 @@ class ClientMemoryTest {
     }
 
     @Test
-    void newClientsAreRefusedUntilResultsAreReleased() {
+    void resultsThatIdleClientsLeaveBehindKeepNobodyOut() {
         limitRetainedResults(RESULT - Long.BYTES);
-        for (Remote client : clients.subList(0, LIMIT / RESULT + 1)) {
-            assertThat(outcome(client.add()).isApplied()).isTrue();
+        for (Remote client : clients) {
+            assertThat(outcome(client.add()).asBytes()).hasSize(RESULT);
+            assertThat(node.loop.parts.service.retainedBytes()).isLessThanOrEqualTo(LIMIT);
         }
-        assertThat(outcome(clients.getLast().add()))
-                .isInstanceOfSatisfying(
-                        Outcome.NotAppended.class,
-                        refusal -> assertThat(refusal.reason()).isEqualTo(Reason.NO_FREE_SESSION));
+    }
 
-        node.adder.resultPadding = 0;
-        assertThat(outcome(node.add(1)).isApplied()).isTrue();
-        assertThat(outcome(clients.getFirst().add()).isApplied()).isTrue();
-        assertThat(outcome(clients.get(CLIENTS - 2).add()).isApplied()).isTrue();
+    @Test
+    void aStalledClientLearnsOfEachCommandThatItWasApplied() {
+        limitRetainedResults(0);
+        Remote client = clients.getFirst();
+        List<CompletableFuture<Outcome>> warm =
+                Stream.generate(client::add).limit(500).toList();
+        outcome(warm.getLast());
+        node.adder.resultPadding = RESULT - Long.BYTES;
+        stallAllButTheLast();
+        List<CompletableFuture<Outcome>> calls =
+                Stream.generate(client::add).limit(60).toList();
+        turns(20);
+        assertThat(node.loop.parts.service.retainedBytes()).isLessThanOrEqualTo(LIMIT);
+
+        client.transport.limitTo(Integer.MAX_VALUE);
+        turns(500);
+        assertThat(calls)
+                .map(call -> (Outcome.Applied) call.resultNow())
+                .allMatch(applied -> applied.resultLength() == RESULT)
+                .anyMatch(Outcome.Applied::isResultTooLong);
+        assertThat(node.adder.sum()).isEqualTo(560);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.statemachine.ResultMemory;
 import io.balsa.node.Counter;
 import io.balsa.testing.Footprint;
 import io.balsa.testing.InboxTransport;
@@ -35,13 +36,14 @@ class IdleFootprintTest {
     private final BufferPool pool = new BufferPool(1 << 24);
     private final Footprint footprint = new Footprint(IdleFootprintTest::isOfTheTest);
 
-    /** Journal, transport, state machine, and the pool and the histograms, which belong to the shard. */
+    /** Journal, transport, state machine, and the pool, the histograms and the total of results, which belong to the shard. */
     private static boolean isOfTheTest(Object object) {
         return object.getClass().getPackageName().equals(Footprint.class.getPackageName())
                 || object instanceof Adder
                 || object instanceof ManualClock
                 || object instanceof TurnedCluster
                 || object instanceof BufferPool
+                || object instanceof ResultMemory.Total
                 || object instanceof Latencies;
     }
 

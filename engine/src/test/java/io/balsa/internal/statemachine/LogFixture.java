@@ -7,6 +7,7 @@ import io.balsa.api.Reason;
 import io.balsa.codec.EntryType;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
+import io.balsa.codec.SessionTermsEncoder;
 import io.balsa.internal.client.LengthPrefixed;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.TimeBudget;
@@ -114,6 +115,17 @@ final class LogFixture {
         return entry.index();
     }
 
+    /** As {@link #openSession}, for a session that can hold numbers and keep answers. */
+    long beginSession() {
+        EntryFrame entry = change(SessionChange.BEGIN_STRICT, 0, 0);
+        apply(entry);
+        return entry.index();
+    }
+
+    void hold(long session, long number) {
+        apply(change(SessionChange.HOLD, session, number));
+    }
+
     /** Asks what became of a command. */
     Outcome settle(long session, long number) {
         EntryFrame entry = change(SessionChange.SETTLE, session, number);
@@ -123,7 +135,14 @@ final class LogFixture {
     }
 
     private EntryFrame change(SessionChange change, long session, long number) {
-        UnsafeBuffer payload = new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH]);
+        boolean hasTerms = change.value() >= SessionChange.BEGIN.value();
+        UnsafeBuffer payload = new UnsafeBuffer(
+                new byte[SessionEntryEncoder.BLOCK_LENGTH + (hasTerms ? SessionTermsEncoder.BLOCK_LENGTH : 0)]);
+        if (hasTerms) {
+            new SessionTermsEncoder()
+                    .wrap(payload, SessionEntryEncoder.BLOCK_LENGTH)
+                    .bound(Long.MAX_VALUE);
+        }
         new SessionEntryEncoder()
                 .wrap(payload, 0)
                 .session(session)

@@ -28,7 +28,8 @@ class ResultLimitTest {
 
         Replica(int limit) {
             var messages = new SessionConfig.Messages(Math.min(limit, MIB), 16 * MIB);
-            log = new LogFixture(Service.of(echo, new SessionConfig(1_000_000_000, 8, 1024, MIB, messages)), limit);
+            log = new LogFixture(
+                    Service.of(echo, new SessionConfig(1_000_000_000, 8, 1024, MIB, messages, 8 * MIB)), limit);
             log.machine.keepDigest(true);
             session = log.openSession();
         }
@@ -101,7 +102,7 @@ class ResultLimitTest {
         List<String> results = low.log.applyOnce(low.session, 1, 1, commands);
 
         assertThat(results).hasSize(100).endsWith(notice(102, MIB + 1));
-        assertThat(low.log.service.retainedBytes()).isLessThan(ResultLimit.RETAINED_BYTES + MIB);
+        assertThat(low.log.service.retainedBytes()).isLessThan(8 * MIB);
         assertThat(low.log.applyOnce(low.session, 1, 1, commands)).isEqualTo(results);
     }
 

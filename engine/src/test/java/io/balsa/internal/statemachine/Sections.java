@@ -29,7 +29,7 @@ final class Sections {
 
     static @Nullable Sessions sessionsIn(byte[] bytes) {
         try {
-            return Sessions.of(new ByteArrayInputStream(bytes));
+            return Sessions.of(new ByteArrayInputStream(bytes), _ -> {});
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -23,6 +23,7 @@ import io.balsa.internal.request.Latencies;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.ShardWatchdog;
+import io.balsa.internal.statemachine.ResultMemory;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
@@ -67,6 +68,7 @@ public final class Shard implements Loop {
 
     final BufferPool pool;
     final ClientMemory.Budget clientBudget;
+    final ResultMemory.Total retainedResults = new ResultMemory.Total();
     final HashBudget hashBudget;
     final TransferWindows transferWindows;
     final BackgroundTasks tasks;
