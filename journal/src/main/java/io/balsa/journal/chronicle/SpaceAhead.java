@@ -41,6 +41,7 @@ final class SpaceAhead {
     private final boolean isMapped;
     private final boolean populates;
     private final SyncSize syncSize;
+    private final DiskBandwidth bandwidth = new DiskBandwidth();
     private final RepeatedWarning noRoom = new RepeatedWarning(
             SpaceAhead.class,
             "space for the journal could not be allocated; this is retried, and the node stops if it needs that space"
@@ -123,7 +124,10 @@ final class SpaceAhead {
         // An interrupt would close the channel.
         boolean interrupted = Thread.interrupted();
         try {
-            return file.tryFillTo(end, segmentSize, folio());
+            // The next sync writes the zeros beyond the record too.
+            long limit =
+                    bandwidth.isSlow() ? Math.min(segmentSize, (end + Folios.PAGE - 1) & -Folios.PAGE) : segmentSize;
+            return file.tryFillTo(end, limit, folio());
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -137,7 +141,15 @@ final class SpaceAhead {
             return Math.clamp(
                     Integer.highestOneBit(config.prepareAhead() / 2), PreparedFile.SLICE, PreparedFile.HUGE_SLICE);
         }
-        return isMapped ? syncSize.folio() : PreparedFile.SLICE;
+        if (!isMapped) {
+            return PreparedFile.SLICE;
+        }
+        return bandwidth.isSlow() ? Folios.PAGE : syncSize.folio();
+    }
+
+    /** Whether zeros ahead cost more than they spare. */
+    private boolean skipsZeros() {
+        return syncSize.isLarge() || bandwidth.skipsZeros();
     }
 
     /** Returns once everything below {@code end} of the current file may be written. Loop thread. */
@@ -183,9 +195,11 @@ final class SpaceAhead {
     void syncs() {
         PreparedFile file = current;
         int end = used;
-        syncSize.syncs(end);
+        int covered = syncSize.syncs(end);
         if (file != null && forces) {
-            file.load().syncs(end, System.nanoTime());
+            long nowNs = System.nanoTime();
+            bandwidth.onRecords(covered, nowNs);
+            file.load().syncs(end, nowNs);
             file.beforeSync(end);
         }
     }
@@ -216,10 +230,10 @@ final class SpaceAhead {
         if (reserve.isShort()) {
             return false;
         }
-        boolean isLarge = syncSize.isLarge();
+        boolean skips = skipsZeros();
         long half = (long) used + config.prepareAhead() / 2;
-        return !isLarge && prepared(file) < Math.min(segmentSize, half)
-                || isNextBehind(isLarge ? 0 : forces ? FORCE_EACH : config.prepareAhead() / 2)
+        return !skips && prepared(file) < Math.min(segmentSize, half)
+                || isNextBehind(skips ? 0 : forces ? FORCE_EACH : config.prepareAhead() / 2)
                 || toSplit(file, (long) used + SPLIT_AHEAD) != null;
     }
 
@@ -252,7 +266,7 @@ final class SpaceAhead {
     }
 
     private long wanted() {
-        return syncSize.isLarge() ? 0 : Math.min(segmentSize, (long) used + config.prepareAhead());
+        return skipsZeros() ? 0 : Math.min(segmentSize, (long) used + config.prepareAhead());
     }
 
     /** With fsync all of it when the current file is full, nothing before that is half full; but its beginning where the rest is not allocated. */
@@ -260,7 +274,7 @@ final class SpaceAhead {
         if (!forces) {
             return Math.clamp((long) used + config.prepareAhead() - length, 0, segmentSize);
         }
-        return Math.clamp(2L * used - segmentSize, 0, syncSize.isLarge() ? PreparedFile.SLICE : segmentSize);
+        return Math.clamp(2L * used - segmentSize, 0, skipsZeros() ? PreparedFile.SLICE : segmentSize);
     }
 
     /** Allocates some space somewhere; false when nothing needs any, or there is none. */
@@ -302,7 +316,7 @@ final class SpaceAhead {
                 return false;
             }
         } while (forces && file.filled() < limit && file.filled() - from < FORCE_EACH);
-        return !forces || isForced(file);
+        return !forces || isForced(file, file.filled() - from);
     }
 
     private void reportNoRoom(PreparedFile file) {
@@ -313,9 +327,12 @@ final class SpaceAhead {
         }
     }
 
-    private boolean isForced(PreparedFile file) {
+    private boolean isForced(PreparedFile file, long bytes) {
         try {
+            long beganNs = System.nanoTime();
             file.forceSpace(syncs);
+            long nowNs = System.nanoTime();
+            bandwidth.onZerosSynced(bytes, nowNs - beganNs, nowNs);
             return true;
         } catch (ClosedChannelException done) {
             return false; // the loop has left the file, and it was synced as a whole

@@ -32,14 +32,15 @@ final class SyncSize {
         this.small = small;
     }
 
-    /** A sync begins, and covers the current file up to there. One thread at a time. */
-    void syncs(int end) {
+    /** A sync begins, and covers the current file up to there. One thread at a time. @return the bytes that it covers */
+    int syncs(int end) {
         int covered = end < syncedTo ? end : end - syncedTo;
         int before = average;
         syncedTo = end;
         average = before + (covered - before) / SYNCS_THAT_COUNT;
         int trendBefore = trend;
         trend = trendBefore + (covered - trendBefore) / SYNCS_OF_TREND;
+        return covered;
     }
 
     /** Whether syncs have long been so small that a folio should be one page. Any thread. */
