@@ -183,6 +183,7 @@ final class Leader extends Role {
 
     /** Rule 47: it hands over to itself. That takes one round of votes, and its lease ends before any is asked for. */
     private Role beginNewTerm() {
+        state.observer.onHandover(0, HandoverReason.NEW_TERM.text);
         Follower follower = roles.follower.stepDown(0);
         boolean maySucceed =
                 state.mayCampaign() && !state.isFenced && state.quorum().isVoter(state.nodeId);

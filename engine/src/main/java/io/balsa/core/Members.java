@@ -151,7 +151,9 @@ public final class Members implements RaftView.Configuration {
      */
     public @Nullable ClusterRefusal transfer(int target) {
         checkLeads();
-        return roles.leader.transfer().begin(target);
+        return roles.leader
+                .transfer()
+                .begin(target, state.isStopping ? HandoverReason.STOPPING : HandoverReason.REQUESTED);
     }
 
     @Override

@@ -13,6 +13,14 @@ public interface RaftObserver {
     /** A leader of the term became known; 0 when none is known any more. */
     void onLeader(int leaderId, long term);
 
+    /**
+     * This leader gives up the lead by its own decision, or on request. Told once for each member that it asks to campaign.
+     *
+     * @param successor 0 if it steps down without one
+     * @param why a constant
+     */
+    default void onHandover(int successor, String why) {}
+
     /** A configuration took effect, or the one before came back. */
     void onMembership(Membership membership);
 

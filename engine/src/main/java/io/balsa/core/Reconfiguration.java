@@ -199,7 +199,7 @@ final class Reconfiguration {
         if (!hasGivenWay) {
             // Before an entry of its term is committed, a leader does not know who could follow.
             hasGivenWay = state.log.termAt(state.commitIndex()) == state.term();
-            return !hasGivenWay || transfer.begin(Transfer.ANYBODY) == null;
+            return !hasGivenWay || transfer.begin(Transfer.ANYBODY, HandoverReason.NEW_ADDRESS) == null;
         }
         return transfer.isUnderWay();
     }

@@ -3,6 +3,7 @@ package io.balsa.core;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.internal.membership.Quorum;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a leader gives up the lead by itself: for a member that {@link Ranks} puts clearly above it (Rules 75 and 76). What slows the
@@ -69,10 +70,19 @@ final class Succession {
                 !state.quorum().isVoter(state.nodeId) && state.configurations.index() <= state.commitIndex();
         if (!isRemoved && !state.isFenced) {
             eligibleAtNs = state.nowNs();
-            return state.isPauseStalled;
+            return stepsDownIf(state.isPauseStalled, HandoverReason.STALLED_PAUSE);
         }
+        HandoverReason why = isRemoved ? HandoverReason.NO_VOTER : HandoverReason.FENCED;
         boolean isOverdue = state.nowNs() - eligibleAtNs > (isRemoved ? 1 : 2) * state.config.electionTimeoutNs();
-        return isOverdue || (transfer.begin(Transfer.ANYBODY) == ClusterRefusal.NO_SUCCESSOR && isRemoved);
+        return stepsDownIf(
+                isOverdue || (transfer.begin(Transfer.ANYBODY, why) == ClusterRefusal.NO_SUCCESSOR && isRemoved), why);
+    }
+
+    private boolean stepsDownIf(boolean isDue, HandoverReason why) {
+        if (isDue) {
+            state.observer.onHandover(0, why.text);
+        }
+        return isDue;
     }
 
     /** Once a turn, before a transfer can time out. @return whether the leader steps down without a successor (Rule 16) */
@@ -81,7 +91,9 @@ final class Succession {
         hasServed = state.readiness.isReady() || (hasServed && !state.readiness.isStuck());
         boolean isStalled =
                 isOutpacedFor(state.config.journalStallNs()) || (isReadStalled && isMajority(id -> counts(id, false)));
-        Condition health = isStalled || isReadStalled || isFullInMinority ? Condition.UNFIT : health();
+        HandoverReason stall = isReadStalled ? HandoverReason.STALLED_READ : HandoverReason.STALLED_DISK;
+        HandoverReason fault = isStalled || isReadStalled ? stall : fault(isFullInMinority);
+        Condition health = fault == null ? Condition.FIT : fault.condition;
         own = ranks.onHost(state.nodeId, health);
         state.penalty.onLedFor(nowNs - fitSinceNs);
         fitSinceNs = health == Condition.FIT ? fitSinceNs : nowNs;
@@ -96,26 +108,45 @@ final class Succession {
             isAttempting = best != null
                     && isSuccessor(best)
                     && !state.isStopping
-                    && transfer.beginWithBestOf(this::isSuccessor);
+                    && transfer.beginWithBestOf(this::isSuccessor, reasonFor(fault));
             earnsPenalty = isAttempting && isAtFault;
             attemptedAtNs = nowNs;
         }
         earnsPenalty |= isStalled && isAtFault;
-        return isStalled;
+        return stepsDownIf(isStalled, stall);
+    }
+
+    /** Its own fault, unless its host makes its condition worse. */
+    private HandoverReason reasonFor(@Nullable HandoverReason fault) {
+        if (fault != null && fault.condition == own) {
+            return fault;
+        }
+        if (own == Condition.FIT) {
+            return ranks.hosts == null ? HandoverReason.PRIORITY : HandoverReason.PREFERRED_HOST;
+        }
+        return own == Condition.AVOIDED ? HandoverReason.DRAINED : HandoverReason.STOPPING;
     }
 
     /** A leader that is behind without serving replays its log or pauses for a snapshot, which says nothing about how it will lead later. */
-    private Condition health() {
+    private @Nullable HandoverReason fault(boolean isFullInMinority) {
         boolean isBehind = state.readiness.isBehind();
         Condition.Hosts hosts = ranks.hosts;
-        if ((hosts != null && hosts.isDiskStalled() && isMajority(id -> hosts.syncsFaster(id) ? counts(id, false) : 0))
-                || (isBehind && !hasServed)) {
-            return Condition.UNFIT;
+        if (isFullInMinority) {
+            return HandoverReason.FULL_DISK;
+        }
+        if (hosts != null && hosts.isDiskStalled() && isMajority(id -> hosts.syncsFaster(id) ? counts(id, false) : 0)) {
+            return HandoverReason.STALLED_DISK;
+        }
+        if (isBehind && !hasServed) {
+            return HandoverReason.NOT_CAUGHT_UP;
         }
         boolean isDiskSlow = isOutpacedFor(state.config.changes().slowDiskNs())
                 && state.commitIndex() > state.log.durableIndex()
                 && (hosts == null || !hosts.explainsSlowSync());
-        return isDiskSlow || pace.isOutpaced(isBehind) ? Condition.SLOW : Condition.FIT;
+        if (isDiskSlow) {
+            return HandoverReason.SLOW_DISK;
+        }
+        return pace.isOutpaced(isBehind) ? HandoverReason.SLOW_STATE_MACHINE : null;
     }
 
     private boolean isOutpacedFor(long limitNs) {

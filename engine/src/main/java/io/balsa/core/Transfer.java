@@ -30,6 +30,10 @@ final class Transfer {
 
     private final Predicate<Progress> others = peer -> peer.id != successor && choice.test(peer) && mayServe(peer);
 
+    private @Nullable HandoverReason reason;
+    /** Whether the observer knows of this successor. */
+    private boolean isReported;
+
     private long sinceNs;
     private long askedAtNs;
     private boolean isAsked;
@@ -61,12 +65,12 @@ final class Transfer {
 
     /** Begins. @param target a member, or {@link #ANYBODY}. @return why it does not, or null */
     @Nullable
-    ClusterRefusal begin(int target) {
+    ClusterRefusal begin(int target, HandoverReason why) {
         if (isUnderWay()) {
             return ClusterRefusal.TRANSFER_UNDER_WAY;
         }
         if (target == ANYBODY) {
-            return beginWithBestOf(_ -> true) ? null : ClusterRefusal.NO_SUCCESSOR;
+            return beginWithBestOf(_ -> true, why) ? null : ClusterRefusal.NO_SUCCESSOR;
         }
         Progress next = progress.find(target);
         if (next == null || !ranks.hasRank(next)) {
@@ -74,14 +78,16 @@ final class Transfer {
             return isKnown ? ClusterRefusal.NO_SUCCESSOR : ClusterRefusal.UNKNOWN_MEMBER;
         }
         // No other member may take its place.
-        beginWithBestOf(_ -> false);
+        beginWithBestOf(_ -> false, why);
         successor = target;
         return null;
     }
 
     /** Begins with the best of the members that meet a condition, while no transfer is under way. @return false if there is none */
-    boolean beginWithBestOf(Predicate<Progress> condition) {
+    boolean beginWithBestOf(Predicate<Progress> condition, HandoverReason why) {
         choice = condition;
+        reason = why;
+        isReported = false;
         sinceNs = state.nowNs();
         isAsked = false;
         chooseAnother();
@@ -154,6 +160,7 @@ final class Transfer {
         if (next != null) {
             next.failedTakeovers.impose(state.nowNs());
             successor = next.id;
+            isReported = false;
             isAsked = false;
         }
     }
@@ -171,6 +178,10 @@ final class Transfer {
             firstAskedAtNs = isAsked ? firstAskedAtNs : state.nowNs();
             isAsked = state.outbox.sendCampaignNow(next.id, state.term(), askedAtIndex, progress.majoritySyncNs(state));
             askedAtNs = state.nowNs();
+            if (isAsked && !isReported && reason != null) {
+                isReported = true;
+                state.observer.onHandover(successor, reason.text);
+            }
         }
     }
 

@@ -14,7 +14,6 @@ public final class TimeBudget {
     private static final long QUICK_STRIDE_NS = 100_000;
 
     private final LoopClock clock;
-    private final Alarm alarm;
     private final long longestNs;
     private long limitNs;
     private long beganNs;
@@ -29,7 +28,6 @@ public final class TimeBudget {
 
     public TimeBudget(LoopClock clock, long electionTimeoutNs) {
         this.clock = clock;
-        this.alarm = clock.alarm;
         this.longestNs = electionTimeoutNs / SHARES_OF_ELECTION_TIMEOUT;
         this.limitNs = longestNs;
     }
@@ -58,7 +56,7 @@ public final class TimeBudget {
      * they hardly pay for it. The {@link Alarm} ends such a stride if slow ones follow.
      */
     public boolean allowsAnother() {
-        return (unchecked-- > 0 && (stride == 0 || alarm.isPending())) || hasTimeLeft();
+        return (unchecked-- > 0 && (stride == 0 || clock.alarm.isPending())) || hasTimeLeft();
     }
 
     private boolean hasTimeLeft() {
@@ -68,7 +66,7 @@ public final class TimeBudget {
         stride = hasTime && spentNs - beforeNs < QUICK_STRIDE_NS ? Math.clamp(2L * stride, 1, MOST_BETWEEN_LOOKS) : 1;
         unchecked = stride - 1;
         if (unchecked > 0) {
-            alarm.set();
+            clock.alarm.set();
         }
         return hasTime;
     }

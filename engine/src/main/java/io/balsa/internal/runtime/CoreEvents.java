@@ -129,13 +129,21 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     }
 
     @Override
+    public void onHandover(int successor, String why) {
+        String what = successor == 0 ? "gives up the lead" : "hands the lead to node " + successor;
+        log(System.Logger.Level.INFO, what + ", because " + why);
+    }
+
+    @Override
     public void onWarning(String what) {
+        log(System.Logger.Level.WARNING, what + " (see docs/changing-settings.md)");
+    }
+
+    private void log(System.Logger.Level level, String what) {
         if (raft != null) {
             Envelope own = raft.envelope();
             String group = own.groupId() == 0 ? "" : " of group " + own.groupId();
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "node " + own.nodeId() + group + " " + what + " (see docs/changing-settings.md)");
+            LOG.log(level, "node " + own.nodeId() + group + " " + what);
         }
     }
 
