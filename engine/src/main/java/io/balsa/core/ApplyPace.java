@@ -26,6 +26,9 @@ final class ApplyPace {
 
     private static final long NONE = Long.MIN_VALUE;
 
+    /** The lead of a member that sets no pace. */
+    private static final long UNLIMITED = Long.MAX_VALUE / 2;
+
     // Negated, so that the fastest majority has the highest scores.
     private final Quorum.Score backlogs = this::backlogOf;
     private final Quorum.Score costs = this::costOf;
@@ -52,23 +55,23 @@ final class ApplyPace {
         state.outbox.reportCommandCost(commandNs);
     }
 
-    /** How long the followers of the fastest majority need to apply this log; 0 unless a majority is ready. */
-    long majorityBacklogNs() {
+    /** As {@link Replication#majorityLagNs}. */
+    long majorityLagNs() {
         long reached = state.quorum().reached(backlogs);
-        return reached == NONE ? 0 : -reached;
+        return reached == NONE ? -UNLIMITED : -reached;
     }
 
     /** It has presumably worked since its last reply. */
     private long backlogOf(int id) {
         Progress peer = progress.find(id);
         if (peer == null) {
-            return 0;
+            return UNLIMITED;
         }
         if (!isApplying(peer) || peer.applyState != ApplyState.READY) {
             return NONE;
         }
-        long backlogNs = (state.log.lastIndex() - peer.appliedIndex) * peer.commandCostNs;
-        return peer.appliedIndex <= 0 ? 0 : -Math.max(0, backlogNs - (state.nowNs() - peer.answeredAtNs()));
+        long lagNs = Math.max(0, state.usableIndex - peer.appliedIndex) * peer.commandCostNs;
+        return peer.appliedIndex <= 0 ? UNLIMITED : state.nowNs() - peer.answeredAtNs() - lagNs;
     }
 
     /** What a command costs the slowest of this node and the fastest majority. */

@@ -57,9 +57,12 @@ public final class Replication {
         roles.leader.pace.onLoad(commandNs, ownCommandNs, overloadedNs);
     }
 
-    /** Leader: how long the followers of the fastest majority need to apply its log; 0 unless a majority is ready. */
-    public long majorityBacklogNs() {
-        return roles.leader.pace.majorityBacklogNs();
+    /**
+     * Leader: how long the followers of the fastest majority need for what this node has applied; negative if they have presumably had time to spare,
+     * and far below 0 unless a majority is ready. Their average cost says nothing about later commands, which may be of other senders.
+     */
+    public long majorityLagNs() {
+        return roles.leader.pace.majorityLagNs();
     }
 
     /** Leader: what a command costs the slowest of itself and the fastest majority. */

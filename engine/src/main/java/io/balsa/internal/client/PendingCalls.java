@@ -423,7 +423,7 @@ public final class PendingCalls {
         request.onApplied(block.index() + count);
         releaseCalls(request, count, true);
         if (request.throttle != null) {
-            request.throttle.onResults(request, count);
+            request.throttle.onResults(request, count, block.length());
         }
         CallStream stream = request.stream();
         if (stream != null && !request.isRead()) {

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * have been lost. Loop thread.
  */
 public final class Sender {
+    /** The index of a refusal as {@code BUSY} that only ends a round of the sender's slow start (Rule 89). */
+    public static final long SLOW_START = 1;
+
     /** The lower half of a token is never negative, so no request has the correlation id of a probe. */
     private static final long PROBE_MARK = 0xFFFF_FFFFL;
 
@@ -529,6 +532,14 @@ public final class Sender {
         }
     }
 
+    /** As {@link #onNotAppended(long, Reason)}, with {@link #SLOW_START}. */
+    public void onSlowStart(long token) {
+        Request request = calls.find(token);
+        if (request != null) {
+            onNotAppended(request, Reason.BUSY, SLOW_START, NO_LISTENER);
+        }
+    }
+
     /** As {@link #onApplied(long, ResultBlock)}. */
     public void onUnknown(long token, Reason reason) {
         Request request = calls.find(token);
@@ -539,7 +550,7 @@ public final class Sender {
         }
     }
 
-    /** Handles the refusals that concern the order, and passes the others on. {@code expected}: as for {@link Sequencer#onGap}. */
+    /** Handles the refusals that concern the order, and passes the others on. {@code expected}: as for {@link Sequencer#onGap}, or {@link #SLOW_START}. */
     private void onNotAppended(Request request, Reason reason, long expected, Listener listener) {
         boolean isAdmitted = request.stage() == Stage.ADMITTED;
         if (reason == Reason.BUSY && request.number() != 0) {
@@ -550,7 +561,7 @@ public final class Sender {
         if (request.isVoid() && reason != Reason.DISK_FULL && !OwnSession.isDenial(reason)) {
             sendAgain(request);
         } else if (!request.isChained() && reason == Reason.BUSY && request.throttle != null) {
-            holdBack(request, request.throttle);
+            holdBack(request, request.throttle, expected == SLOW_START);
         } else if (!request.isChained()) {
             onRefused(request, reason, listener);
         } else if (reason == Reason.OUT_OF_ORDER) {
@@ -563,7 +574,7 @@ public final class Sender {
         } else if (reason == Reason.BUSY) {
             calls.onSignOfLife();
             if (isAdmitted) {
-                sequencer.onBusy(request);
+                sequencer.onBusy(request, expected == SLOW_START);
             }
             sendAgain(request);
             calls.onDeferred(request);
@@ -580,12 +591,15 @@ public final class Sender {
     }
 
     /** A request outside a chain has found a node busy, and waits for room. */
-    private void holdBack(Request request, Throttle throttle) {
+    private void holdBack(Request request, Throttle throttle, boolean isSlowStart) {
         // Later requests that are listed must wait too.
         isStale |= !throttle.hasWindow() || (request.state() != State.HERE && head < unsent.size());
         calls.retry(request, false);
         calls.onSignOfLife();
         throttle.onBusy(request);
+        if (isSlowStart) {
+            throttle.onSlowStart();
+        }
         throttle.rewind();
     }
 
@@ -617,7 +631,7 @@ public final class Sender {
     private void onUnknown(Request request, Reason reason, Listener listener) {
         if (request.isRead() && reason == Reason.BUSY && request.throttle != null) {
             // The link has no room for its result.
-            holdBack(request, request.throttle);
+            holdBack(request, request.throttle, false);
         } else if (request.isRead()
                 || request.kind() == CallKinds.LOOKUP
                 || request.number() != 0

@@ -146,8 +146,11 @@ final class Sequencer {
     }
 
     /** The leader has no room for this admitted batch. */
-    void onBusy(Request refused) {
+    void onBusy(Request refused, boolean isSlowStart) {
         throttleOf(refused).onBusy(refused, inFlightBefore(refused.number()));
+        if (isSlowStart) {
+            throttleOf(refused).onSlowStart();
+        }
         onRefused(refused);
     }
 

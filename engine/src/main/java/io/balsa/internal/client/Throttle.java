@@ -21,6 +21,7 @@ final class Throttle {
     // Calls by which the window grows for each result.
     private static final double MIN_GROWTH = 1.0 / 8;
     private static final double GROWTH_AFTER_LOSS = 1.0 / 2;
+    private static final double GROWTH_IN_SLOW_START = 1;
     private static final double MAX_GROWTH = 4;
 
     /**
@@ -32,7 +33,7 @@ final class Throttle {
     /** Sending may be so far ahead of that pace, because a loop does not wake more exactly. */
     private static final long BURST_NS = 10_000_000;
 
-    /** A node does not see what queues on the way to it. So the calls in flight are also limited to what takes this much longer than one alone. */
+    /** A node does not see what queues on the way to it or back. So the calls in flight are also limited to what takes this much longer than one alone. */
     private static final long LINK_DELAY_NS = 100_000_000;
 
     /** Links are taken to carry half a megabyte a second until round trips show more or less. */
@@ -44,9 +45,14 @@ final class Throttle {
     /** About what a call and its result take on a link beside the payload. */
     private static final int CALL_BYTES = 16;
 
+    private static final int RESULTS_AVERAGED = 4;
+
     private final Backlog backlog = new Backlog();
 
-    /** Its units are bytes. */
+    /** The length of recent results, which queue on the way back. */
+    private int resultBytes;
+
+    /** Its units are the bytes of calls and results. */
     private QueueDelay path = new QueueDelay(LINK_DELAY_NS, HOPED_NS_PER_BYTE);
 
     /** The shortest time in which the present node has refused a request; negative before the first. Longer ones have queued on the way. */
@@ -235,7 +241,7 @@ final class Throttle {
     }
 
     private long bytesOf(long calls) {
-        return calls * (CALL_BYTES + openBytes / Math.max(1, open));
+        return calls * (CALL_BYTES + openBytes / Math.max(1, open) + resultBytes);
     }
 
     boolean hasRoom() {
@@ -298,6 +304,13 @@ final class Throttle {
         onBusy(refused, inFlight);
     }
 
+    /** After {@link #onBusy}. The node has room, and will admit twice as many calls in each round. */
+    void onSlowStart() {
+        // Over a long way the window is paced, and the node has several rounds in each of this process.
+        growth = refusalNs > BURST_NS ? MAX_GROWTH : Math.max(growth, GROWTH_IN_SLOW_START);
+        growsFasterAt = UNLIMITED;
+    }
+
     /** How long a refusal takes to arrive; 0 before the first. */
     long refusalNs() {
         return Math.clamp(refusalNs, 0, path.baseNs());
@@ -331,8 +344,9 @@ final class Throttle {
         pauseNs = Math.clamp(ns, MIN_PAUSE_NS, MAX_PAUSE_NS);
     }
 
-    /** So many calls of a request have their results, which makes room at the node. */
-    void onResults(Request request, int calls) {
+    /** So many calls of a request have their results, of that length together, which makes room at the node. */
+    void onResults(Request request, int calls, int length) {
+        resultBytes += (length / calls - resultBytes) / RESULTS_AVERAGED;
         // A small window grows by at least one call in a round trip. One that is not used would grow into a flood.
         double grown = window + calls * Math.max(growth, 1 / (window + 1));
         window = Math.max(window, Math.min(grown, (1 + growth) * Math.max(mostInFlight, lastMostInFlight)));

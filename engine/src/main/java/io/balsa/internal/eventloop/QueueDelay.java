@@ -156,11 +156,6 @@ public final class QueueDelay {
         return isTiming() && !(isTimedSmall && hasBase) && isLong(nowNs - timedAtNs);
     }
 
-    /** As {@link #excessNs}, without any assumed cost. */
-    public long measuredExcessNs(long units, long nowNs) {
-        return hasBase ? Math.max(0, predictNs(units, nowNs) - 2 * baseNs) : 0;
-    }
-
     /** As {@link #predictNs}, beyond a round without a queue. */
     public long excessNs(long units, long nowNs) {
         long assumedNs = (long) (units * Math.max(hopedUnitNs, addedUnitNs));

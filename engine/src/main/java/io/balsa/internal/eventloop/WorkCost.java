@@ -1,21 +1,12 @@
 package io.balsa.internal.eventloop;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * Times one kind of the state machine's work, commands or reads, slice by slice. It predicts what a queue of that work will take, and chooses the
- * length of the next slice. Loop thread.
+ * Times one kind of the state machine's work, commands or reads, slice by slice, and charges it to its senders. The clock is read only at the ends
+ * of a slice and where the sender changes. It also chooses the length of the next slice. Loop thread.
  */
 public final class WorkCost {
-    /** Assumed until something is measured. It limits a first burst to some hundred calls for one round. */
-    private static final double FIRST_GUESS_NS = 50_000;
-
-    /** The weight that each slice leaves to those before it. */
-    private static final double DECAY = 15.0 / 16;
-
-    /** A slice is an outlier if it takes this long, and so many times its prediction. One slow command or pause says nothing about the next. */
-    private static final long OUTLIER_NS = 10_000_000;
-
-    private static final int OUTLIER_FACTOR = 4;
-
     /** Appends and acknowledgements wait for the end of a slice, so it is short. */
     public static final long SLICE_NS = 1_000_000;
 
@@ -30,17 +21,25 @@ public final class WorkCost {
 
     private final LoopClock clock;
 
-    // Decaying sums.
-    private double calls = 1;
-    private double ownNs = FIRST_GUESS_NS;
-    private double withGapsNs = FIRST_GUESS_NS;
+    /** Of all senders together. */
+    private final CallCost average = new CallCost(false);
+
+    // The calls of one sender that are being timed.
+    private @Nullable Payer payer;
+    private long runBeganNs;
+    private int runCalls;
+    private long runBytes;
 
     private long beganNs;
     private long endedNs;
     private boolean hasBacklog;
-    private boolean wasOutlier;
-    private boolean isMeasured;
     private long totalNs;
+
+    /** A sender. */
+    public interface Payer {
+        /** So many of its calls, at least one, took that long, and had results of that length together. */
+        void charge(int calls, long tookNs, long resultBytes);
+    }
 
     public WorkCost(LoopClock clock) {
         this.clock = clock;
@@ -49,10 +48,42 @@ public final class WorkCost {
     /** A slice begins, for which so many calls wait. @return how long it should be */
     public long begin(long waiting) {
         beganNs = clock.nowNs() + clock.elapsedNs();
+        runBeganNs = beganNs;
         long shortNs = Math.max(predictNs(waiting) / SLICES_PER_QUEUE, gapNs());
         return shortNs < SLICE_NS && callNs() >= SHORTEST_SLICE_NS
                 ? Math.max(SHORTEST_SLICE_NS, shortNs)
                 : Math.max(SLICE_NS, SLICE_PER_GAP * gapNs());
+    }
+
+    /** The next work of this slice is that sender's, or nobody's. */
+    public void chargeTo(@Nullable Payer sender) {
+        if (sender != payer && runCalls > 0) {
+            endRun(clock.nowNs() + clock.elapsedNs());
+        }
+        payer = sender;
+    }
+
+    /** The state machine has run so many calls. Retries, which cost nothing, must not make a sender seem cheap. */
+    public void onResults(int calls, int bytes) {
+        runCalls += calls;
+        runBytes += bytes;
+    }
+
+    /** So much time of this slice went into other work than calls. */
+    public void exclude(long ns) {
+        beganNs += ns;
+        endedNs += ns;
+        runBeganNs += ns;
+    }
+
+    private void endRun(long atNs) {
+        if (payer != null && runCalls > 0) {
+            payer.charge(runCalls, atNs - runBeganNs, runBytes);
+        }
+        payer = null;
+        runBeganNs = atNs;
+        runCalls = 0;
+        runBytes = 0;
     }
 
     private long gapNs() {
@@ -69,15 +100,10 @@ public final class WorkCost {
         long gapNs = gapNs();
         endedNs = clock.nowNs() + clock.elapsedNs();
         long tookNs = endedNs - beganNs;
-        double usualNs = Math.max(OUTLIER_NS, OUTLIER_FACTOR * done * withGapsNs / calls);
-        boolean isOutlier = tookNs + gapNs > usualNs;
-        double weight = isOutlier && !wasOutlier ? usualNs / (tookNs + gapNs) : 1;
-        wasOutlier = isOutlier;
-        isMeasured = true;
-        // Timers are work without calls, which must not let the number of calls decay to nothing.
-        calls = Math.max(1, DECAY * calls + done);
-        ownNs = DECAY * ownNs + weight * tookNs;
-        withGapsNs = DECAY * withGapsNs + weight * (tookNs + gapNs);
+        endRun(endedNs);
+        if (done > 0) {
+            average.add(done, tookNs, gapNs, 0);
+        }
         hasBacklog = leavesBacklog;
         totalNs += tookNs;
         return tookNs;
@@ -98,14 +124,19 @@ public final class WorkCost {
         return hasBacklog;
     }
 
-    /** How long so many waiting calls will take, with whatever else the loop or its host does between their slices. */
+    /** How long so many waiting calls of any senders will take, with whatever else the loop or its host does between their slices. */
     public long predictNs(long waiting) {
-        return (long) (waiting * withGapsNs / calls);
+        return average.predictNs(waiting);
     }
 
-    /** What one call takes by itself; 0 before the first. */
+    /** How long waiting calls that take so long by themselves will take with that other work. */
+    public long withGapsNs(long ownNs) {
+        return (long) (ownNs * average.stretch());
+    }
+
+    /** What an average call takes by itself; 0 before the first. */
     public long callNs() {
-        return isMeasured ? (long) (ownNs / calls) : 0;
+        return average.callNs();
     }
 
     /** The time spent on this work since the start. */

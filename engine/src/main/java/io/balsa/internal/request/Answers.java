@@ -62,6 +62,20 @@ public final class Answers implements LoopPart {
         }
     }
 
+    /** As {@link #putOff(Requester, Reason)}, for a request that was not admitted (Rule 89). */
+    void putOff(Requester requester, QueueLimit.Verdict verdict) {
+        if (verdict != QueueLimit.Verdict.SLOW_START) {
+            putOff(requester, verdict == QueueLimit.Verdict.SPLIT ? Reason.TOO_LARGE : Reason.BUSY);
+        } else if (requester.kind == Requester.LOCAL) {
+            sender.onSlowStart(requester.correlationId);
+        } else {
+            ReplyBatch batch = batchFor(requester);
+            if (batch != null) {
+                batch.slowStart(requester.correlationId);
+            }
+        }
+    }
+
     /** Refuses a remote batch whose predecessor is missing. */
     void outOfOrder(Requester requester, long expectedNumber) {
         context.counters().refused(Reason.OUT_OF_ORDER);
@@ -98,10 +112,15 @@ public final class Answers implements LoopPart {
         return batch == null || batch.takesResults();
     }
 
-    /** For how long replies to a client have been waiting for room in its link; 0 if none do. */
-    long repliesWaitNs(Requester requester) {
-        ReplyBatch batch = requester.kind == Requester.CLIENT ? clients.find(requester.source) : null;
-        return batch == null ? 0 : batch.channel.waitNs();
+    /** Where replies to a remote requester wait for room in its link; null if there is no such place. */
+    @Nullable
+    ReplyChannel channelTo(Requester requester) {
+        ReplyBatch batch = switch (requester.kind) {
+            case Requester.CLIENT -> clients.find(requester.source);
+            case Requester.MEMBER -> members.get((int) requester.source);
+            default -> null;
+        };
+        return batch == null ? null : batch.channel;
     }
 
     /** Sends what this turn has to tell remote parties. */

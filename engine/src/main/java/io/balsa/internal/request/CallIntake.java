@@ -6,6 +6,7 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.eventloop.LoopPart;
+import io.balsa.internal.request.QueueLimit.Verdict;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.agrona.collections.LongArrayQueue;
@@ -27,6 +28,9 @@ public final class CallIntake implements LoopPart {
     private final Sender sender;
     private final Queries queries;
     private boolean forwardsReads;
+
+    /** On the read that was last offered. Those behind it wait for the same reason. */
+    private Verdict verdict = Verdict.ADMITTED;
 
     public CallIntake(PendingCalls calls, Sender sender, Queries queries) {
         this.calls = calls;
@@ -112,7 +116,7 @@ public final class CallIntake implements LoopPart {
 
     private void query(Request request) {
         if (!refused.isEmpty() || !offer(request)) {
-            queries.load.onReadRefused();
+            queries.load.onReadRefused(verdict);
             defer(request, refused);
         }
     }
@@ -124,7 +128,8 @@ public final class CallIntake implements LoopPart {
             forward(request.token());
             return true;
         }
-        if (!queries.admits(requester.local(request.token()))) {
+        verdict = queries.judge(requester.local(request.token()));
+        if (verdict != Verdict.ADMITTED) {
             return false;
         }
         boolean isAdded = queries.add(

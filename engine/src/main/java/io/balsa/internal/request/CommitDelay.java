@@ -53,17 +53,14 @@ final class CommitDelay {
         return bytes <= (long) times * FEW_BYTES || raft.lastIndex() - raft.commitIndex() <= times;
     }
 
-    /** How much longer than a round without a queue the uncommitted entries will take. @param mayAssume false for a sender that might not repeat a refused command */
-    long excessNs(boolean mayAssume, long nowNs) {
+    /** How much longer than a round without a queue the uncommitted entries will take. */
+    long excessNs(long nowNs) {
         long bytes = uncommittedBytes();
-        if (areFew(bytes, 1)) {
-            return 0;
-        }
-        return mayAssume ? queue.excessNs(bytes, nowNs) : queue.measuredExcessNs(bytes, nowNs);
+        return areFew(bytes, 1) ? 0 : queue.excessNs(bytes, nowNs);
     }
 
     /** What so many bytes add to the queue; 0 unless a round has shown one. */
-    long predictNs(int bytes, long nowNs) {
+    long predictNs(long bytes, long nowNs) {
         return queue.hasQueue() ? queue.predictNs(bytes, nowNs) : 0;
     }
 

@@ -6,12 +6,15 @@ import io.balsa.core.Replication;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.eventloop.RecentMedian;
 import io.balsa.internal.eventloop.WorkCost;
+import io.balsa.internal.request.QueueLimit.Verdict;
+import io.balsa.internal.request.SenderQueue.Account;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Admission by time (Rule 89). A command in the log must be applied on every member even if its caller has gone, so a node keeps only a short
- * queue, and the long one stands at the callers. This predicts from measured costs how long the work before a request will take, and
+ * queue, and the long one stands at the callers. This predicts from the measured costs of its senders how long the work before a request will take, and
  * {@link QueueLimit} decides. Commands and reads have a queue each, and the turns divide the time between them. Loop thread.
  */
 public final class LoadLimit implements LoopPart {
@@ -21,9 +24,6 @@ public final class LoadLimit implements LoopPart {
     public final WorkCost commandCost;
     public final WorkCost readCost;
 
-    /** From the question of a read until it may be answered. */
-    final RecentMedian readRounds = new RecentMedian();
-
     private final LoopContext context;
     private final Raft raft;
     private final Replication replication;
@@ -31,13 +31,14 @@ public final class LoadLimit implements LoopPart {
     private final @Nullable Host host;
     private final long delayNs;
     private final CommitDelay commits;
-    private final QueueLimit commands;
-    private final QueueLimit reads;
 
-    /** When the admitted commands would be done at the pace that lets a member catch up. */
-    private long pacedUntilNs;
+    // Null without senders, because a host has very many loops.
+    private @Nullable AdmittedCommands commands;
+    private @Nullable QueueLimit reads;
 
-    private boolean isPaced;
+    /** From the question of a read until it may be answered; null while {@link #reads} is idle. */
+    private @Nullable RecentMedian readRounds;
+
     private long busyAtPollNs;
     private long refusedCommands;
     private long refusedReads;
@@ -62,8 +63,6 @@ public final class LoadLimit implements LoopPart {
         commandCost = new WorkCost(context.clock());
         readCost = new WorkCost(context.clock());
         commits = new CommitDelay(raft, delayNs);
-        commands = new QueueLimit(delayNs, context.raftConfig().maxApplyLagNs() / 2);
-        reads = new QueueLimit(delayNs, context.limits().submitTimeoutNs() / 5 * 4);
     }
 
     /** Once a turn, after entries were committed and applied. */
@@ -72,7 +71,28 @@ public final class LoadLimit implements LoopPart {
         if (context.isLeader()) {
             commits.poll(nowNs);
         }
-        replication.onLoad(commandCost.predictNs(1), commandCost.callNs(), commands.overloadedNs(nowNs));
+        if (commands != null) {
+            commands.onApplied(appliedIndex.getAsLong(), nowNs);
+            commands.limit.advance(nowNs);
+            if (context.isLeader() && commands.hasUncompared()) {
+                commands.compareSpeeds(commandCost.callNs(), replication.majorityCostNs());
+            }
+            commands = commands.term == raft.term() && commands.limit.senders.hasSenders() ? commands : null;
+        }
+        if (reads != null) {
+            reads.advance(nowNs);
+            reads = reads.senders.hasSenders() ? reads : null;
+        }
+        long overloadedNs = commands == null ? 0 : commands.limit.overloadedNs(nowNs);
+        replication.onLoad(commandCost.predictNs(1), commandCost.callNs(), overloadedNs);
+    }
+
+    /** Within a slice: the entry or command at that index is next. */
+    public void beforeApplying(long index) {
+        commandCost.chargeTo(
+                commands == null
+                        ? null
+                        : commands.senderOf(index, context.clock().nowNs()));
     }
 
     /**
@@ -104,57 +124,124 @@ public final class LoadLimit implements LoopPart {
         return commandCost.predictNs(raft.commitIndex() - appliedIndex.getAsLong()) < delayNs / 2;
     }
 
-    /** Whether a batch alone would hold up other callers for too long. Its sender then splits it. */
-    boolean isTooMuch(int count, int length) {
-        long workNs = Math.max(
-                count * commandCost.callNs(),
-                commits.predictNs(length, context.clock().nowNs()));
-        return count > 1 && workNs > 2 * delayNs;
+    /**
+     * On a leader. Whether so many commands, of that length together, may be appended now.
+     *
+     * @param replies where those to their sender wait
+     */
+    Verdict judgeCommands(Requester from, int count, int length, @Nullable ReplyChannel replies) {
+        long nowNs = context.clock().nowNs();
+        AdmittedCommands admitted = admittedCommands();
+        admitted.limit.advance(nowNs);
+        Account sender = admitted.limit.senders.accountOf(from, commandCost);
+        if (count > 1 && Math.max(count * sender.callNs(), commits.predictNs(length, nowNs)) > 2 * delayNs) {
+            // Other callers would wait behind this batch for too long.
+            return Verdict.SPLIT;
+        }
+        long roundNs = Math.min(commits.queue.baseNs(), commits.queue.roundNs());
+        Verdict verdict = admitted.limit.judgeShare(sender, count, roundNs + from.roundTripNs, replies);
+        if (verdict == Verdict.ADMITTED && !hasTimeFor(admitted, sender, from.roundTripNs, count, length)) {
+            verdict = Verdict.BUSY;
+        }
+        refusedCommands += verdict == Verdict.BUSY ? count : 0;
+        return verdict;
     }
 
-    /** On a leader. Whether so many commands, of that length together, may be appended now. */
-    boolean admitsCommands(Requester from, int count, int length) {
+    private boolean hasTimeFor(AdmittedCommands admitted, Account sender, long tripNs, int count, int length) {
         long nowNs = context.clock().nowNs();
-        long waiting = raft.lastIndex() - appliedIndex.getAsLong();
         // After a stall, bytes seem far more costly than they are, and the pace is never corrected afterwards.
         long bytesNs = Math.min(commits.predictNs(length, nowNs), 4 * delayNs);
-        long workNs = Math.max(count * replication.majorityCostNs(), bytesNs);
-        long roundNs = commits.queue.roundNs();
-        // A follower learns of a commit a round later than the leader.
-        long queuedNs = Math.max(commandCost.predictNs(waiting), replication.majorityBacklogNs() - roundNs);
-        long paceNs = replication.catchUpPaceNs(workNs / count);
-        queuedNs = isPaced && paceNs > 0 ? Math.max(queuedNs, pacedUntilNs - nowNs) : queuedNs;
-        isPaced = paceNs > 0;
-        pacedUntilNs = nowNs + queuedNs;
-        long excessNs =
-                Math.max(queuedNs - roundNs, commits.excessNs(from.roundTripNs != Requester.EARLIER_RELEASE, nowNs));
-        if (isHostOverloaded() || !commands.admits(from, excessNs, workNs, nowNs)) {
-            refusedCommands += count;
+        long workNs = Math.max(admitted.atMajority(count * sender.callNs()), bytesNs);
+        long averageNs = Math.max(1, Math.max(replication.majorityCostNs(), bytesNs / count));
+        long paceNs = replication.catchUpPaceNs(averageNs);
+        long queuedNs = commandQueueNs(admitted);
+        queuedNs = admitted.paced(queuedNs, paceNs > 0, nowNs);
+        long excessNs = Math.max(queuedNs - commits.queue.roundNs(), commits.excessNs(nowNs));
+        // Results leave on the same links as the log.
+        long resultsNs = Math.min(commits.predictNs(count * sender.resultBytes(), nowNs), 4 * delayNs);
+        if (isHostOverloaded()
+                || !admitted.limit.admits(sender, tripNs, excessNs, Math.max(workNs, resultsNs), nowNs)) {
             return false;
         }
-        pacedUntilNs += count * paceNs;
+        admitted.addPaced((long) ((double) workNs * paceNs / averageNs));
         return true;
     }
 
-    /**
-     * Whether a read may join so many others.
-     *
-     * @param repliesWaitNs for how long replies to its sender have been waiting for their link
-     */
-    boolean admitsRead(Requester from, int waiting, long repliesWaitNs) {
-        // A member that is behind must apply before it can answer, and more reads would only delay that.
-        long behindNs = commandCost.predictNs(raft.commitIndex() - appliedIndex.getAsLong());
-        long roundNs = Math.min(readRounds.get(), context.raftConfig().electionTimeoutNs());
-        long excessNs = Math.max(
-                Math.max(readCost.predictNs(waiting) - roundNs, repliesWaitNs),
-                context.isLeader() ? 0 : behindNs - context.raftConfig().maxApplyLagNs() / 4);
-        return !isHostOverloaded()
-                && reads.admits(
-                        from, excessNs, readCost.predictNs(1), context.clock().nowNs());
+    /** How long this node or the fastest majority, whichever is slower, needs to apply the log. */
+    private long commandQueueNs(AdmittedCommands admitted) {
+        long applied = appliedIndex.getAsLong();
+        long inheritedNs = Math.max(0, admitted.inheritedIndex - applied) * commandCost.callNs();
+        long ownNs = admitted.limit.senders.queuedNs() + inheritedNs;
+        // A follower learns of a commit a round later than the leader.
+        long followersNs = replication.majorityLagNs() + admitted.atMajority(ownNs) - commits.queue.roundNs();
+        return Math.max(commandCost.withGapsNs(ownNs), followersNs);
     }
 
-    void onReadRefused() {
-        refusedReads++;
+    /** The commands that were admitted last are at the end of the log. */
+    void onAppended(Requester from, int count) {
+        if (commands != null) {
+            commands.add(commands.limit.senders.accountOf(from), count, raft.lastIndex());
+        }
+    }
+
+    /** Those of an earlier term may have been replaced. */
+    private AdmittedCommands admittedCommands() {
+        if (commands == null || commands.term != raft.term()) {
+            commands = new AdmittedCommands(raft.term(), raft.lastIndex(), newLimit());
+        }
+        return commands;
+    }
+
+    private QueueLimit newLimit() {
+        return new QueueLimit(
+                delayNs,
+                context.limits().backlogs().maxReplyBacklogBytes(),
+                context.clock().nowNs());
+    }
+
+    /**
+     * Whether a read may join those that wait.
+     *
+     * @param replies where those to its sender wait
+     */
+    Verdict judgeRead(Requester from, @Nullable ReplyChannel replies) {
+        long nowNs = context.clock().nowNs();
+        reads = reads == null ? newLimit() : reads;
+        reads.advance(nowNs);
+        Account sender = reads.senders.accountOf(from, readCost);
+        long roundNs = readRounds == null
+                ? 0
+                : Math.min(readRounds.get(), context.raftConfig().electionTimeoutNs());
+        Verdict verdict = reads.judgeShare(sender, 1, roundNs + from.roundTripNs, replies);
+        if (verdict != Verdict.ADMITTED) {
+            return verdict;
+        }
+        // A member that is behind must apply before it can answer, and more reads would only delay that.
+        long behindNs = commandCost.predictNs(raft.commitIndex() - appliedIndex.getAsLong());
+        long excessNs = Math.max(
+                Math.max(
+                        readCost.withGapsNs(reads.senders.queuedNs()) - roundNs,
+                        replies == null ? 0 : replies.waitNs()),
+                context.isLeader() ? 0 : behindNs - context.raftConfig().maxApplyLagNs() / 4);
+        long workNs = readCost.withGapsNs(sender.callNs());
+        return !isHostOverloaded() && reads.admits(sender, from.roundTripNs, excessNs, workNs, nowNs)
+                ? Verdict.ADMITTED
+                : Verdict.BUSY;
+    }
+
+    void onReadRound(long ns) {
+        readRounds = readRounds == null ? new RecentMedian() : readRounds;
+        readRounds.add(ns);
+    }
+
+    /** The account of a sender whose read was just admitted, or waits. */
+    Account readerOf(Requester from) {
+        return Objects.requireNonNull(reads).senders.accountOf(from);
+    }
+
+    /** A slow start is no sign of overload. */
+    void onReadRefused(Verdict verdict) {
+        refusedReads += verdict == Verdict.SLOW_START ? 0 : 1;
     }
 
     /** Since the start. A command counts each time that it is refused. */
@@ -169,10 +256,9 @@ public final class LoadLimit implements LoopPart {
 
     @Override
     public void releaseBuffers() {
-        if (raft.lastIndex() <= appliedIndex.getAsLong() && !readCost.hasBacklog()) {
-            commands.releaseBuffers();
-            reads.releaseBuffers();
-        }
+        commands = raft.lastIndex() <= appliedIndex.getAsLong() ? null : commands;
+        reads = reads == null || reads.senders.queuedNs() == 0 ? null : reads;
+        readRounds = reads == null ? null : readRounds;
     }
 
     @Override

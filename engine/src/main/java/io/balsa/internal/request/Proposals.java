@@ -118,7 +118,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     private void onRemote(int kind, long source, DuplicateFilter seen, RequestsDecoder frame) {
         client = kind == Requester.CLIENT ? context.authorizer().principalOf(source) : null;
         version = frame.actingVersion();
-        long roundTripNs = ReportedTrip.ns(frame, Requester.EARLIER_RELEASE);
+        long roundTripNs = ReportedTrip.ns(frame);
         for (RequestDecoder request = frame.request(); request.hasNext(); ) {
             request.next();
             from.set(kind, source, request.correlationId());
@@ -233,15 +233,11 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     /** Rule 89. @return false if the commands were refused */
     private boolean admit(int count, int length) {
-        if (load.isTooMuch(count, length)) {
-            answers.putOff(from, Reason.TOO_LARGE);
-            return false;
+        QueueLimit.Verdict verdict = load.judgeCommands(from, count, length, answers.channelTo(from));
+        if (verdict != QueueLimit.Verdict.ADMITTED) {
+            answers.putOff(from, verdict);
         }
-        if (!load.admitsCommands(from, count, length)) {
-            answers.putOff(from, Reason.BUSY);
-            return false;
-        }
-        return true;
+        return verdict == QueueLimit.Verdict.ADMITTED;
     }
 
     /** Rule 77: a client that is refused still lives. */
@@ -327,6 +323,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             return false;
         }
         int count = (int) (raft.lastIndex() - index + 1);
+        load.onAppended(from, count);
         commandsInTurn += count;
         stages.framed(index);
         context.counters()

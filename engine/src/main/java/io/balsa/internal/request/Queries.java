@@ -9,6 +9,8 @@ import io.balsa.internal.client.RecordQueue;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.peer.Links.Link;
+import io.balsa.internal.request.QueueLimit.Verdict;
+import io.balsa.internal.request.SenderQueue.Account;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.wire.Envelope;
@@ -97,15 +99,19 @@ public final class Queries implements LoopPart {
     }
 
     /** Whether the reads that wait are few enough for another (Rule 89). */
-    boolean admits(Requester from) {
-        return load.admitsRead(from, waiting, answers.repliesWaitNs(from));
+    Verdict judge(Requester from) {
+        return load.judgeRead(from, answers.channelTo(from));
     }
 
     /** Takes a read over, or refuses it, so that its {@code Sender} repeats it. */
     void offer(Requester from, long deadlineNs, long leastIndex, DirectBuffer query, int offset, int length) {
-        if (!admits(from) || !add(from, deadlineNs, leastIndex, query, offset, length)) {
-            load.onReadRefused();
-            answers.putOff(from, Reason.BUSY);
+        Verdict verdict = judge(from);
+        if (verdict == Verdict.ADMITTED && !add(from, deadlineNs, leastIndex, query, offset, length)) {
+            verdict = Verdict.BUSY;
+        }
+        if (verdict != Verdict.ADMITTED) {
+            load.onReadRefused(verdict);
+            answers.putOff(from, verdict);
         }
     }
 
@@ -132,6 +138,7 @@ public final class Queries implements LoopPart {
         buffer.putInt(at + KIND_OFFSET, from.kind);
         buffer.putInt(at + LENGTH_OFFSET, length);
         buffer.putBytes(at + HEADER_LENGTH, query, offset, length);
+        load.readerOf(from).onQueued(1);
         waiting++;
         return true;
     }
@@ -299,7 +306,7 @@ public final class Queries implements LoopPart {
         }
         long roundNs = questions.takeRoundNs(confirmed, applied, context.clock().nowNs());
         if (roundNs >= 0) {
-            load.readRounds.add(roundNs);
+            load.onReadRound(roundNs);
         }
         share.begin(waiting, load.beginSlice(load.readCost, waiting));
         int served = serveConfirmed(confirmed, applied);
@@ -435,7 +442,13 @@ public final class Queries implements LoopPart {
         } else if (answers.isWanted(from)) {
             int at = reads.offset(position);
             int length = reads.buffer().getInt(at + LENGTH_OFFSET);
+            Account reader = load.readerOf(from);
+            load.readCost.chargeTo(reader);
             answer(from, reads.buffer(), at + HEADER_LENGTH, length);
+            load.readCost.onResults(1, result.length());
+            reader.onDone(1, context.clock().nowNs());
+            release(position);
+            return;
         }
         remove(position);
     }
@@ -463,7 +476,13 @@ public final class Queries implements LoopPart {
                 buffer.getLong(at + CORRELATION_OFFSET));
     }
 
+    /** Without a result. */
     private void remove(long position) {
+        load.readerOf(requesterAt(position)).onDropped(1);
+        release(position);
+    }
+
+    private void release(long position) {
         waiting--;
         reads.release(position);
     }

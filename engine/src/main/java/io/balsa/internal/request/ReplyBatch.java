@@ -7,6 +7,7 @@ import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.RepliesEncoder.ReplyEncoder;
 import io.balsa.codec.ReplyStatus;
+import io.balsa.internal.client.Sender;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.node.Counter;
@@ -88,6 +89,11 @@ public final class ReplyBatch {
     void outOfOrder(long correlationId, long expectedNumber) {
         refuse(correlationId, ReplyStatus.NOT_APPENDED, Reason.OUT_OF_ORDER);
         reply.index(expectedNumber);
+    }
+
+    void slowStart(long correlationId) {
+        refuse(correlationId, ReplyStatus.NOT_APPENDED, Reason.BUSY);
+        reply.index(Sender.SLOW_START);
     }
 
     void unknown(long correlationId, Reason reason) {

@@ -102,6 +102,10 @@ final class ReplyChannel {
         return waiting.isEmpty();
     }
 
+    long waitingBytes() {
+        return waiting.size();
+    }
+
     /** For how long the queue has not been empty. */
     long waitNs() {
         return waiting.isEmpty() ? 0 : clock.nowNs() - waitingSinceNs;

@@ -11,9 +11,6 @@ public final class Requester {
     /** A member that passed a command on; its source is its id. */
     public static final int MEMBER = 3;
 
-    /** The {@link #roundTripNs} of a sender of an earlier release, which reports none. */
-    static final long EARLIER_RELEASE = -1;
-
     public int kind;
     long source;
     public long correlationId;

@@ -328,6 +328,7 @@ final class Applier implements LoopPart, CommittedEntries {
                     "entry " + entry.index() + " was found where entry " + (wholeIndex + 1) + " was expected");
         }
         boolean isResumed = !service.isBetweenEntries();
+        load.beforeApplying(appliedIndex + 1);
         if (service.remaining() == 0 && !begin()) {
             return false;
         }
@@ -335,7 +336,10 @@ final class Applier implements LoopPart, CommittedEntries {
             ResultBlock results = machine.next(entry, quota, share, this);
             appliedIndex += results.count();
             quota -= results.count();
-            commands += entry.isCommand() || entry.isOnce() ? results.count() : 0;
+            if (entry.isCommand() || entry.isOnce()) {
+                commands += results.count();
+                cost.onResults(machine.isRepeated() ? 0 : results.count(), results.length());
+            }
             if (service.remaining() == 0) {
                 divergence.replay.onApplied(entry);
             }

@@ -20,10 +20,10 @@ public final class ReportedTrip {
         frame.putInt(Envelope.LENGTH, Math.clamp(ns / NS_PER_US, 0, Integer.MAX_VALUE), LITTLE_ENDIAN);
     }
 
-    /** Before the requests are read. */
-    public static long ns(RequestsDecoder frame, long ifAbsent) {
+    /** Before the requests are read. 0 if the frame had no room for it. */
+    public static long ns(RequestsDecoder frame) {
         return frame.limit() - frame.offset() < LENGTH
-                ? ifAbsent
+                ? 0
                 : NS_PER_US * Math.max(0, frame.buffer().getInt(frame.offset(), LITTLE_ENDIAN));
     }
 }

@@ -43,6 +43,7 @@ class SenderModelTest {
     private final Long2LongHashMap kinds = new Long2LongHashMap(0);
     private final Map<Long, Long> refusedAtNs = new HashMap<>();
     private final Set<String> kindsOfOutcome = new HashSet<>();
+    private final Set<Long> kindsWithLongResults = new HashSet<>();
     private long calls;
 
     @ParameterizedTest
@@ -125,14 +126,15 @@ class SenderModelTest {
         }
     }
 
-    /** After a refusal, calls wait for a pause, or for the results of others of their kind. */
+    /** After a refusal, calls wait for a pause, or for the results of others of their kind. Long results also make them wait for those. */
     private boolean isHeldBack(long kind) {
         long inFlight = underWay.stream()
                 .flatMap(request -> ids(request).stream())
                 .filter(id -> waiting.contains(id) && kinds.get((long) id) == kind)
                 .count();
         Long atNs = refusedAtNs.get(kind);
-        return atNs != null && (inFlight > 0 || queue.nowNs - atNs <= LONGEST_PAUSE_NS);
+        return (inFlight > 0 && (atNs != null || kindsWithLongResults.contains(kind)))
+                || (atNs != null && queue.nowNs - atNs <= LONGEST_PAUSE_NS);
     }
 
     private static List<Long> ids(Sent request) {
@@ -193,6 +195,9 @@ class SenderModelTest {
     private void apply(Sent request, Random random) {
         markInDoubt(request);
         List<String> results = request.payloads();
+        if (results.stream().anyMatch(result -> result.length() > 1_000)) {
+            kindsWithLongResults.add(kinds.get((long) ids(request).getFirst()));
+        }
         for (int from = 0; from < results.size(); ) {
             if (from > 0 && random.nextInt(4) == 0) {
                 lose(request);

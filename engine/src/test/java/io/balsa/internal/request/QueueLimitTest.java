@@ -2,74 +2,193 @@ package io.balsa.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.internal.eventloop.LoopClock;
+import io.balsa.internal.eventloop.WorkCost;
+import io.balsa.internal.request.QueueLimit.Verdict;
+import io.balsa.internal.request.SenderQueue.Account;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Rule 89. */
 class QueueLimitTest {
-    private static final long MS = 1_000_000;
+    private static final long US = 1_000;
+    private static final long MS = 1_000 * US;
+    private static final int REPLY_BYTES = 2 << 20;
 
-    private final QueueLimit limit = new QueueLimit(30 * MS, 4_000 * MS);
     private long nowNs = -700 * MS;
+    private final QueueLimit limit = new QueueLimit(30 * MS, REPLY_BYTES, nowNs);
 
     @Test
     void aLightCallerIsAdmittedWhileHeavyOnesAreRefused() {
-        load(client(1, 0), client(2, 0));
+        load(0, client(1), client(2));
 
-        assertThat(admits(client(1, 0), 45)).isFalse();
-        assertThat(admits(client(3, 0), 100)).isTrue();
-        assertThat(admits(client(3, 0), 125)).isFalse();
+        assertThat(admits(client(1), 0, 45)).isFalse();
+        assertThat(admits(client(3), 0, 100)).isTrue();
+        assertThat(admits(client(3), 0, 125)).isFalse();
+    }
+
+    @Test
+    void aLightCallerIsAdmittedBehindAVeryLongCall() {
+        assertThat(limit.admits(client(1), 0, 0, 300 * MS, nowNs)).isTrue();
+
+        assertThat(admits(client(1), 0, 300)).isFalse();
+        assertThat(admits(client(2), 0, 330)).isTrue();
     }
 
     @Test
     void aDistantCallerGetsItsRoundTripAndALightOneMore() {
-        load(client(1, 100 * MS));
+        load(100, client(1));
 
-        assertThat(admits(client(1, 100 * MS), 125)).isTrue();
-        assertThat(admits(client(1, 100 * MS), 140)).isFalse();
-        assertThat(admits(client(2, 0), 200)).isTrue();
+        assertThat(admits(client(1), 100, 125)).isTrue();
+        assertThat(admits(client(1), 100, 140)).isFalse();
+        assertThat(admits(client(2), 0, 200)).isTrue();
     }
 
     @Test
-    void aCallerOfAnEarlierReleaseMayQueueABurstButNoLastingOverload() {
-        Requester old = client(1, Requester.EARLIER_RELEASE);
-        load(old);
-        assertThat(admits(old, 2_900)).isTrue();
+    void theQueueIsPredictedFromTheCostsOfThoseInIt() {
+        client(1).charge(1, 8 * MS, 0);
+        client(2).charge(100, 100 * US, 0);
+        client(1).onQueued(2);
+        client(2).onQueued(1_000);
+        assertThat(limit.senders.queuedNs()).isEqualTo(17 * MS);
 
-        for (int second = 0; second < 4; second++) {
-            load(old);
+        client(1).onDone(2, nowNs);
+
+        assertThat(limit.senders.queuedNs()).isEqualTo(MS);
+    }
+
+    @Test
+    void callsThatWaitCostMoreOnceTwoOfTheirSenderDid() {
+        for (int slice = 0; slice < 100; slice++) {
+            client(1).charge(1_000, MS, 0);
         }
-        assertThat(admits(old, 45)).isFalse();
+        client(1).onQueued(100);
 
-        nowNs += 2_000 * MS;
-        assertThat(admits(old, 3_900)).isTrue();
+        client(1).charge(1, 20 * MS, 0);
+        assertThat(limit.senders.queuedNs()).isLessThan(MS);
+
+        client(1).charge(1, 20 * MS, 0);
+        assertThat(limit.senders.queuedNs()).isGreaterThan(1_000 * MS);
     }
 
     @Test
-    void itsBurstEndsBeforeItsTimeout() {
-        Requester old = client(1, Requester.EARLIER_RELEASE);
-        old.timeoutNs = 1_000 * MS;
+    void aNewSenderGetsAFewCallsAndMoreThanTwiceAsManyInEachRound() {
+        List<Integer> rounds = new ArrayList<>();
+        for (int round = 0; round < 8; round++) {
+            rounds.add(round(client(1)));
+        }
 
-        assertThat(admits(old, 790)).isTrue();
-        assertThat(admits(old, 810)).isFalse();
+        assertThat(rounds).containsExactly(8, 46, 122, 274, 578, 1_186, 2_402, 4_834);
+    }
+
+    @Test
+    void aBatchBeyondTheWindowIsSplit() {
+        assertThat(limit.judgeShare(client(1), 8, 0, null)).isEqualTo(Verdict.ADMITTED);
+        assertThat(limit.judgeShare(client(1), 9, 0, null)).isEqualTo(Verdict.SPLIT);
+    }
+
+    @Test
+    void manyNewSendersShareWhatIsTakenOnTrustAndLeaveAKnownOneItsWindow() {
+        round(client(100));
+        int admitted = 0;
+        for (int link = 1; link <= 50; link++) {
+            admitted += fill(client(link));
+        }
+
+        assertThat(admitted).isEqualTo(30);
+        assertThat(fill(client(100))).isEqualTo(16 + 30);
+    }
+
+    @Test
+    void aNewSenderIsTakenToCostWhatTheLastOnesDid() {
+        client(1).charge(1, 8 * MS, 0);
+        client(1).charge(1_000, 0, 0);
+        Requester next = new Requester().set(Requester.CLIENT, 2, 0);
+        WorkCost nothing = new WorkCost(new LoopClock(() -> nowNs, () -> 0));
+
+        assertThat(limit.senders.accountOf(next, nothing).callNs()).isEqualTo(8 * MS);
+    }
+
+    @Test
+    void aWindowThatIsNotUsedShrinksToTheCallsOfOneDelay() {
+        for (int round = 0; round < 8; round++) {
+            round(client(1));
+        }
+        for (int ms = 0; ms < 20_000; ms++) {
+            pass(MS);
+            client(1).onQueued(1);
+            client(1).onDone(1, nowNs);
+        }
+
+        assertThat(fill(client(1))).isBetween(45, 61);
+    }
+
+    @Test
+    void aSenderHasNoMoreCallsThanItsResultsHaveRoomFor() {
+        round(client(1));
+        client(1).charge(1, US, 500_000);
+        client(1).charge(1, US, 500_000);
+        client(1).charge(8, US, 4_000_000);
+
+        assertThat(fill(client(1))).isEqualTo(4);
+        assertThat(limit.judgeShare(client(1), 1, 0, null)).isEqualTo(Verdict.BUSY);
+        assertThat(limit.judgeShare(client(1), 5, 0, null)).isEqualTo(Verdict.SPLIT);
+    }
+
+    @Test
+    void sendersAreForgottenOnceTheyAreGoneAndTheirCallsAreDone() {
+        Account waiting = client(0);
+        waiting.onQueued(1);
+        for (int link = 1; link <= 1_000; link++) {
+            round(client(link));
+        }
+        pass(11_000 * MS);
+        assertThat(limit.senders.hasSenders()).isTrue();
+
+        waiting.onDone(1, nowNs);
+        pass(500 * MS);
+
+        assertThat(limit.senders.hasSenders()).isFalse();
+        assertThat(limit.senders.onTrust()).isZero();
+    }
+
+    /** @return how many free calls were admitted, and are done */
+    private int round(Account sender) {
+        int calls = fill(sender);
+        pass(MS);
+        sender.charge(calls, 0, 0);
+        sender.onDone(calls, nowNs);
+        return calls;
+    }
+
+    private int fill(Account sender) {
+        int calls = 0;
+        for (; limit.judgeShare(sender, 1, 0, null) == Verdict.ADMITTED; calls++) {
+            sender.onQueued(1);
+        }
+        return calls;
     }
 
     /** For a second, the senders take turns at a queue that is at its limit. */
-    private void load(Requester... senders) {
+    private void load(long tripMs, Account... senders) {
         for (int ms = 0; ms < 1_000; ms++) {
-            nowNs += MS;
-            limit.admits(senders[ms % senders.length], 60_000 * MS, MS, nowNs);
-            assertThat(admits(senders[ms % senders.length], 29)).isTrue();
+            pass(MS);
+            admits(senders[ms % senders.length], tripMs, 60_000);
+            assertThat(admits(senders[ms % senders.length], tripMs, 29)).isTrue();
         }
     }
 
-    private boolean admits(Requester from, long excessMs) {
-        return limit.admits(from, excessMs * MS, MS, nowNs);
+    private void pass(long ns) {
+        nowNs += ns;
+        limit.advance(nowNs);
     }
 
-    private static Requester client(long link, long roundTripNs) {
-        Requester client = new Requester().set(Requester.CLIENT, link, 0);
-        client.roundTripNs = roundTripNs;
-        client.timeoutNs = 5_000 * MS;
-        return client;
+    private boolean admits(Account from, long tripMs, long excessMs) {
+        return limit.admits(from, tripMs * MS, excessMs * MS, MS, nowNs);
+    }
+
+    private Account client(long link) {
+        return limit.senders.accountOf(new Requester().set(Requester.CLIENT, link, 0));
     }
 }

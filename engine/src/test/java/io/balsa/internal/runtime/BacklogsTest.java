@@ -153,14 +153,15 @@ class BacklogsTest {
     void everyCallWhoseReplyFoundNoRoomEndsAtOnceHoweverManyThereAre() {
         int many = 20_000;
         TurnedCluster large = new TurnedCluster(
-                3,
-                TestConfigs.raft(),
-                TestConfigs.limitsBuilder()
-                        .submitRingBytes(4 << 20)
-                        .maxHeldBytes(4 << 20)
-                        .maxPendingCalls(many)
-                        .maxReplyBacklogBytes(8 * KIB)
-                        .build());
+                        3,
+                        TestConfigs.raft(),
+                        TestConfigs.limitsBuilder()
+                                .submitRingBytes(4 << 20)
+                                .maxHeldBytes(4 << 20)
+                                .maxPendingCalls(many)
+                                .maxReplyBacklogBytes(8 * KIB)
+                                .build())
+                .withoutSlowStart();
         Node leader = large.leader();
         Node follower = large.follower();
         measureCosts(large, follower, CallForms.PLAIN);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Batches from a leader, a follower and a client through whole nodes. */
 @Timeout(60)
 class BatchCallsTest {
-    private TurnedCluster cluster = new TurnedCluster(3);
+    private TurnedCluster cluster = new TurnedCluster(3).withoutSlowStart();
 
     private List<EntryFrame> log() {
         return cluster.leader().journal.disk().entries().stream()
@@ -41,7 +41,7 @@ class BatchCallsTest {
     }
 
     private void useLimits(LimitsConfig.Builder limits) {
-        cluster = new TurnedCluster(3, TestConfigs.raft(), limits.build());
+        cluster = new TurnedCluster(3, TestConfigs.raft(), limits.build()).withoutSlowStart();
     }
 
     private void restartAll() {

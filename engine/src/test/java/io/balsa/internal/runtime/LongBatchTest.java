@@ -25,9 +25,10 @@ class LongBatchTest {
     private static final int COMMANDS = 60;
 
     private final TurnedCluster cluster = new TurnedCluster(
-            3,
-            TestConfigs.raft(),
-            TestConfigs.limitsBuilder().appliesPerTurn(PER_TURN).build());
+                    3,
+                    TestConfigs.raft(),
+                    TestConfigs.limitsBuilder().appliesPerTurn(PER_TURN).build())
+            .withoutSlowStart();
 
     @BeforeEach
     void keepSnapshots() {

@@ -168,6 +168,7 @@ class LongTurnsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aBatchOfCheapCallsIsNotDivided(boolean areReads) {
+        cluster.withoutSlowStart();
         assertThat(mostInOneTurn(200, 2_000, areReads)).isEqualTo(200);
     }
 
@@ -282,6 +283,7 @@ class LongTurnsTest {
     /** The answer to the first sending is as good as one to a repetition. */
     @Test
     void aCommandThatASlowLeaderHasIsAnsweredWhenItsTurnComes() {
+        cluster.withoutSlowStart();
         Node follower = cluster.follower();
         Node leader = cluster.leader();
         cluster.openSession(follower);

@@ -29,7 +29,7 @@ class NodesTest {
 
     @Test
     void commandsGivenToTheLeaderReachEveryNode() {
-        TurnedCluster cluster = new TurnedCluster(3);
+        TurnedCluster cluster = new TurnedCluster(3).withoutSlowStart();
         Node leader = cluster.leader();
         cluster.openSession(leader);
         long batches = leader.count(Counter.BATCHES);
@@ -48,7 +48,7 @@ class NodesTest {
 
     @Test
     void commandsGivenToAFollowerArePassedOnTogetherAndInOrder() {
-        TurnedCluster cluster = new TurnedCluster(3);
+        TurnedCluster cluster = new TurnedCluster(3).withoutSlowStart();
         Node follower = cluster.follower();
         cluster.openSession(follower);
         long batches = cluster.leader().count(Counter.BATCHES);

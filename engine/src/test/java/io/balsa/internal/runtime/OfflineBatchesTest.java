@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class OfflineBatchesTest {
     private static final int BATCH = 50;
 
-    private final TurnedCluster cluster = new TurnedCluster(3);
+    private final TurnedCluster cluster = new TurnedCluster(3).withoutSlowStart();
 
     @BeforeEach
     void keepSnapshots() {

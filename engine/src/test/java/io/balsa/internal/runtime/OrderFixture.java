@@ -21,7 +21,7 @@ abstract class OrderFixture {
     static final Duration SHORT = Duration.ofMillis(10);
     static final Duration LONG = Duration.ofDays(1);
 
-    final SessionCluster cluster = new SessionCluster(TestConfigs.raft(8 * 1024));
+    final SessionCluster cluster = new SessionCluster(TestConfigs.raft(8 * 1024)).withoutSlowStart();
     final LossyRequests losses = new LossyRequests();
     final Node leader;
     final ReplicatedStateMachine caller;

@@ -109,6 +109,7 @@ class OutcomesTest {
 
     @Test
     void manyCommandsInDoubtAreSettledAtOnce() {
+        cluster.withoutSlowStart();
         Node leader = cluster.leader();
         cluster.openSession(leader);
         cluster.network.isolate(leader.id);

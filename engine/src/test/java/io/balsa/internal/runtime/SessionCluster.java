@@ -136,6 +136,12 @@ final class SessionCluster {
         this.nodes = nodes;
     }
 
+    /** Before the first turn. */
+    SessionCluster withoutSlowStart() {
+        nodes.withoutSlowStart();
+        return this;
+    }
+
     void restartAll() {
         List<Node> all = List.copyOf(nodes.nodes.values());
         all.forEach(nodes::kill);

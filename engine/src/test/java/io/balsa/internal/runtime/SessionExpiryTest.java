@@ -31,7 +31,8 @@ class SessionExpiryTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final int MAX_UNCOMMITTED_BYTES = 16 * 1024;
 
-    private final SessionCluster cluster = new SessionCluster(TestConfigs.raft(MAX_UNCOMMITTED_BYTES));
+    private final SessionCluster cluster =
+            new SessionCluster(TestConfigs.raft(MAX_UNCOMMITTED_BYTES)).withoutSlowStart();
     private final TurnedCluster nodes = cluster.nodes;
 
     private Node node(int id) {

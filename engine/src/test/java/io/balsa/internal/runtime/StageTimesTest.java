@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** How long commands take from stage to stage, in virtual time: a turn every millisecond. */
 class StageTimesTest {
-    private final TurnedCluster cluster = new TurnedCluster(3);
+    private final TurnedCluster cluster = new TurnedCluster(3).withoutSlowStart();
 
     private static Histogram times(TurnedCluster.Node node, Stage stage) {
         return node.loop.parts.stages.latencies().of(stage).copy();

@@ -9,6 +9,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.RaftListener;
 import io.balsa.api.RemovedException;
 import io.balsa.api.RoleName;
+import io.balsa.config.AdmissionConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.RaftConfig;
@@ -97,6 +98,7 @@ final class TurnedCluster {
     private final Latencies latencies = new Latencies();
     private final TransferWindows windows = new TransferWindows(SnapshotConfig.DEFAULT_TRANSFER_WINDOW_BYTES);
     private final int size;
+    private AdmissionConfig admission = AdmissionConfig.DEFAULT;
     private int lives;
     private int firstVersion;
     private long operatorMs = Duration.ofDays(20_000).toMillis();
@@ -137,6 +139,7 @@ final class TurnedCluster {
                     transport,
                     service,
                     skewed(id, clock.clocks(31L * id + 1009L * lives++)));
+            assembly.admission(admission, null);
             if (snapshots != null) {
                 assembly.restoreFrom(store(id), snapshots, background);
             }
@@ -222,6 +225,16 @@ final class TurnedCluster {
             Objects.requireNonNull(disks.get(node.id)).kind = kinds[node.id - 1];
             start(node.id);
         }
+    }
+
+    /** Before the first turn: all nodes start anew with so long a queue that they take the first batches of any sender whole. */
+    TurnedCluster withoutSlowStart() {
+        admission = new AdmissionConfig(Duration.ofHours(1).toNanos());
+        List<Node> all = List.copyOf(nodes.values());
+        all.forEach(this::kill);
+        lives = 0;
+        all.forEach(node -> start(node.id));
+        return this;
     }
 
     /** Before the first turn: the log begins as if that wire version's release had written its first entry. */

@@ -46,7 +46,7 @@ class WorkPerBatchTest {
     }
 
     private static Work workFor(int batchSize) {
-        TurnedCluster cluster = new TurnedCluster(NODES);
+        TurnedCluster cluster = new TurnedCluster(NODES).withoutSlowStart();
         Node leader = cluster.leader();
         Node follower = cluster.follower();
         cluster.openSession(follower);

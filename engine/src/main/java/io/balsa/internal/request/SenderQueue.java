@@ -1,0 +1,209 @@
+package io.balsa.internal.request;
+
+import io.balsa.internal.eventloop.CallCost;
+import io.balsa.internal.eventloop.WorkCost;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accounts for a queue of commands or of reads by sender (Rule 89): whose calls are in it, what they cost, and how many of them each sender has
+ * shown to be no worse than that. A sender is a client's link, a member that forwards its own calls, or this process. Loop thread.
+ */
+final class SenderQueue {
+    /** No call counts as cheaper, so that the ratio of two costs is finite. */
+    static final long LEAST_CALL_NS = 50;
+
+    /** A sender's use is the work admitted for it in the present period and the one before. */
+    static final long PERIOD_NS = 500_000_000;
+
+    /** What a sender has shown is halved after so many periods. */
+    private static final int SHOWN_PERIODS = 4;
+
+    /** A sender without a call in the queue is forgotten after so many periods. */
+    private static final int IDLE_PERIODS = 20;
+
+    private final Long2ObjectHashMap<Account> byKey = new Long2ObjectHashMap<>();
+    private final List<Account> accounts = new ArrayList<>();
+    private final long delayNs;
+
+    /** What the first calls of recent senders cost. Costly ones that come in numbers would otherwise each be trusted anew. */
+    private final CallCost newcomers = new CallCost(false);
+
+    /** The one that was last looked up. */
+    private @Nullable Account last;
+
+    private long period;
+    private long periodAtNs;
+
+    // Sums over the accounts.
+    private long queuedNs;
+    private long onTrust;
+
+    SenderQueue(long delayNs, long nowNs) {
+        this.delayNs = delayNs;
+        periodAtNs = nowNs;
+    }
+
+    /** The account of a sender that asks for admission. Until one of its calls is measured, they cost the average, or what those of newcomers did. */
+    Account accountOf(Requester from, WorkCost work) {
+        Account account = accountOf(from);
+        if (!account.cost.isMeasured()) {
+            account.reprice(Math.max(work.callNs(), newcomers.callNs()));
+        }
+        return account;
+    }
+
+    Account accountOf(Requester from) {
+        long key = 4 * from.source + from.kind;
+        Account account = last != null && last.key == key ? last : byKey.get(key);
+        if (account == null) {
+            account = new Account(key);
+            byKey.put(key, account);
+            accounts.add(account);
+        }
+        account.seenIn = period;
+        last = account;
+        return account;
+    }
+
+    /** What the calls in the queue will take by themselves. */
+    long queuedNs() {
+        return queuedNs;
+    }
+
+    /** How many calls in the queue exceed the windows of their senders. */
+    long onTrust() {
+        return onTrust;
+    }
+
+    boolean hasSenders() {
+        return !accounts.isEmpty();
+    }
+
+    /** Lets what senders have used and shown fade, and forgets those that are gone. @return how many periods have ended */
+    long advance(long nowNs) {
+        if (nowNs - periodAtNs < PERIOD_NS) {
+            return 0;
+        }
+        long ended = (nowNs - periodAtNs) / PERIOD_NS;
+        int halvings = (int) Math.min(Integer.SIZE, (period + ended) / SHOWN_PERIODS - period / SHOWN_PERIODS);
+        period += ended;
+        periodAtNs += ended * PERIOD_NS;
+        last = null;
+        for (int i = accounts.size() - 1; i >= 0; i--) {
+            Account account = accounts.get(i);
+            account.fade(ended, halvings);
+            if (account.queued == 0 && period - account.seenIn > IDLE_PERIODS) {
+                byKey.remove(account.key);
+                accounts.set(i, accounts.getLast());
+                accounts.removeLast();
+            }
+        }
+        return ended;
+    }
+
+    /** One sender. */
+    final class Account implements WorkCost.Payer {
+        private final CallCost cost = new CallCost(true);
+
+        private final long key;
+        private long seenIn;
+        private long queued;
+        private long callNs;
+
+        /** So many calls in the queue are covered by those that it has lately had done. */
+        private long window;
+
+        /** The window grows no further: twice the most calls that it has lately had in the queue, or those of one delay. */
+        private long mostWindow;
+
+        private long recentCalls;
+        private long recentSinceNs;
+        private long presentUseNs;
+        private long previousUseNs;
+
+        private Account(long key) {
+            this.key = key;
+        }
+
+        long queued() {
+            return queued;
+        }
+
+        /** 0 until one of its calls is done. */
+        long window() {
+            return window;
+        }
+
+        /** What each of its calls in the queue is expected to take. */
+        long callNs() {
+            return callNs;
+        }
+
+        long resultBytes() {
+            return cost.resultBytes();
+        }
+
+        @Override
+        public void charge(int calls, long tookNs, long resultBytes) {
+            if (!cost.isMeasured()) {
+                newcomers.add(calls, tookNs, 0, resultBytes);
+            }
+            cost.add(calls, tookNs, 0, resultBytes);
+            reprice(cost.callNs());
+        }
+
+        /** The cost that holds for those of its calls that wait, too. */
+        private void reprice(long costNs) {
+            long priceNs = Math.max(LEAST_CALL_NS, costNs);
+            queuedNs += queued * (priceNs - callNs);
+            callNs = priceNs;
+        }
+
+        void onQueued(long calls) {
+            set(queued + calls, window);
+            mostWindow = Math.max(mostWindow, 2 * queued);
+        }
+
+        /** The calls have left the queue. A window that is used doubles in each round. */
+        void onDone(long calls, long nowNs) {
+            if (nowNs - recentSinceNs > delayNs || recentCalls == 0) {
+                recentSinceNs = nowNs;
+                recentCalls = 0;
+            }
+            recentCalls += calls;
+            // A steady stream has few calls in the queue, and yet a short pause must not hold it up.
+            mostWindow = Math.max(mostWindow, recentCalls);
+            set(queued - calls, Math.max(window, Math.min(window + 2 * calls, mostWindow)));
+        }
+
+        /** The calls have left the queue, and have shown nothing. */
+        void onDropped(long calls) {
+            set(queued - calls, window);
+        }
+
+        long usedNs() {
+            return presentUseNs + previousUseNs;
+        }
+
+        void use(long workNs) {
+            presentUseNs += workNs;
+        }
+
+        private void fade(long periods, int halvings) {
+            previousUseNs = periods == 1 ? presentUseNs : 0;
+            presentUseNs = 0;
+            mostWindow >>= halvings;
+            set(queued, Math.min(window, Math.max(1, mostWindow)));
+        }
+
+        private void set(long newQueued, long newWindow) {
+            queuedNs += (newQueued - queued) * callNs;
+            onTrust += Math.max(0, newQueued - newWindow) - Math.max(0, queued - window);
+            queued = newQueued;
+            window = newWindow;
+        }
+    }
+}
