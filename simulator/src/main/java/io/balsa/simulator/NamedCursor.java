@@ -103,19 +103,22 @@ public final class NamedCursor {
     }
 
     private void tick() {
-        if (isOver) {
-            return;
-        }
         attempts.removeIf(feed -> !read(feed));
-        if (stranger != null && stranger.caller().wakeForCalls() instanceof PendingCalls calls) {
-            calls.completions().drain();
-        }
+        completeCalls(owner);
+        completeCalls(stranger);
         if (reading != null) {
             follow(reading);
-        } else if (owner != null && openedBy == Long.MAX_VALUE && hasRights()) {
+        } else if (owner != null && !isOver && openedBy == Long.MAX_VALUE && hasRights()) {
             reading = SimFeed.open(owner, calls -> calls.tail(CURSOR));
         }
         simulation.in(TICK, this::tick);
+    }
+
+    /** Also after the end: a call holds its place until then, and the checks of liveness use every remote client. */
+    private static void completeCalls(@Nullable SimClient client) {
+        if (client != null && client.caller().wakeForCalls() instanceof PendingCalls calls) {
+            calls.completions().drain();
+        }
     }
 
     private boolean hasRights() {
