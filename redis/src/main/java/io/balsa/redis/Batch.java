@@ -24,8 +24,14 @@ final class Batch {
 
     private static final byte[] NOTHING = {};
 
+    /** What a part takes on the heap around its answer. */
+    private static final int PART_OVERHEAD = 48;
+
+    /** And so much a batch without parts. */
+    private static final int OVERHEAD = 1024;
+
     private final List<Part> parts = new ArrayList<>();
-    private final ByteArrayOutputStream requests = new ByteArrayOutputStream();
+    private ByteArrayOutputStream requests = new ByteArrayOutputStream();
     private final RequestEncoder header = new RequestEncoder();
     private int requestCount;
     private byte[] lastRequest = NOTHING;
@@ -35,6 +41,7 @@ final class Batch {
 
     private long longestAnswer;
     private int neededVersion;
+    private long answerBytes;
 
     /** The users as the commands so far will leave them; null if none has changed any. */
     @Nullable
@@ -76,6 +83,12 @@ final class Batch {
 
     void addAnswer(byte[] answer, int version) {
         parts.add(new Part(null, answer, version));
+        answerBytes += answer.length;
+    }
+
+    /** The heap that it takes from {@link #writeTo} until its reply is sent. */
+    int heldBytes() {
+        return (int) Math.min(OVERHEAD + answerBytes + (long) PART_OVERHEAD * parts.size(), Integer.MAX_VALUE / 2);
     }
 
     /** Of the operations that all members must know. */
@@ -91,9 +104,12 @@ final class Batch {
         return parts;
     }
 
-    /** Appends the requests as a list. */
+    /** Appends the requests as a list, and forgets them. */
     void writeTo(RequestEncoder request) {
         request.putVarint(requestCount).putRaw(requests.toByteArray());
+        requests = new ByteArrayOutputStream(0);
+        lastRequest = NOTHING;
+        additions.clear();
     }
 
     int growth() {

@@ -9,6 +9,7 @@ import io.balsa.redis.store.RequestEncoder;
 import io.balsa.redis.store.Users;
 import io.balsa.spi.Backoff;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -114,6 +115,7 @@ final class Call {
         Batch gathered = new Batch();
         Arguments own = arguments;
         batch = gathered;
+        int counted = 0;
         try {
             for (Transaction.Queued command : commands) {
                 arguments = command.words();
@@ -126,9 +128,15 @@ final class Call {
                 if (reply.length() > 0) {
                     gathered.addAnswer(reply.toByteArray(), session.version);
                     reply.clear();
+                    boolean fits = queue.mayHold(counted, gathered.heldBytes());
+                    counted = gathered.heldBytes();
+                    if (!fits) {
+                        throw new CancellationException("no memory for the answers of a transaction");
+                    }
                 }
             }
         } finally {
+            queue.released(counted);
             batch = null;
             arguments = own;
         }
@@ -281,10 +289,18 @@ final class Call {
             place = null;
             reply.clear();
         } else if (reply.length() > 0 || leaving) {
-            queue.addLocal(reply.toByteArray(), leaving);
+            byte[] bytes = reply.toByteArray();
             reply.clear();
+            queue.addLocal(bytes, leaving);
         }
         return !leaving;
+    }
+
+    /** Before the reader waits for input. */
+    void trimBuffers() {
+        long kept = node.keptBufferBytes();
+        request.trim(kept);
+        reply.trim(kept);
     }
 
     private void submit(Reply.Kind kind, Shape shape) {
@@ -304,7 +320,7 @@ final class Call {
             return;
         }
         int longest =
-                many == null ? longestAnswer() : many.longestAnswer(node.store().longestAnswer());
+                many == null ? longestAnswer() : many.longestAnswer(node.store().longestAnswer()) + many.heldBytes();
         Reply pending = queue.add(kind, shape, session.version, longest);
         pending.answers(many);
         if (growth > 0) {

@@ -10,6 +10,8 @@ final class ClientMemory {
     /** What a connection takes that has nothing under way: its buffers, two threads, and {@link ReplyQueue#FREE_BYTES}. */
     static final int OF_A_CONNECTION = 32 * 1024;
 
+    private static final int KEPT_SHARE = 64;
+
     private final long limit;
     private final AtomicLong used = new AtomicLong();
     /** Of it, for subscriptions: nobody is closed for these. */
@@ -23,8 +25,31 @@ final class ClientMemory {
 
     /** Takes so much; false when there is less left, and then somebody may have to go. One may always take when nobody has any. */
     boolean tryTake(long bytes) {
+        return tryTake(bytes, limit);
+    }
+
+    /** For a reply that exists already, so that waiting would free nothing. Such replies may exceed the limit by a quarter. */
+    boolean tryTakeAtOnce(long bytes) {
+        return tryTake(bytes, limit + limit / 4);
+    }
+
+    /** Whether the limit is exceeded. Somebody may have to go then. */
+    boolean isExceeded() {
+        boolean isExceeded = used.get() > limit;
+        if (isExceeded) {
+            wanted = true;
+        }
+        return isExceeded;
+    }
+
+    /** The longest buffer that one of so many connections keeps between its commands, where no limit counts it. */
+    long keptBytes(int connections) {
+        return limit / KEPT_SHARE / Math.max(1, connections);
+    }
+
+    private boolean tryTake(long bytes, long most) {
         long before = used.getAndAdd(bytes);
-        boolean fits = before == 0 || before + bytes <= limit;
+        boolean fits = before == 0 || before + bytes <= most;
         if (!fits) {
             used.addAndGet(-bytes);
             wanted = true;

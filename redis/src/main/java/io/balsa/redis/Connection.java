@@ -47,7 +47,7 @@ final class Connection {
                 new RequestLimits(config.maxArguments(), config.maxValueLength(), config.maxRequestLength()));
         queue = new ReplyQueue(config.maxPipeline(), config.outputBufferBytes(), node.memory());
         access = new Access(node.access(), isLocal);
-        sender = new ReplySender(socket, queue, node.redirection());
+        sender = new ReplySender(socket, queue, node);
         subscriber = new Subscriber(
                 node.subscriptions(),
                 session,
@@ -207,6 +207,9 @@ final class Connection {
             byte[] error = new ReplyWriter().error("ERR " + e.getMessage()).toByteArray();
             queue.addLocal(error, true);
         } catch (IOException | InterruptedException | CancellationException e) {
+            if (queue.isOverflown()) {
+                closeForOutput();
+            }
             close();
         } catch (RuntimeException | Error e) {
             close();
@@ -217,6 +220,7 @@ final class Connection {
     private boolean receive() throws IOException, InterruptedException, ProtocolException {
         updateLimits();
         requireWithinLimit(parser.pending());
+        call.trimBuffers();
         parser.makeRoom();
         queue.arriving(parser.bytes().length - RequestParser.INITIAL_LENGTH + call.transaction.bytes());
         if (input.array() != parser.bytes()) {

@@ -16,6 +16,7 @@ final class KeysCommand {
     private final ReplyWriter elements = new ReplyWriter();
     private final ElementEncoder encoder;
     private int count;
+    private long takenBytes;
 
     private KeysCommand(Call call) {
         this.call = call;
@@ -34,7 +35,12 @@ final class KeysCommand {
             return;
         }
         if (question.answer()[0] == Result.ANSWER_TOO_LARGE) {
-            new KeysCommand(call).gather();
+            KeysCommand command = new KeysCommand(call);
+            try {
+                command.gather();
+            } finally {
+                call.node.memory().give(command.takenBytes);
+            }
         } else {
             new ReplyEncoder(call.reply(), call.node.redirection()).encode(question.answer(), Shape.PLAIN);
         }
@@ -57,12 +63,20 @@ final class KeysCommand {
             count += ElementEncoder.count(answer, end);
             encoder.elements(answer, end, Shape.PLAIN);
             cursor = ReplyEncoder.longAt(answer, end);
-            if (elements.length() > call.node.config().outputBufferBytes() - MARGIN) {
+            if (elements.length() > call.node.config().outputBufferBytes() - MARGIN || !takeMemory()) {
                 call.error(ErrorText.TOO_MANY_KEYS);
                 return;
             }
         } while (cursor != 0);
         call.reply().array(count).raw(elements.toBuffer().array(), 0, elements.length());
+    }
+
+    /** For the elements, their spare room, and the copy in the reply. */
+    private boolean takeMemory() {
+        long more = 3L * elements.length() - takenBytes;
+        boolean isTaken = call.node.memory().tryTake(more);
+        takenBytes += isTaken ? more : 0;
+        return isTaken;
     }
 
     private static boolean refused(Call call, Question question) {

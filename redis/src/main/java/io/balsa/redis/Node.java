@@ -37,4 +37,9 @@ record Node(
         Scripts scripts,
         Subscriptions subscriptions,
         Redirection redirection,
-        AccessControl access) {}
+        AccessControl access) {
+    /** As {@link ClientMemory#keptBytes}. */
+    long keptBufferBytes() {
+        return memory.keptBytes(clients.count());
+    }
+}

@@ -103,7 +103,7 @@ final class Reply implements OutcomeHandler {
         if (room != null) {
             room.applied(growth, index);
         }
-        if (settle(length + OVERHEAD) && !queue.isAbandoned()) {
+        if (settle(length) && !queue.isAbandoned()) {
             bytes = length == 1 ? SINGLES[result.getByte(offset) & 0xff] : copy(result, offset, length);
         }
         finish();
@@ -143,6 +143,7 @@ final class Reply implements OutcomeHandler {
     /** It was encoded: its bytes are needed no more. */
     void forget() {
         bytes = NONE;
+        batch = null;
     }
 
     /** Why there is no answer; null when there is one. */
@@ -160,15 +161,15 @@ final class Reply implements OutcomeHandler {
         if (room != null) {
             room.release(growth);
         }
-        settle(OVERHEAD);
+        settle(0);
         reason = why;
         finish();
     }
 
-    private boolean settle(int newSize) {
+    private boolean settle(int length) {
         int reserved = size;
-        size = newSize;
-        return queue.mayHold(reserved, newSize);
+        size = length + OVERHEAD + (batch == null ? 0 : batch.heldBytes());
+        return queue.mayHold(reserved, size);
     }
 
     private void finish() {

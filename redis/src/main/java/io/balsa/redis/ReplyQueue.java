@@ -61,14 +61,21 @@ final class ReplyQueue {
 
     // Reader.
 
-    /** Adds an answer that is complete, once there is room. */
+    /** Adds an answer that is complete, once there is room. Returns when there is memory for the next one. */
     void addLocal(byte[] bytes, boolean last) {
         int size = bytes.length + Reply.OVERHEAD;
         waitUntilAtMost(Integer.MAX_VALUE, Integer.MAX_VALUE, size);
-        hold(size);
+        if (size <= FREE_BYTES) {
+            hold(size);
+        } else if (!mayHold(0, size)) {
+            return;
+        }
         Reply reply = new Reply(this, bytes, last);
         link(reply);
         wakeSender(reply);
+        while (held.get() - arriving > FREE_BYTES && !abandoned && memory.isExceeded()) {
+            LockSupport.parkNanos(this, PAUSE_NS);
+        }
     }
 
     /**
@@ -166,38 +173,49 @@ final class ReplyQueue {
             return;
         }
         Reply reply = new Reply(this, message, false);
-        if (mayHold(0, reply.size()) && isGranted()) {
+        if (mayHold(0, reply.size())) {
             link(reply);
             wakeSender(reply);
         }
-    }
-
-    private boolean isGranted() {
-        long more = held.get() - granted.get();
-        if (more > 0) {
-            long piece = Math.max(more, PIECE_BYTES);
-            if (!memory.tryTake(piece)) {
-                overflown = true;
-            } else if (granted.addAndGet(piece) < 0) {
-                memory.give(piece);
-            }
-        }
-        return !overflown;
     }
 
     // Whoever completes.
 
     /**
      * Counts what an answer really takes. The value may have become longer since room was taken; false when the client holds too
-     * much besides, and the answer must be dropped. The queue has overflown before that answer is complete, so that the sender
+     * much besides, or all clients do, and the answer must be dropped. The queue has overflown before that answer is complete, so that the sender
      * never takes it for one.
      */
-    boolean mayHold(int reserved, int size) {
-        long now = held.addAndGet((long) size - reserved);
-        if (size > reserved && now - size - arriving > outputBufferBytes) {
+    boolean mayHold(long reserved, long size) {
+        long now = held.addAndGet(size - reserved);
+        if (size > reserved && (now - size - arriving > outputBufferBytes || !grant(size - reserved))) {
             overflown = true;
         }
         return !overflown;
+    }
+
+    /** Counts the buffer of the sender beyond the answers in it. @return as {@link #mayHold} */
+    boolean mayHoldEncoded(long more) {
+        held.addAndGet(more);
+        if (!grant(more)) {
+            overflown = true;
+        }
+        return !overflown;
+    }
+
+    /** Takes shared memory for bytes that were just added, and not for those that the reader is waiting for. */
+    private boolean grant(long added) {
+        long lacking = Math.min(added, held.get() - granted.get());
+        if (lacking <= 0 || abandoned) {
+            return true;
+        }
+        if (overflown || !memory.tryTakeAtOnce(lacking)) {
+            return false;
+        }
+        if (granted.addAndGet(lacking) < 0) {
+            memory.give(lacking);
+        }
+        return true;
     }
 
     void completed(Reply reply) {
@@ -252,6 +270,9 @@ final class ReplyQueue {
     /** Says that answers were sent that took so much. */
     void released(long size) {
         held.addAndGet(-size);
+        if (memory.isExceeded()) {
+            giveBack();
+        }
         wakeReader();
     }
 

@@ -11,6 +11,7 @@ final class ReplySender {
 
     private final ClientSocket socket;
     private final ReplyQueue queue;
+    private final Node node;
     private final ReplyWriter out = new ReplyWriter();
     private final ReplyEncoder encoder;
     /** What the answers took that are encoded and not sent. */
@@ -18,10 +19,11 @@ final class ReplySender {
     /** When the write that is going on began; 0 when none is. */
     private volatile long writingSinceNs;
 
-    ReplySender(ClientSocket socket, ReplyQueue queue, Redirection redirection) {
+    ReplySender(ClientSocket socket, ReplyQueue queue, Node node) {
+        this.node = node;
         this.socket = socket;
         this.queue = queue;
-        this.encoder = new ReplyEncoder(out, redirection);
+        this.encoder = new ReplyEncoder(out, node.redirection());
     }
 
     /** Until the last answer was sent, or the queue was abandoned or has overflown. */
@@ -31,6 +33,7 @@ final class ReplySender {
             Reply reply = queue.poll();
             if (reply == null) {
                 flush();
+                out.trim(node.keptBufferBytes());
                 reply = queue.take();
             }
             // Once the queue has overflown, this answer may be one that was dropped: then the client must hear nothing.
@@ -46,8 +49,10 @@ final class ReplySender {
             }
         }
         flush();
-        writingSinceNs = System.nanoTime() | 1;
-        socket.finishOutput();
+        if (!queue.isOverflown()) {
+            writingSinceNs = System.nanoTime() | 1;
+            socket.finishOutput();
+        }
     }
 
     /** How long the write that is going on has been waiting for the client; 0 when none is. Any thread. */
@@ -59,6 +64,16 @@ final class ReplySender {
     private void flush() throws IOException {
         if (out.length() == 0) {
             return;
+        }
+        // The client may leave it here for long, and the protocol takes several times the bytes of the store for short
+        // elements.
+        out.trim(out.length() + 2L * FLUSH_LENGTH);
+        long more = out.length() - encoded - ReplyQueue.FREE_BYTES;
+        if (more > 0) {
+            encoded += more;
+            if (!queue.mayHoldEncoded(more)) {
+                return;
+            }
         }
         ByteBuffer buffer = out.toBuffer();
         int end = buffer.limit();

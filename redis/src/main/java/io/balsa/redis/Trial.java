@@ -12,7 +12,6 @@ import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.Result;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -79,7 +78,7 @@ final class Trial implements Commands {
         this.call = call;
         this.gatherer = call.forScript();
         this.needs = needs;
-        this.draft = new Draft(call.node.store().longestAnswer());
+        this.draft = new Draft(call.node.store().longestAnswer(), budget::tryHoldCopies);
         this.encoder = new ReplyEncoder(reply, call.node.redirection());
         if (needs.time) {
             call.request(Operation.TIME);
@@ -195,29 +194,19 @@ final class Trial implements Commands {
         }
     }
 
+    /** The node's loop reserves the memory of each copy, while this thread waits. */
     private void copy(List<byte[]> keys) {
-        Iterator<byte[]> rest = keys.iterator();
-        while (rest.hasNext() || draft.isNew()) {
+        List<byte[]> rest = keys;
+        while (!rest.isEmpty() || draft.isNew()) {
+            List<byte[]> asked = rest;
             call.request(Operation.SIZE);
-            requireAnswer(budget.await(() ->
-                    call.ask(() -> call.node.replicated().copy(() -> whileRoom(rest), draft))));
-            budget.holdCopies(draft.copiesBytes());
+            requireAnswer(
+                    budget.await(() -> call.ask(() -> call.node.replicated().copy(asked, draft))));
+            budget.holdCopies(draft.copiesBytes() + draft.lackingBytes());
+            rest = draft.lackingBytes() == 0
+                    ? List.of()
+                    : asked.stream().filter(key -> !draft.knows(key)).toList();
         }
-    }
-
-    /** Ends early when the copies no longer fit. Used on the node's loop, while this thread waits. */
-    private Iterator<byte[]> whileRoom(Iterator<byte[]> keys) {
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return keys.hasNext() && budget.tryHoldCopies(draft.copiesBytes());
-            }
-
-            @Override
-            public byte[] next() {
-                return keys.next();
-            }
-        };
     }
 
     /** @return whether all was as the commands saw it; else nothing was done */
@@ -238,7 +227,7 @@ final class Trial implements Commands {
         if (needs.watched.isEmpty()) {
             return false;
         }
-        Draft watched = new Draft(call.node.store().longestAnswer());
+        Draft watched = new Draft(call.node.store().longestAnswer(), _ -> false);
         needs.watched.forEach(key -> watched.rely(key.key(), key.changedAt()));
         return !isUnchanged(watched);
     }

@@ -14,6 +14,9 @@ public final class ReplyWriter {
     private static final int INITIAL_LENGTH = 1024;
     private static final int LONGEST_KEPT = 1 << 18;
 
+    /** So that the end of a long value does not double the array. */
+    private static final int LINE_END_ROOM = 8;
+
     private final byte[] digits = new byte[20];
     private byte[] bytes = new byte[INITIAL_LENGTH];
     private int length;
@@ -133,6 +136,13 @@ public final class ReplyWriter {
         }
     }
 
+    /** Gives up its spare room, if its array is longer than that. */
+    public void trim(long most) {
+        if (bytes.length > Math.max(most, 4 * INITIAL_LENGTH)) {
+            bytes = Arrays.copyOf(bytes, Math.max(length, INITIAL_LENGTH));
+        }
+    }
+
     private ReplyWriter put(char c) {
         ensure(1);
         bytes[length++] = (byte) c;
@@ -168,7 +178,7 @@ public final class ReplyWriter {
         int needed = Math.addExact(length, more);
         if (needed > bytes.length) {
             int doubled = (int) Math.min(Integer.MAX_VALUE - 8, 2L * bytes.length);
-            bytes = Arrays.copyOf(bytes, Math.max(needed, doubled));
+            bytes = Arrays.copyOf(bytes, Math.max(needed + LINE_END_ROOM, doubled));
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ public final class Draft {
     private final AnswerBytes answer = new AnswerBytes();
     private final List<Relied> relied = new ArrayList<>();
     private final Set<ByteBuffer> known = new HashSet<>();
+    private final LongPredicate room;
+    private long lackingBytes;
     private int times;
     /** What the copies took before a request changed them. */
     private long copiedBytes;
@@ -33,8 +36,12 @@ public final class Draft {
     /** Draws what is random. */
     private long index;
 
-    /** @param maxResultLength bytes of the longest answer */
-    public Draft(int maxResultLength) {
+    /**
+     * @param maxResultLength bytes of the longest answer
+     * @param room reserves what {@link #copiesBytes} will be with one more key, or refuses it
+     */
+    public Draft(int maxResultLength, LongPredicate room) {
+        this.room = room;
         store = new KeyValueStore(maxResultLength, Integer.MAX_VALUE);
         store.table().onMissing(this::requireKnown);
     }
@@ -42,22 +49,40 @@ public final class Draft {
     /** The store's loop is about to copy keys. */
     void begin(KeyValueStore source) {
         times++;
+        lackingBytes = 0;
         index = source.occupancy().index();
         store.like(source);
     }
 
-    /** @param entry that the draft may change; null when there is no such key */
-    void add(byte[] key, @Nullable Entry entry) {
-        if (known.add(ByteBuffer.wrap(key))) {
-            rely(key, Transactions.changedAt(entry));
-            ownBytes += HeapCost.ENTRY + key.length;
-            if (entry != null) {
-                ownBytes += HeapCost.ENTRY + HeapCost.ofArray(entry.valueLength);
-                long before = store.table().usedBytes();
-                store.table().addCopy(entry);
-                copiedBytes += store.table().usedBytes() - before;
-            }
+    /**
+     * @param entry that the draft may change; null when there is no such key
+     * @return false if there is no room for it
+     */
+    boolean add(byte[] key, @Nullable Entry entry) {
+        if (knows(key)) {
+            return true;
         }
+        long bytes = HeapCost.ENTRY
+                + key.length
+                + (entry == null ? 0 : HeapCost.ENTRY + HeapCost.ofArray(entry.valueLength));
+        if (!room.test(copiesBytes() + bytes)) {
+            lackingBytes = bytes;
+            return false;
+        }
+        known.add(ByteBuffer.wrap(key));
+        rely(key, Transactions.changedAt(entry));
+        ownBytes += bytes;
+        if (entry != null) {
+            long before = store.table().usedBytes();
+            store.table().addCopy(entry);
+            copiedBytes += store.table().usedBytes() - before;
+        }
+        return true;
+    }
+
+    /** What the key would take at which the last copying has ended for lack of room; 0 if it has not. */
+    public long lackingBytes() {
+        return lackingBytes;
     }
 
     /** Relies on a key that it need not know. @param changedAt as {@link Operation#CHANGED} told it */

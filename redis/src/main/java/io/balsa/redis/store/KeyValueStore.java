@@ -205,13 +205,17 @@ public final class KeyValueStore implements StateMachine {
     }
 
     /**
-     * Copies keys, as they are now, into a draft. It takes constant time for each, and that of its bytes for a string.
+     * Copies keys, as they are now, into a draft, while that has room. It takes constant time for each, and that of its bytes for a string.
      *
      * <p>Belongs to the node's loop.
      */
     public void copyTo(Draft draft, Iterable<byte[]> keys) {
         draft.begin(this);
-        keys.forEach(key -> draft.add(key, table.lend(key)));
+        for (byte[] key : keys) {
+            if (!draft.add(key, table.lend(key))) {
+                return;
+            }
+        }
     }
 
     /** Knows the same operations and the same time as another store. */

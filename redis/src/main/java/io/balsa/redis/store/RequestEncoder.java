@@ -17,11 +17,16 @@ public final class RequestEncoder {
 
     /** Starts a request. */
     public RequestEncoder begin(byte operation) {
-        if (buffer.capacity() > LONGEST_KEPT) {
+        trim(LONGEST_KEPT);
+        return putByte(operation);
+    }
+
+    /** Forgets the request, and gives up a buffer that is longer than that. */
+    public void trim(long most) {
+        if (buffer.capacity() > Math.max(most, 8 * INITIAL_LENGTH)) {
             buffer = new ExpandableArrayBuffer(INITIAL_LENGTH);
         }
         length = 0;
-        return putByte(operation);
     }
 
     /** Appends an u8. */
