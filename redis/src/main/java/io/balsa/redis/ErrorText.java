@@ -48,7 +48,7 @@ final class ErrorText {
 
     static final String WRITTEN_BUT_TOO_LARGE =
             "ERR the command took effect, and its answer is longer than balsa.limits.max-result-length of this node's"
-                    + " leader; that limit should be the same on all nodes";
+                    + " leader, or was dropped at balsa.sessions.max-total-result-bytes";
 
     static final String WRITES_TAKE_ALL =
             "BUSY writes in flight may take all the memory that is left (balsa.server.max-memory); nothing was written";

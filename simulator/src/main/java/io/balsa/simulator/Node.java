@@ -9,6 +9,7 @@ import io.balsa.api.RoleName;
 import io.balsa.core.Raft;
 import io.balsa.internal.runtime.HostedLoop;
 import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.internal.statemachine.ResultMemory;
 import io.balsa.node.Counter;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.EventQueue;
@@ -511,6 +512,16 @@ public final class Node {
     public @Nullable Raft raft() {
         NodeLoop loop = loop();
         return loop == null ? null : loop.raft();
+    }
+
+    /**
+     * Its account of retained results; null before it ever started.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public @Nullable ResultMemory resultMemory() {
+        NodeLoop loop = loop();
+        return loop == null ? null : loop.service().resultMemory();
     }
 
     /**

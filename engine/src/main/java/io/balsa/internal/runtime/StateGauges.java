@@ -21,9 +21,9 @@ public final class StateGauges {
         Service service = loop.service();
         sessions += service.sessions();
         timers += service.pendingTimers();
-        // Both are totals of the host.
-        resultBytes = service.resultMemory().totalBytes();
-        droppedResults = service.resultMemory().droppedResults();
+        // Each group reports the totals of its host.
+        resultBytes = Math.max(resultBytes, service.resultMemory().totalBytes());
+        droppedResults = Math.max(droppedResults, service.resultMemory().droppedResults());
         service.feed().oldestUnreadMs().forEach((cursor, timeMs) -> oldestUnreadMs.merge(cursor, timeMs, Math::min));
     }
 

@@ -26,6 +26,7 @@ public final class ResultMemory {
         /** Those that retain anything. */
         private final List<ResultMemory> groups = new ArrayList<>(0);
 
+        private boolean hasDefaultLimit;
         private long bytes;
         private long addedSinceDrop;
         private long drops;
@@ -52,6 +53,11 @@ public final class ResultMemory {
     /** Before a restore, and before the first entry. */
     public void share(Total shared) {
         total = shared;
+    }
+
+    /** In place of {@link #share}: the configured limit is not meant for these results, so they have the default to themselves. */
+    public void keepApart() {
+        total.hasDefaultLimit = true;
     }
 
     /** After each block of results, and once a turn. May drop the results of other groups. */
@@ -202,8 +208,8 @@ public final class ResultMemory {
         return total.droppedResults;
     }
 
-    public long limit() {
+    private long limit() {
         long configured = service.sessionConfig().maxTotalResultBytes();
-        return configured == 0 ? DEFAULT_LIMIT : configured;
+        return configured == 0 || total.hasDefaultLimit ? DEFAULT_LIMIT : configured;
     }
 }

@@ -50,6 +50,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             RepairKeepsPromises::new,
             MessagesInOrder::new,
             ResultsInLimit::new,
+            ResultsBounded::new,
             CommandsInLimit::new,
             EntriesWithheld::new,
             StuckNotReady::new,

@@ -5,8 +5,10 @@ import io.balsa.simulator.Node;
 import io.balsa.simulator.Operation;
 import io.balsa.spi.Recovered;
 
-/** 55: a caller gets no result above every member's limit, and is told that it was too long only if it is above that of some member. */
+/** 55: a caller gets no result above every member's limit, and is told that it was too long only if it is above that of some member, or may have been dropped. */
 final class ResultsInLimit extends Checker {
+    private static final int NEVER_DROPPED = 64;
+
     private int lowest = Integer.MAX_VALUE;
     private int highest;
 
@@ -19,7 +21,7 @@ final class ResultsInLimit extends Checker {
         Node node = view.node();
         if (node != null) {
             int limit = node.options().limits().maxResultLength();
-            lowest = Math.min(lowest, limit);
+            lowest = Math.min(lowest, ResultsBounded.hasBudget(node) ? Math.min(limit, NEVER_DROPPED) : limit);
             highest = Math.max(highest, limit);
         }
     }

@@ -37,7 +37,20 @@ final class FeatureChoice {
         if (!chance.happens(LONG_OUTPUT_SHARE)) {
             return plan;
         }
-        Parameters parameters = plan.parameters().with(Parameter.LONG_OUTPUT, 1);
+        return compared(plan, plan.parameters().with(Parameter.LONG_OUTPUT, 1));
+    }
+
+    /** Only sessions retain results. A plan in which callers ask for results of their own length keeps its limits. */
+    static Plan withDroppedResults(Chance chance, Plan plan) {
+        Parameters parameters = plan.parameters();
+        boolean fits = parameters.get(Parameter.SESSIONS) != 0
+                && parameters.get(Parameter.LONG_OUTPUT) == 0
+                && parameters.get(Parameter.DEFAULT_LIMITS) == 0
+                && parameters.get(Parameter.RESULT_BYTES) == 0;
+        return fits ? compared(plan, parameters.with(Parameter.LONG_OUTPUT, 2)) : plan;
+    }
+
+    private static Plan compared(Plan plan, Parameters parameters) {
         boolean isChecked = parameters.get(Parameter.CHECK_MS) != 0;
         return plan.with(isChecked ? parameters : parameters.with(Parameter.CHECK_MS, CHECK_MS));
     }

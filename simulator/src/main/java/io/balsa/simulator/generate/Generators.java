@@ -76,7 +76,8 @@ public final class Generators {
             exclusive("spreading-state", 0.03, SpreadTrouble::withNewMembers),
             exclusive("open-dispute", 0.02, SpreadTrouble::withOpenDispute),
             exclusive("foreign-cursor", 0.04, GuardTrouble::withCursorOfAnotherName),
-            of("changed-rule", 0.15, GuardTrouble::withChangedRules));
+            of("changed-rule", 0.15, GuardTrouble::withChangedRules),
+            of("dropped-results", 0.12, FeatureChoice::withDroppedResults));
 
     private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
 

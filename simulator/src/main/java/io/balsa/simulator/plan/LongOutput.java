@@ -16,12 +16,16 @@ final class LongOutput {
     /** Of a result or message: above every limit. */
     static final int MAX_LENGTH = (LIMITS + 1) * STEP;
 
+    /** As {@link #STEP}, for all the results that a member retains. */
+    private static final long RETAINED_STEP = 512;
+
     private static final byte[] PADDING = new byte[MAX_LENGTH];
 
     private LongOutput() {}
 
-    static NodeOptions withLimitsOf(int nodeId, NodeOptions options) {
-        int limit = STEP * (1 + nodeId % LIMITS);
+    static NodeOptions withLimitsOf(int nodeId, NodeOptions options, boolean dropsResults) {
+        int share = 1 + nodeId % LIMITS;
+        int limit = dropsResults ? MAX_LENGTH : STEP * share;
         SessionConfig usual = options.sessions();
         return options.limits(
                         options.limits().toBuilder().maxResultLength(limit).build())
@@ -30,7 +34,8 @@ final class LongOutput {
                         usual.maxOpen(),
                         usual.maxCommands(),
                         usual.maxResultBytes(),
-                        new SessionConfig.Messages(limit, usual.messages().queueBytes())));
+                        new SessionConfig.Messages(limit, usual.messages().queueBytes()),
+ dropsResults ? RETAINED_STEP * share : 0));
     }
 
     /** The same on every replica: half of the time the least, else any up to {@link #MAX_LENGTH}. */

@@ -115,8 +115,8 @@ public enum Parameter {
     REJECTED_PERCENT(0, 0, 10),
     /** Of the calls: its client reserves an id, or uses one. Above 0, sessions have room for only a few commands. */
     RESERVED_PERCENT(0, 0, 30),
-    /** 1: some results and messages exceed their limits, which differ between the members. */
-    LONG_OUTPUT(0, 0, 1),
+    /** 1: some results and messages exceed their limits, which differ between the members. 2: they do not, but each member has room for only a few results. */
+    LONG_OUTPUT(0, 0, 2),
     /** Of the commands, timers and session events: the state machine evicts a session. Above 0 it also broadcasts. Needs messages. */
     EVICTED_PERCENT(0, 0, 10),
     /** {@code balsa.journal.max-sync-delay}: how long a leader may hold entries. */

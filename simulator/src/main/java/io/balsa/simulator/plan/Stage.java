@@ -183,7 +183,8 @@ public final class Stage implements Machines {
         node.tick(Duration.ofNanos(parameters.us(Parameter.TICK_US)));
         NodeOptions options = MixedLimits.atStartOf(node, plan, releases.optionsOf(id, plan.nodeOptions(parameters)));
         options = sites.shortRecords.atStartOf(id, options);
-        return node.start(plan.get(Parameter.LONG_OUTPUT) == 0 ? options : LongOutput.withLimitsOf(id, options));
+        int output = plan.get(Parameter.LONG_OUTPUT);
+        return node.start(output == 0 ? options : LongOutput.withLimitsOf(id, options, output == 2));
     }
 
     /** Sets what performs the actions that need clients; it returns whether it could. */

@@ -25,6 +25,11 @@ class RareCheckersTest {
     }
 
     @Test
+    void droppedResults() {
+        assertJudged(QUIET + " sessions=1 long-output=2 check-ms=250", "ResultsBounded");
+    }
+
+    @Test
     void mixedLimits() {
         assertJudged(QUIET + " mixed-limits=4 lengths-percent=50; 1s crash-leader ms=200", "CommandsInLimit");
     }

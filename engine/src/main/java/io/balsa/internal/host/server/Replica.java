@@ -225,7 +225,12 @@ public final class Replica extends RunQueue.Item {
         BalsaConfig config = shard.setup.config();
         listeners = isCatalogue() ? null : shard.groupListeners.apply(spec);
         Service service = Service.of(stateMachine.get(), config.sessions());
-        service.resultMemory().share(shard.retainedResults);
+        if (isCatalogue()) {
+            // The hosts need its results, whatever the groups retain.
+            service.resultMemory().keepApart();
+        } else {
+            service.resultMemory().share(shard.retainedResults);
+        }
         RaftConfig raft = isCatalogue() ? config.raft() : shard.groupConfig;
         ReplicaAssembly assembly = new ReplicaAssembly(
                         identity(),
