@@ -5,6 +5,7 @@ import io.balsa.RaftNode;
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.Outcome;
+import io.balsa.api.OutcomeException;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
@@ -24,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ public final class CostlyService implements StateMachine {
     /** The one group on hosts. */
     public static final String GROUP = "group";
 
+    private static final int START_ATTEMPTS = 10;
     private static final int WORK = 0;
     private static final int TIMERS = 1;
     private static final int FILL_HEAP = 2;
@@ -191,7 +194,16 @@ public final class CostlyService implements StateMachine {
                 .transport(AeronTransport::open)
                 .stateMachines(_ -> new CostlyService())
                 .start();
-        host.createGroup(GROUP, "costly").join();
-        return host.node(GROUP).join();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                host.createGroup(GROUP, "costly").join();
+                return host.node(GROUP).join();
+            } catch (CompletionException e) {
+                // The other hosts may still be starting.
+                if (!(e.getCause() instanceof OutcomeException) || attempt == START_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 }

@@ -33,7 +33,8 @@ final class ResultsBounded extends Checker {
         }
         hasDropped |= memory.droppedResults() > 0;
         long budget = node.options().sessions().maxTotalResultBytes();
-        if (memory.totalBytes() > budget && view.now().applied() != view.before().applied()) {
+        if (memory.totalBytes() > budget
+                && view.now().applied() != view.before().applied()) {
             long bytes = memory.droppableBytes();
             count.judge();
             require(bytes <= budget, view, "retains %d bytes of long results, limit %d", bytes, budget);

@@ -35,7 +35,7 @@ final class LongOutput {
                         usual.maxCommands(),
                         usual.maxResultBytes(),
                         new SessionConfig.Messages(limit, usual.messages().queueBytes()),
- dropsResults ? RETAINED_STEP * share : 0));
+                        dropsResults ? RETAINED_STEP * share : 0));
     }
 
     /** The same on every replica: half of the time the least, else any up to {@link #MAX_LENGTH}. */

@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The first seeds that draw results and messages above their limits hold. */
+/** The first seeds that draw results and messages above their limits, or dropped results, hold. */
 @Tag("thorough")
 class LongOutputSeedsTest {
     private static final int SEEDS = 12 * Integer.getInteger("test.effort", 1);

@@ -26,7 +26,8 @@ class RareCheckersTest {
 
     @Test
     void droppedResults() {
-        assertJudged(QUIET + " sessions=1 long-output=2 check-ms=250", "ResultsBounded");
+        assertJudged(
+                "seed=1 safety-ms=2000 think-ms=50 clients=6 in-flight=4 sessions=1 long-output=2", "ResultsBounded");
     }
 
     @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Results of twice the heap end no member, neither when they are applied nor when the log is replayed. */
 @Tag("thorough")
-class LongResultsTest {
+class ResultBurstTest {
     private static final int SHORT_CALLS = 5000;
     private static final int LONG_CALLS = 1000;
     private static final int LONG = 500_000;
