@@ -71,6 +71,13 @@ public final class ChangedRule {
                 && String.valueOf(failure.getMessage()).contains("accept-changed-replay");
     }
 
+    /** Whether the present run may still be compared with the previous one. */
+    boolean isReplaying() {
+        return host.node.appliedIndex() < recoveredIndex
+                || (host.process() instanceof Incarnation process
+                        && process.loop().service().isUnverified());
+    }
+
     /** While the host still has its previous process. Hosts call it repeatedly. */
     void beforeStart(@Nullable Incarnation previous) {
         if (host.wasMadeToDiverge) {

@@ -71,10 +71,14 @@ public final class Divergences {
         }
     }
 
-    /** @return false when the checks are off, or the node is down, fenced, or has diverged already */
+    /** @return false when the checks are off, or the node is down, fenced, replays its log, or has diverged already */
     public boolean cause(Node node, Symptom symptom) {
         Replica replica = node.host().replica();
         if (config == null || replica == null || !node.isUp() || isFenced(node) || hasDiverged(node)) {
+            return false;
+        }
+        if (node.host().rule.isReplaying()) {
+            // The node would stop for its replay, which is the fault of ChangedRule.
             return false;
         }
         simulation.note("the state machine of node %d diverges", node.id());
