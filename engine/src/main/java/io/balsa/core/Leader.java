@@ -367,6 +367,11 @@ final class Leader extends Role {
         return Math.min(state.quorum().reached(acknowledgements), state.log.lastIndex());
     }
 
+    long shortestRoundTripNs(int id) {
+        Progress peer = progress.find(id);
+        return peer == null ? Long.MAX_VALUE : peer.roundTrip().shortestNs();
+    }
+
     /** Nanoseconds that a member takes to acknowledge an append, smoothed; -1 when not known. */
     long roundTripNs(int id) {
         Progress peer = progress.find(id);

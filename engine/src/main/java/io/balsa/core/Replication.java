@@ -35,6 +35,11 @@ public final class Replication {
         return isLeader() ? roles.leader.roundTripNs(member) : -1;
     }
 
+    /** The shortest of these in this leadership, which has met the least queue; {@link Long#MAX_VALUE} when not known. */
+    public long shortestRoundTripNs(int member) {
+        return isLeader() ? roles.leader.shortestRoundTripNs(member) : Long.MAX_VALUE;
+    }
+
     /** Nanoseconds that the syncs of a member take. Any node knows its own; 0 when not known. */
     public long syncNs(int member) {
         Progress peer = isLeader() ? roles.leader.progress().find(member) : null;

@@ -8,11 +8,13 @@ final class RoundTrip {
     private long timedId;
     private long sentAtNs;
     private long smoothedNs = -1;
+    private long shortestNs = Long.MAX_VALUE;
 
     /** A leadership begins, and its requests are numbered anew. */
     void reset() {
         timedId = 0;
         smoothedNs = -1;
+        shortestNs = Long.MAX_VALUE;
     }
 
     void onSent(long requestId, long nowNs) {
@@ -33,6 +35,7 @@ final class RoundTrip {
         }
         long tookNs = nowNs - sentAtNs;
         smoothedNs = smoothedNs < 0 ? tookNs : smoothedNs + (tookNs - smoothedNs) / 8;
+        shortestNs = Math.min(shortestNs, tookNs);
         timedId = 0;
         return true;
     }
@@ -40,6 +43,11 @@ final class RoundTrip {
     /** When the append left that is timed, or was timed last. */
     long sentAtNs() {
         return sentAtNs;
+    }
+
+    /** Of this leadership; {@link Long#MAX_VALUE} when not known. */
+    long shortestNs() {
+        return shortestNs;
     }
 
     /** -1 when not known. */

@@ -143,9 +143,9 @@ final class Backlog {
         return exists ? Math.min(missedNs, 2 * waitNs(openCalls)) : 0;
     }
 
-    /** How many results arrive in that time; 0 while their rate is not known. */
+    /** How many results arrive in that time; 0 while their rate is not known. They come in bunches, so a shorter time says nothing about a longer one. */
     long callsIn(long ns) {
-        return rateNs == 0 ? 0 : (long) (ns * rateCalls / rateNs);
+        return rateNs == 0 ? 0 : (long) (ns * rateCalls / Math.max(rateNs, ns));
     }
 
     /** How long so many calls take at the rate of results; 0 while that is not known. */

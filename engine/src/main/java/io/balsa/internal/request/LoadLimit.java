@@ -216,8 +216,8 @@ public final class LoadLimit implements LoopPart {
         if (verdict != Verdict.ADMITTED) {
             return verdict;
         }
-        // A member that is behind must apply before it can answer, and more reads would only delay that.
-        long behindNs = commandCost.predictNs(raft.commitIndex() - appliedIndex.getAsLong());
+        // A member that is behind must apply before it can answer, and the reads that wait will add to its lag.
+        long behindNs = commandCost.predictNs(raft.commitIndex() - appliedIndex.getAsLong()) + reads.senders.queuedNs();
         long excessNs = Math.max(
                 Math.max(
                         readCost.withGapsNs(reads.senders.queuedNs()) - roundNs,

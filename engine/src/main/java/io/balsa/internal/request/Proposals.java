@@ -119,6 +119,10 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         client = kind == Requester.CLIENT ? context.authorizer().principalOf(source) : null;
         version = frame.actingVersion();
         long roundTripNs = ReportedTrip.ns(frame);
+        if (kind == Requester.MEMBER) {
+            // A refusal queues behind the entries on its way to a member, and a queue must not pass for a distance.
+            roundTripNs = Math.min(roundTripNs, raft.members().replication().shortestRoundTripNs((int) source));
+        }
         for (RequestDecoder request = frame.request(); request.hasNext(); ) {
             request.next();
             from.set(kind, source, request.correlationId());

@@ -166,6 +166,13 @@ class OverloadTest {
     }
 
     @Tag("thorough")
+    @ParameterizedTest(name = "{index}")
+    @CsvFileSource(resources = "/host-overloads.txt", delimiter = '|')
+    void recordedPlansPassOnHosts(String plan) {
+        assertPasses(ServesAtCapacity.NAME, PlanOnHosts.of(Plan.parse(plan)));
+    }
+
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void generatedPlansPass(boolean isOnHosts) {
