@@ -23,8 +23,8 @@ public final class CappedCluster {
     private final List<String> flags;
     private int questions;
 
-    private CappedCluster(String kind, int size, String settings, String... flags) throws IOException {
-        this.programs = new ProgramCluster("capped", size, settings);
+    private CappedCluster(String kind, boolean isSecure, int size, String settings, String... flags) throws IOException {
+        this.programs = new ProgramCluster("capped", size, settings, isSecure);
         this.size = size;
         this.kind = kind;
         this.flags = List.of(flags);
@@ -34,12 +34,17 @@ public final class CappedCluster {
 
     /** Returns when each member knows a leader. @param settings HOCON for every member @param flags of each JVM, such as {@code -Xmx128m} */
     public static CappedCluster ofNodes(int size, String settings, String... flags) throws IOException {
-        return new CappedCluster("node", size, settings, flags);
+        return new CappedCluster("node", false, size, settings, flags);
     }
 
     /** The same for hosts with one group. */
     public static CappedCluster ofHosts(int size, String settings, String... flags) throws IOException {
-        return new CappedCluster("host", size, settings, flags);
+        return new CappedCluster("host", false, size, settings, flags);
+    }
+
+    /** The same for nodes that require TLS. */
+    public static CappedCluster ofSecureNodes(int size, String settings, String... flags) throws IOException {
+        return new CappedCluster("node", true, size, settings, flags);
     }
 
     public List<Integer> ids() {

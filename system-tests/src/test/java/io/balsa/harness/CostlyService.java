@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +106,7 @@ public final class CostlyService implements StateMachine {
 
     @Override
     public void onTimer(long timer, long index, long clusterTimeMs) {
-        spin(timerCostNs);
+        spend(timerCostNs);
         Objects.requireNonNull(effects).schedule(timer, clusterTimeMs + timerPeriodMs);
     }
 
@@ -115,16 +116,18 @@ public final class CostlyService implements StateMachine {
         while (query.getLong(offset) == FILL_HEAP && collected.size() < Integer.MAX_VALUE) {
             collected.add(new long[1024]);
         }
-        spin(query.getLong(offset + 8));
+        spend(query.getLong(offset + 8));
         result.putLong(commands);
         for (long left = query.getLong(offset + 16) - Long.BYTES; left > 0; left -= ZEROS.length) {
             result.putBytes(ZEROS, 0, (int) Math.min(left, ZEROS.length));
         }
     }
 
-    private static void spin(long costNs) {
-        for (long startNs = System.nanoTime(); System.nanoTime() - startNs < costNs; ) {
-            Thread.onSpinWait();
+    /** Waits instead of computing, so that the members of one machine do not compete for its processors. */
+    private static void spend(long costNs) {
+        long endNs = System.nanoTime() + costNs;
+        for (long leftNs = costNs; leftNs > 0; leftNs = endNs - System.nanoTime()) {
+            LockSupport.parkNanos(leftNs);
         }
     }
 

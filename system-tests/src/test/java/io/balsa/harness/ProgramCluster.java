@@ -1,8 +1,12 @@
 package io.balsa.harness;
 
 import io.balsa.RaftClient;
+import io.balsa.api.Identity;
+import io.balsa.internal.security.CertificateName;
+import io.balsa.server.cert.CertificateFiles;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,11 +20,18 @@ import java.util.TreeMap;
  */
 public final class ProgramCluster {
     private final LocalCluster files;
+    private final boolean isSecure;
     private final Map<Integer, Program> nodes = new TreeMap<>();
 
     /** Starts nothing yet. @param settings HOCON for every member */
     public ProgramCluster(String name, int size, String settings) throws IOException {
-        files = CleanUp.later(LocalCluster.create(name, size, settings, List.of()));
+        this(name, size, settings, false);
+    }
+
+    /** The same. A secure cluster requires TLS, and its clients have an operator's certificate. */
+    public ProgramCluster(String name, int size, String settings, boolean isSecure) throws IOException {
+        files = CleanUp.later(LocalCluster.create(name, size, settings, List.of(), isSecure));
+        this.isSecure = isSecure;
     }
 
     public ProgramCluster startAll(List<String> flags, Class<?> main, Object... arguments) {
@@ -53,6 +64,13 @@ public final class ProgramCluster {
     }
 
     public RaftClient.Builder client() {
-        return RaftClient.builder(files.peerAddresses()).cluster(files.name()).transport(AeronClientTransport::open);
+        RaftClient.Builder builder = RaftClient.builder(files.peerAddresses()).cluster(files.name());
+        if (!isSecure) {
+            return builder.transport(AeronClientTransport::open);
+        }
+        Path directory = files.folder().resolve("certs");
+        CertificateName admin = new CertificateName.Client(files.name(), new Identity("admin", Identity.Role.OPERATE));
+        AeronConfig config = AeronConfig.of(new CertificateFiles(directory, directory).settings(admin, "require"));
+        return builder.transport(() -> AeronClientTransport.open(config));
     }
 }

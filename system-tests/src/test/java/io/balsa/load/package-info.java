@@ -1,0 +1,5 @@
+/** Callers of different costs on real processes. */
+@NullMarked
+package io.balsa.load;
+
+import org.jspecify.annotations.NullMarked;
