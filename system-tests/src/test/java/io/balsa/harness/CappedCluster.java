@@ -23,7 +23,8 @@ public final class CappedCluster {
     private final List<String> flags;
     private int questions;
 
-    private CappedCluster(String kind, boolean isSecure, int size, String settings, String... flags) throws IOException {
+    private CappedCluster(String kind, boolean isSecure, int size, String settings, String... flags)
+            throws IOException {
         this.programs = new ProgramCluster("capped", size, settings, isSecure);
         this.size = size;
         this.kind = kind;

@@ -72,7 +72,9 @@ class NeighbourTest {
         RaftClient heavy = cluster.client();
         light.submit(FREE).join().asLong();
         byte[] timers = CostlyService.timers(1, TIMERS, Duration.ofSeconds(1), Duration.ofMillis(10));
-        long before = heavy.submit(neighbour == Neighbour.TIMERS ? timers : FREE).join().asLong();
+        long before = heavy.submit(neighbour == Neighbour.TIMERS ? timers : FREE)
+                .join()
+                .asLong();
         long term = cluster.term(1);
 
         List<CompletableFuture<Ended>> lightCalls = new ArrayList<>();

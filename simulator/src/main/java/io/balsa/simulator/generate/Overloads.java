@@ -17,15 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Plans about load: an overload that lasts, or a load that only looks like one. The bounds hold only for ordinary settings, so such a plan replaces the one
+ * Plans about load: an overload that lasts, a costly neighbour, or a load that only looks like an overload. The bounds hold only for ordinary settings, so such a plan replaces the one
  * that was drawn.
  */
 final class Overloads {
     /** By then the lead has reached a preferred member. */
     private static final long BEGIN_MS = 5_000;
-
-    /** For so long before a lasting overload with long rounds, commands already have their cost. */
-    private static final long LEARNING_MS = 2_000;
 
     private static final int PRIORITY_DELAY_MS = 1_000;
     private static final int NO_SNAPSHOT_BYTES = 1 << 26;
@@ -44,7 +41,14 @@ final class Overloads {
     /** The link on which a follower forwards a command also carries its acknowledgement. */
     private static final int ACKNOWLEDGEMENT_BYTES = 200;
 
+    /** Bytes a second of each link beside long results. The run keeps every result, so this also bounds its memory. */
+    private static final int RESULTS_PER_SECOND = 4_000_000;
+
+    /** Of the time, which must go into the calls of a costly neighbour. */
+    private static final int LEAST_WORK_PERCENT = 70;
+
     private static final int LEADER = 0;
+    private static final int NEIGHBOUR = 1;
 
     /** What sets the capacity. */
     private enum Limit {
@@ -68,6 +72,7 @@ final class Overloads {
     private int callers;
     private int bytes = Registers.LONG_LENGTH;
     private int longBytes = LONG_BYTES;
+    private int resultBytes;
     private long roundMs;
 
     private Overloads(Chance chance, int wantedNodes) {
@@ -80,7 +85,9 @@ final class Overloads {
 
     static Plan draw(Chance chance, Plan drawn) {
         Overloads plan = new Overloads(chance, drawn.parameters().get(Parameter.NODES));
-        long ms = chance.happens(0.6) ? plan.lastingOverload() : plan.loadThatFits();
+        long ms = chance.branch("neighbour").happens(0.3)
+                ? plan.costlyNeighbour()
+                : chance.happens(0.6) ? plan.lastingOverload() : plan.loadThatFits();
         return plan.toPlan(drawn.seed(), ms);
     }
 
@@ -97,6 +104,7 @@ final class Overloads {
                         bytes > LONG_BYTES
                                 ? Parameter.COMMAND_BYTES.most()
                                 : Parameters.SIMPLEST.get(Parameter.COMMAND_BYTES))
+                .with(Parameter.RESULT_BYTES, resultBytes == 0 ? 0 : Parameter.RESULT_BYTES.most())
                 .with(Parameter.TICK_US, TICK_US)
                 .with(Parameter.SEGMENT_BYTES, Parameter.SEGMENT_BYTES.most())
                 .with(Parameter.SNAPSHOT_LOG_BYTES, NO_SNAPSHOT_BYTES)
@@ -138,34 +146,68 @@ final class Overloads {
         limitBy(limit);
         drawCallers();
         if (chance.happens(0.3)) {
-            addLongRounds(limit);
+            // On a disk that is also the limit, a short queue and a high throughput would exclude each other.
+            addLatency(limit != Limit.DISKS);
         }
         long afterMs = timeoutMs + 1_500L;
         at(0, new DemandAction.KeepCapacity(capacity, roundMs, overloadMs, overloadMs + afterMs));
         at(0, new LoadAction.OfferLoad(place, callers, calls, bytes, times * capacity, overloadMs));
         at(overloadMs, new LoadAction.OfferLoad(place, callers, calls, bytes, capacity / 2, afterMs));
         if (kills) {
-            addKill(limit, overloadMs);
+            addKill(overloadMs);
         }
         return overloadMs + afterMs;
     }
 
-    private void addKill(Limit limit, long overloadMs) {
+    /** Light callers beside others whose calls are costly or have long results, at a rate or as a new client's burst. @return how long calls are made */
+    private long costlyNeighbour() {
+        timeoutMs = (int) chance.between(2, 3) * 1_000;
+        long ms = chance.between(6_000, 8_000);
+        boolean kills = chance.happens(0.35);
+        // The callers in one process count as one sender.
+        Place ofLight = place == Place.REMOTE ? oneOf(Place.values()) : Place.REMOTE;
+        Calls light = oneOf(Calls.COMMANDS, Calls.READS, Calls.MIXED, kills ? Calls.COMMANDS : Calls.PLAIN);
+        int lightPerSecond = (int) chance.between(100, 500);
+        at(0, new LoadAction.OfferLoad(ofLight, 1 + chance.below(3), light, bytes, lightPerSecond, ms));
+        at(0, new DemandAction.ServeLightCallers(0, offerCostlyCalls(ms), ms));
+        if (kills) {
+            addKill(ms);
+        }
+        return ms;
+    }
+
+    /** @return the share of the time that they must get */
+    private int offerCostlyCalls(long ms) {
+        callers = 1 + chance.below(3);
+        long costUs = oneOf(20_000L, chance.between(2_000, 20_000));
+        capacity = (int) (1_000_000 / costUs);
+        int times = (int) chance.between(2, 5);
+        if (chance.happens(0.35)) {
+            resultBytes = oneOf(500_000, (int) chance.between(10_000, 500_000));
+            at(0, new LinkAction.Narrow(0, 0, RESULTS_PER_SECOND));
+            capacity = RESULTS_PER_SECOND / resultBytes;
+            // No link holds back the results of the leader's own callers.
+            costUs = place == Place.LEADER ? Math.min(costUs, 1_000_000 / capacity) : 0;
+            callers = 1;
+            times = 2;
+        }
+        if (chance.happens(0.3)) {
+            int count = times * capacity * timeoutMs / 1_000;
+            Action burst = new LoadAction.OfferWorkBurst(NEIGHBOUR, place, 1, calls, costUs, resultBytes, count);
+            at(chance.between(500, 2_000), burst);
+            return 0;
+        }
+        at(0, new LoadAction.OfferWork(NEIGHBOUR, place, callers, calls, costUs, resultBytes, times * capacity, ms));
+        return resultBytes == 0 ? LEAST_WORK_PERCENT : 0;
+    }
+
+    private void addKill(long overloadMs) {
         long awayMs = chance.between(1_500, 2_500);
         long atMs = chance.between(500, overloadMs - 5_000);
         // Long rounds can hide what a byte costs, and the restarted member then gains only after the overload.
         at(
-                limit == Limit.LINKS && roundMs > 0 ? Math.max(atMs, overloadMs - 8_000) : atMs,
+                longBytes == LONGER_BYTES && roundMs > 0 ? Math.max(atMs, overloadMs - 8_000) : atMs,
                 chance.happens(0.6) ? new LifeAction.CrashLeader(awayMs) : new LifeAction.CrashFollower(awayMs));
-    }
-
-    private void addLongRounds(Limit limit) {
-        // No leader knows what a command costs before one is committed, and a long round of this load would outlast
-        // the timeout.
-        actions.replaceAll(timed -> new Plan.Timed(BEGIN_MS - LEARNING_MS, timed.action()));
-        at(-LEARNING_MS, new LoadAction.OfferLoad(place, callers, calls, bytes, capacity / 5, LEARNING_MS / 2));
-        // On a disk that is also the limit, a short queue and a high throughput would exclude each other.
-        addLatency(limit != Limit.DISKS);
     }
 
     private void limitBy(Limit limit) {

@@ -178,7 +178,7 @@ class OverloadTest {
     void generatedPlansPass(boolean isOnHosts) {
         for (int seed = 1; seed <= 12 * EFFORT; seed++) {
             Plan plan = Generators.drawOnly("lasting-overload", seed);
-            String checker = plan.toString().contains("keep-capacity") ? ServesAtCapacity.NAME : AnswersInTime.NAME;
+            String checker = plan.toString().contains("answer-all") ? AnswersInTime.NAME : ServesAtCapacity.NAME;
             assertPasses(checker, isOnHosts ? PlanOnHosts.of(plan) : Run.of(plan));
         }
     }
