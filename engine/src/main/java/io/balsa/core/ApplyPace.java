@@ -1,5 +1,6 @@
 package io.balsa.core;
 
+import io.balsa.api.PeerState;
 import io.balsa.codec.ApplyState;
 import io.balsa.internal.membership.Quorum;
 
@@ -19,10 +20,24 @@ final class ApplyPace {
 
     private static final double LEAST_HEADROOM = 1.04;
 
+    /**
+     * In place of both, for a member that a change waits for under a lasting overload. It must make up for the whole time that its snapshot took,
+     * and the cost of bytes is known only roughly.
+     */
+    private static final double CHANGE_HEADROOM = 1.5;
+
     /** A leader applies too slowly if a command takes it so many times as long as its followers, and this much longer. It also replies. */
     private static final int SLOWER_FACTOR = 3;
 
     private static final long SLOWER_NS = 50_000;
+
+    /** A state machine that takes less of the time is not what limits the cluster. */
+    private static final float SATURATED = 0.8f;
+
+    /** Costs are compared as averages over this part of {@code max-apply-lag}. */
+    private static final int MEANS_PER_LAG = 4;
+
+    private static final int SAMPLES_PER_MEAN = 8;
 
     private static final long NONE = Long.MIN_VALUE;
 
@@ -32,15 +47,21 @@ final class ApplyPace {
     // Negated, so that the fastest majority has the highest scores.
     private final Quorum.Score backlogs = this::backlogOf;
     private final Quorum.Score costs = this::costOf;
-    private final Quorum.Score faster = id -> isFaster(id, false);
-    private final Quorum.Score fasterOrUnknown = id -> isFaster(id, true);
+    private final Quorum.Score othersCosts = this::othersCostOf;
     private final RaftState state;
     private final ProgressTracker progress;
 
     // Of this node.
     private long costNs;
-    private long ownCostNs;
     private long overloadedNs;
+
+    // Averages over time, while this node leads.
+    private float busyShare;
+    private float meanOwnNs;
+    private float meanOthersNs;
+    private float outpacedNs;
+    private long sampledAtNs;
+    private long sampledSpentNs;
 
     ApplyPace(RaftState state, ProgressTracker progress) {
         this.state = state;
@@ -48,11 +69,15 @@ final class ApplyPace {
     }
 
     /** As {@link Replication#onLoad}. */
-    void onLoad(long commandNs, long ownCommandNs, long refusingNs) {
+    void onLoad(long commandNs, long ownCommandNs, long totalNs, long refusingNs) {
         costNs = commandNs;
-        ownCostNs = ownCommandNs;
         overloadedNs = refusingNs;
         state.outbox.reportCommandCost(commandNs);
+        if (state.leaderId() == state.nodeId) {
+            compareCosts(ownCommandNs, totalNs);
+        } else {
+            outpacedNs = 0;
+        }
     }
 
     /** As {@link Replication#majorityLagNs}. */
@@ -86,15 +111,25 @@ final class ApplyPace {
     }
 
     /** A much slower member is left out, because a slow minority must not set the pace. */
-    long catchUpPaceNs(long commandNs) {
+    long catchUpPaceNs(long commandNs, Reconfiguration change) {
         long paceNs = 0;
         for (Progress peer : progress.all()) {
             long theirsNs = peer.commandCostNs;
-            if (theirsNs > 0 && theirsNs <= TOLERANCE * commandNs && isApplying(peer) && lags(peer, commandNs)) {
+            if (theirsNs < CHANGE_HEADROOM * commandNs && holdsUp(change, peer)) {
+                paceNs = Math.max(paceNs, (long) (CHANGE_HEADROOM * commandNs));
+            } else if (theirsNs > 0 && theirsNs <= TOLERANCE * commandNs && isApplying(peer) && lags(peer, commandNs)) {
                 paceNs = Math.max(paceNs, (long) Math.max(HEADROOM * commandNs, LEAST_HEADROOM * theirsNs));
             }
         }
         return paceNs;
+    }
+
+    /** Without an overload it gains by itself, and the pace would only cause one. */
+    private boolean holdsUp(Reconfiguration change, Progress peer) {
+        return overloadedNs > state.config.maxApplyLagNs()
+                && peer.state() == PeerState.REPLICATE
+                && isApplying(peer)
+                && change.awaits(peer.id);
     }
 
     private boolean lags(Progress peer, long commandNs) {
@@ -106,20 +141,35 @@ final class ApplyPace {
         return progress.answers(peer, state.nowNs()) && peer.applyState != ApplyState.HALTED;
     }
 
-    /** Whether this leader does not keep up with commands that a majority without it would apply much faster. Other overload is no fault of it. */
-    boolean isOutpaced(boolean isBehind) {
-        return isBehind
-                ? state.quorum().reached(fasterOrUnknown) >= 1
-                : overloadedNs > state.config.maxApplyLagNs() && state.quorum().reached(faster) >= 1;
+    /** Members apply a costly command at different moments, so their latest costs differ by chance. Only averages over time can be compared. */
+    private void compareCosts(long ownCostNs, long spentNs) {
+        // The clock has any origin.
+        long passedNs = Math.abs(state.nowNs() - sampledAtNs);
+        float meanNs = (float) state.config.maxApplyLagNs() / MEANS_PER_LAG;
+        if (passedNs < meanNs / SAMPLES_PER_MEAN) {
+            return;
+        }
+        float weight = Math.min(1, passedNs / meanNs);
+        // While commands wait, the time between their slices counts too.
+        float busyNs = (float) (spentNs - sampledSpentNs) * costNs / Math.max(1, ownCostNs);
+        long others = state.quorum().reached(othersCosts);
+        busyShare += weight * (Math.min(1, busyNs / passedNs) - busyShare);
+        meanOwnNs += weight * (ownCostNs - meanOwnNs);
+        meanOthersNs += weight * ((others == NONE ? ownCostNs : -others) - meanOthersNs);
+        sampledAtNs = state.nowNs();
+        sampledSpentNs = spentNs;
+        boolean isLimit = busyShare > SATURATED || state.readiness.isBehind();
+        boolean isSlower = meanOwnNs > SLOWER_FACTOR * meanOthersNs + SLOWER_NS;
+        outpacedNs = isLimit && isSlower ? outpacedNs + weight * meanNs : 0;
     }
 
-    private long isFaster(int id, boolean ifUnknown) {
-        Progress peer = progress.find(id);
-        if (peer == null || !isApplying(peer)) {
-            return 0;
-        }
-        return (peer.commandCostNs == 0 ? ifUnknown : ownCostNs > SLOWER_FACTOR * peer.commandCostNs + SLOWER_NS)
-                ? 1
-                : 0;
+    private long othersCostOf(int id) {
+        return id == state.nodeId ? NONE : costOf(id);
+    }
+
+    /** Whether this leader's state machine limits the cluster, and a majority without it would apply much faster. Other overload is no fault of it. */
+    boolean isOutpaced(boolean isBehind) {
+        long lagNs = state.config.maxApplyLagNs();
+        return (isBehind || overloadedNs > lagNs) && 2 * outpacedNs > lagNs;
     }
 }

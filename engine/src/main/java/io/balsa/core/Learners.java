@@ -72,6 +72,15 @@ final class Learners {
         return learners.size() == 1 && learners.getFirst().id == id;
     }
 
+    boolean awaits(int id) {
+        for (int i = 0; i < learners.size(); i++) {
+            if (learners.get(i).id == id) {
+                return !learners.get(i).hasCaughtUp;
+            }
+        }
+        return false;
+    }
+
     private boolean isNew(Member member) {
         return state.configurations.membership().find(member.id()) == null;
     }

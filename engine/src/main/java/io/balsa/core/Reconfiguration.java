@@ -119,6 +119,11 @@ final class Reconfiguration {
         readmission.onSnapshotProgress(member, snapshotIndex, position);
     }
 
+    /** Whether the change waits for that member to copy the log. */
+    boolean awaits(int member) {
+        return learners.awaits(member) || (readmission.isUnderWay() && readmission.member() == member);
+    }
+
     boolean isUnderWay() {
         return wanted != null || state.configurations.membership().isJoint() || isEnding();
     }

@@ -56,10 +56,11 @@ public final class Replication {
      *
      * @param commandNs how long each waiting command takes here, with the other work of the loop
      * @param ownCommandNs without that work
+     * @param totalNs what all commands have taken since the start
      * @param overloadedNs for how long commands have kept finding a long queue
      */
-    public void onLoad(long commandNs, long ownCommandNs, long overloadedNs) {
-        roles.leader.pace.onLoad(commandNs, ownCommandNs, overloadedNs);
+    public void onLoad(long commandNs, long ownCommandNs, long totalNs, long overloadedNs) {
+        roles.leader.pace.onLoad(commandNs, ownCommandNs, totalNs, overloadedNs);
     }
 
     /**
@@ -77,7 +78,7 @@ public final class Replication {
 
     /** Leader: the time for each command with which the members that are catching up gain, if it takes the cluster so long; 0 if none would. */
     public long catchUpPaceNs(long commandNs) {
-        return roles.leader.pace.catchUpPaceNs(commandNs);
+        return roles.leader.pace.catchUpPaceNs(commandNs, roles.leader.reconfiguration());
     }
 
     /**

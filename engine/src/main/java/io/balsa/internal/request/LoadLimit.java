@@ -84,7 +84,7 @@ public final class LoadLimit implements LoopPart {
             reads = reads.senders.hasSenders() ? reads : null;
         }
         long overloadedNs = commands == null ? 0 : commands.limit.overloadedNs(nowNs);
-        replication.onLoad(commandCost.predictNs(1), commandCost.callNs(), overloadedNs);
+        replication.onLoad(commandCost.predictNs(1), commandCost.callNs(), commandCost.totalNs(), overloadedNs);
     }
 
     /** Within a slice: the entry or command at that index is next. */

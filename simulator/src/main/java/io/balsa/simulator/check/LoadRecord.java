@@ -175,10 +175,14 @@ public final class LoadRecord implements NodeObserver, StepObserver {
                 backlogNs = Math.max(backlogNs, nowNs - oldest.atNs);
             }
             int having = 0;
+            int members = 0;
             for (Node node : simulation.nodes()) {
-                having += everApplied.get(node.id()) >= oldest.index ? 1 : 0;
+                if (!node.isRemoved()) {
+                    members++;
+                    having += everApplied.get(node.id()) >= oldest.index ? 1 : 0;
+                }
             }
-            if (2 * having <= simulation.nodes().size()) {
+            if (2 * having <= members) {
                 return;
             }
             awaitingMajority.remove();

@@ -42,6 +42,9 @@ public final class ServesAtCapacity {
     /** In a shorter time, the queues that fill after a restart would hide that gain. */
     private static final long LEAST_GAIN_NS = 6 * SECOND;
 
+    /** In this time a new member joins, if its snapshot takes up to 8 s. */
+    private static final long JOIN_NS = 45 * SECOND;
+
     /** Of the capacity, which may go unused while a restarted member catches up. */
     private static final int CATCH_UP_PERCENT = 10;
 
@@ -234,6 +237,11 @@ public final class ServesAtCapacity {
         if (untilNs - restart.atNs() < LEAST_GAIN_NS || !restart.node().isUp()) {
             return;
         }
+        Node node = restart.node();
+        require(
+                untilNs - restart.atNs() < JOIN_NS
+                        || node.membership().voters().stream().anyMatch(voter -> voter.id() == node.id()),
+                node + " has not become a voter");
         long lag = record.lagOf(restart.node());
         long meanwhile = record.highestApplied() - restart.highestApplied();
         String figure = "the lag of the restarted " + restart.node() + " went from " + restart.lag() + " to " + lag

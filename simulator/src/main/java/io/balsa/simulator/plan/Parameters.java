@@ -280,8 +280,11 @@ public final class Parameters {
 
     /** A leader gives way for its slow disk only in plans that name a priority delay, which are those about who leads. */
     private RaftConfig.Changes changes(long electionNs) {
+        long learnerNs = get(Parameter.DEFAULT_LIMITS) != 0
+                ? RaftConfig.Changes.USUAL.learnerTimeoutNs()
+                : LEARNER_TIMEOUTS * electionNs;
         RaftConfig.Changes usual = new RaftConfig.Changes(
-                        LEARNER_TIMEOUTS * electionNs, LEARNER_SILENCES * electionNs, PRIORITY_DELAYS * electionNs)
+                        learnerNs, LEARNER_SILENCES * electionNs, PRIORITY_DELAYS * electionNs)
                 .bootstrapWaitNs(get(Parameter.BOOTSTRAP_WAIT_TIMES) * electionNs);
         return get(Parameter.PRIORITY_DELAY_MS) == 0
                 ? usual
