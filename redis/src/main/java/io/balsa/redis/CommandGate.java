@@ -51,7 +51,7 @@ final class CommandGate {
         boolean isWrite = !spec.flags().contains("readonly");
         call.error(
                 reason == Reason.DISK_FULL
-                        ? ErrorText.BEHIND_FULL_DISK
+                        ? ErrorText.OWN_STORE_UNUSABLE
                         : call.node.redirection().notApplied(reason, isWrite));
         return false;
     }

@@ -58,9 +58,9 @@ final class ErrorText {
             "MISCONF the disk is full on too many nodes, so nothing was written. Reads and commands"
                     + " that only delete, such as DEL, still work. Free disk space, and writes resume by themselves";
 
-    static final String BEHIND_FULL_DISK =
-            "TRYAGAIN this node is behind because its disk is full, and cannot serve this"
-                    + " command; nothing was written. Use another node, or free disk space";
+    static final String OWN_STORE_UNUSABLE =
+            "TRYAGAIN this node is behind because its disk is full, or its data differs from the leader's, so it cannot"
+                    + " serve this command; nothing was written. Use another node, and see balsa status";
 
     private ErrorText() {}
 

@@ -21,38 +21,42 @@ final class Question implements OutcomeHandler {
     private boolean unknown;
     private long index;
     private final Consumer<@Nullable Reason> then;
-    /** The node whose own store must be as new as the answer; null if any answer will do. */
-    private @Nullable Replicated local;
+    private final Replicated replicated;
+    private final long forwardedBefore;
+    /** Whether only the node's own store may answer. */
+    private boolean needsOwnStore;
 
-    private boolean behind;
+    private boolean wasForwarded;
     private volatile boolean done;
 
-    private Question(Consumer<@Nullable Reason> then) {
+    private Question(Replicated replicated, Consumer<@Nullable Reason> then) {
+        this.replicated = replicated;
+        this.forwardedBefore = replicated.forwardedQueries();
         this.then = then;
     }
 
     /** Asks without the log. */
     static Question query(Replicated replicated, RequestEncoder request) {
-        Question question = new Question(reason -> {});
+        Question question = new Question(replicated, reason -> {});
         question.await(replicated.query(request.buffer(), 0, request.length(), 0, question));
         return question;
     }
 
     /**
-     * Asks without the log, and fails unless this node's own store is as new as the answer.
+     * Asks without the log, and fails unless this node's own store has answered.
      *
      * @param then called with the {@link #reason} where the outcome is told, which is the node's loop
      */
     static Question queryHere(Replicated replicated, RequestEncoder request, Consumer<@Nullable Reason> then) {
-        Question question = new Question(then);
-        question.local = replicated;
+        Question question = new Question(replicated, then);
+        question.needsOwnStore = true;
         question.await(replicated.query(request.buffer(), 0, request.length(), 0, question));
         return question;
     }
 
     /** Submits to the log. */
     static Question submit(Replicated replicated, RequestEncoder request) {
-        Question question = new Question(reason -> {});
+        Question question = new Question(replicated, reason -> {});
         question.await(replicated.submit(request.buffer(), 0, request.length(), 0, question));
         return question;
     }
@@ -73,9 +77,14 @@ final class Question implements OutcomeHandler {
         return unknown;
     }
 
-    /** Whether it failed because this node's store is behind. */
-    boolean isBehind() {
-        return behind;
+    /** Whether the leader may have answered, because this node's store is behind or differs. */
+    boolean wasForwarded() {
+        return wasForwarded;
+    }
+
+    /** Whether it failed for that reason. */
+    boolean lacksOwnStore() {
+        return needsOwnStore && wasForwarded;
     }
 
     /** At which it was applied. */
@@ -86,8 +95,8 @@ final class Question implements OutcomeHandler {
     @Override
     public void onApplied(long correlationId, long at, DirectBuffer result, int offset, int length) {
         index = at;
-        if (local != null && !local.hasApplied(at)) {
-            behind = true;
+        wasForwarded = replicated.forwardedQueries() != forwardedBefore;
+        if (lacksOwnStore()) {
             onNotAppended(correlationId, Reason.DISK_FULL);
             return;
         }

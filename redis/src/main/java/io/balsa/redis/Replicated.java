@@ -32,11 +32,11 @@ public interface Replicated {
     boolean query(DirectBuffer request, int offset, int length, long correlationId, OutcomeHandler handler);
 
     /**
-     * Whether the node's own store reflects that index. It does for the index of a query, unless the node is behind because its disk is full,
-     * and has passed the query to the leader.
+     * How many queries the node has passed to the leader, because it is behind a full disk, or on the other side of a dispute. If this has not changed
+     * during a query, the node's own store has answered it.
      */
-    default boolean hasApplied(long index) {
-        return true;
+    default long forwardedQueries() {
+        return 0;
     }
 
     /** A recent picture of the node. */

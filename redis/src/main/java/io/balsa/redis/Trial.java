@@ -262,8 +262,8 @@ final class Trial implements Commands {
     }
 
     private byte[] requireAnswer(Question question) {
-        if (question.isBehind()) {
-            throw new Unanswered(ErrorText.BEHIND_FULL_DISK);
+        if (question.lacksOwnStore()) {
+            throw new Unanswered(ErrorText.OWN_STORE_UNUSABLE);
         }
         Reason reason = question.reason();
         if (reason != null) {

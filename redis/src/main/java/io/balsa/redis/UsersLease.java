@@ -49,9 +49,9 @@ final class UsersLease {
         return durationNs / 3;
     }
 
-    /** A node that is behind because its disk is full has the leader answer its reads. Its users are then as good if they are the leader's. */
+    /** A node that is behind a full disk, or on the other side of a dispute, has the leader answer its reads. Its users are then as good if they are the leader's. */
     private @Nullable Reason check(Question read) {
-        if (read.reason() != null || replicated.hasApplied(read.index())) {
+        if (read.reason() != null || !read.wasForwarded()) {
             return read.reason();
         }
         Question hash = Question.query(replicated, new RequestEncoder().begin(Users.HASH_QUERY));
@@ -61,7 +61,12 @@ final class UsersLease {
         ByteBuffer answer = ByteBuffer.wrap(hash.answer()).order(ByteOrder.LITTLE_ENDIAN);
         boolean isSame = answer.capacity() == 1 + Long.BYTES
                 && answer.getLong(1) == replicated.users().hash();
-        return isSame ? null : Reason.DISK_FULL;
+        if (isSame) {
+            return null;
+        }
+        // Users that are known to differ must not serve for the rest of the lease.
+        endNs.set(System.nanoTime() - durationNs);
+        return Reason.DISK_FULL;
     }
 
     private @Nullable Reason extendUnless(@Nullable Reason failure, long startNs) {

@@ -54,8 +54,8 @@ final class ReplicatedNode implements Replicated {
     }
 
     @Override
-    public boolean hasApplied(long index) {
-        return node.counters().get(Counter.APPLIED_INDEX) >= index;
+    public long forwardedQueries() {
+        return node.counters().get(Counter.QUERIES_FORWARDED);
     }
 
     @Override
