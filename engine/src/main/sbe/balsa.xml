@@ -64,6 +64,11 @@
             <validValue name="BEHIND" description="It has exceeded max-apply-lag">2</validValue>
             <validValue name="HALTED" description="It applies nothing until its state is replaced or its code upgraded">3</validValue>
         </enum>
+        <enum name="SnapshotWitness" encodingType="uint8" description="Whether a second member has computed the state in a snapshot">
+            <validValue name="AWAITED" description="Not yet. Only a member without a state of its own takes the snapshot">0</validValue>
+            <validValue name="PRESENT" description="Yes, or an operator has chosen the state, or the sender's checks are off">1</validValue>
+            <validValue name="IMPOSSIBLE" description="No other member could. The receiver saves its own state first">2</validValue>
+        </enum>
         <enum name="AppendResult" encodingType="uint8">
             <validValue name="ACCEPTED">1</validValue>
             <validValue name="CONFLICT">2</validValue>
@@ -267,8 +272,9 @@
         <field name="configurationIndex" id="6" type="int64" description="Of the entry that put the configuration in force"/>
         <field name="length" id="7" type="int64" description="Of the whole snapshot, in bytes"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
-        <field name="decisionId" id="24" type="int64" sinceVersion="14" description="Of the operator's decision that the snapshot follows. Without one, the block ends before this field"/>
+        <field name="decisionId" id="24" type="int64" sinceVersion="14" description="Of the operator's decision that the snapshot follows; 0 for none. Before version 19, the block then ends before this field"/>
         <field name="chosenMember" id="25" type="int32" sinceVersion="14" description="The member that this decision names"/>
+        <field name="witness" id="26" type="SnapshotWitness" sinceVersion="19"/>
         <data name="configuration" id="8" type="varDataEncoding" description="Template `configuration`"/>
     </sbe:message>
 
@@ -512,10 +518,12 @@
         <field name="restoredIndex" id="21" type="int64" sinceVersion="10" description="Of the snapshot that the sender last restored; its earlier checks are void"/>
         <field name="source" id="22" type="int32" sinceVersion="10" description="The member that the sender counts as: itself, or the author of a snapshot that it has copied; else no member's id"/>
         <field name="isDisputed" id="23" type="BooleanType" sinceVersion="10" description="The sender differs from a member, and no majority has decided"/>
-        <field name="decisionId" id="24" type="int64" sinceVersion="14" description="Of the operator's decision that the sender's state follows; 0 for none. If the sender knows of none, the block ends before this field"/>
+        <field name="decisionId" id="24" type="int64" sinceVersion="14" description="Of the operator's decision that the sender's state follows; 0 for none. If all fields from here on but commitIndex would be 0, the block ends before this one"/>
         <field name="chosenMember" id="25" type="int32" sinceVersion="14" description="The member that this decision names"/>
         <field name="newestDecisionId" id="26" type="int64" sinceVersion="14" description="Higher than decisionId while the sender waits for a chosen state"/>
         <field name="commitIndex" id="27" type="int64" sinceVersion="14" description="Of the sender"/>
+        <field name="awaitsWitness" id="28" type="BooleanType" sinceVersion="19" description="The sender's newest snapshot has no witness, so a sleeping replica answers too"/>
+        <field name="isHashDisabled" id="29" type="BooleanType" sinceVersion="19" description="The sender has disabled its state hash"/>
         <data name="checks" id="6" type="varDataEncoding" description="Oldest first, four int64 each: index, index after which the digest begins, digest, state hash or 0"/>
     </sbe:message>
 

@@ -1,6 +1,6 @@
 package io.balsa.simulator;
 
-import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
+import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.wire.Decision;
@@ -133,6 +133,41 @@ public final class DisputeOperator {
         }
     }
 
+    /**
+     * From now on, names a node that asks for it in its log, because no member can be the witness of its snapshot. While one can, or is down, the
+     * operator only waits, and a member that does not catch up fails the run.
+     */
+    void watchWitnesses(int earlierLooks) {
+        Node asking = simulation.nodes().stream()
+                .filter(node -> withholdsSnapshots(node)
+                        && node.membership().all().stream().noneMatch(member -> mayBeWitness(member.id(), node)))
+                .findFirst()
+                .orElse(null);
+        int looks = asking == null || isRunning() ? 0 : earlierLooks + 1;
+        if (asking != null && looks >= LOOKS_BEFORE_NAMING) {
+            simulation.note("no member can be a witness of node %d", asking.id());
+            resolve(asking, () -> {});
+        }
+        simulation.in(RETRY, () -> watchWitnesses(looks));
+    }
+
+    private static boolean withholdsSnapshots(Node node) {
+        Incarnation process = node.host().process();
+        return node.isUp() && process != null && process.loop().divergence().withholdsSnapshots();
+    }
+
+    private boolean mayBeWitness(int member, Node of) {
+        return simulation.nodes().stream()
+                .filter(node -> node.id() == member && !node.equals(of))
+                .anyMatch(node -> !node.isUp()
+                        || (Divergences.isIndependent(node)
+                                && Divergences.isIndependent(of)
+                                && !Divergences.isFenced(node)
+                                && !node.isMissingState()
+                                && node.holesUpTo() <= node.appliedIndex()
+                                && node.appliedIndex() >= of.firstIndex() - 1));
+    }
+
     private static boolean isStranded(Node member, Node leader) {
         Incarnation behind = member.host().process();
         Incarnation ahead = leader.host().process();
@@ -155,6 +190,11 @@ public final class DisputeOperator {
     /** Whether that node has accepted a request, so that its state may have been chosen. */
     public boolean hasNamed(int id) {
         return named.contains(id);
+    }
+
+    /** Whether any node has accepted a request. */
+    public boolean hasNamedAny() {
+        return !named.isEmpty();
     }
 
     /** The node that last confirmed a command; null for none, or if it is open which state must remain. */

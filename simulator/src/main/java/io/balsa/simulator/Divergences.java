@@ -49,6 +49,9 @@ public final class Divergences {
     /** Switches the checks on, for all nodes from now on. Before the first step; 0 leaves them off. A repeated repair waits for one interval. */
     public void begin(Duration interval) {
         config = interval.isZero() ? null : new DivergenceConfig(interval.toNanos(), true, 2, interval.toNanos());
+        if (config != null) {
+            operator.watchWitnesses(0);
+        }
         for (Node node : simulation.nodes()) {
             Incarnation process = node.host().process();
             if (process != null && node.isUp()) {
@@ -91,6 +94,11 @@ public final class Divergences {
         replica.symptom = symptom;
         replica.isFaultInstalled = false;
         return true;
+    }
+
+    /** Whether the nodes of that node's cluster compare their states. */
+    public static boolean areChecked(Node node) {
+        return node.host().simulation.divergences.config != null;
     }
 
     /** Whether the fault was caused on any node of that node's cluster. */

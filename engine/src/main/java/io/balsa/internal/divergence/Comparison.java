@@ -54,8 +54,8 @@ final class Comparison {
         equalStateAt = 0;
         hasNewDissent = false;
         ofMajority = null;
-        int offset = report.limit() + CheckReportDecoder.checksHeaderLength();
-        int end = offset + Math.min(report.checksLength(), Checks.MAX_COUNT * Checks.LENGTH);
+        int offset = firstCheckIn(report);
+        int end = endOfChecksIn(report);
         for (; end - offset >= Checks.LENGTH && ofMajority == null; offset += Checks.LENGTH) {
             long index = Checks.index(report.buffer(), offset);
             peer.onCheck(report.buffer(), offset);
@@ -65,6 +65,22 @@ final class Comparison {
             }
         }
         return ofMajority;
+    }
+
+    /** Of a report that cannot be compared, only how far the member has come is of use. */
+    static void skip(Peer peer, CheckReportDecoder report) {
+        int last = endOfChecksIn(report) - Checks.LENGTH;
+        if (last >= firstCheckIn(report)) {
+            peer.reportedIndex = Math.max(peer.reportedIndex, Checks.index(report.buffer(), last));
+        }
+    }
+
+    private static int firstCheckIn(CheckReportDecoder report) {
+        return report.limit() + CheckReportDecoder.checksHeaderLength();
+    }
+
+    private static int endOfChecksIn(CheckReportDecoder report) {
+        return firstCheckIn(report) + Math.min(report.checksLength() / Checks.LENGTH, Checks.MAX_COUNT) * Checks.LENGTH;
     }
 
     /** The state comes first: if it differs, it may have begun to before the results did. */
@@ -101,10 +117,13 @@ final class Comparison {
         } else if (haveHashes || haveDigests) {
             peer.onEqualCheck(index, haveHashes || resultsShowEqualStates(peer, position));
             hasEqual = true;
-            boolean awaitsHashes = !haveHashes && !hasher.isAbsent() && report.stateHashFormat() == hasher.format;
-            equalStateAt = awaitsHashes ? equalStateAt : index;
+            equalStateAt = !haveHashes && expectsHashes(report) ? equalStateAt : index;
             lastEqual = haveHashes || ownHash == 0 ? position : lastEqual;
         }
+    }
+
+    private boolean expectsHashes(CheckReportDecoder report) {
+        return !hasher.isAbsent() && report.stateHashFormat() == hasher.format && !Reports.isHashDisabled(report);
     }
 
     /** Results are the only evidence that a state machine without a hash gives. They do not outweigh a difference that was seen. */

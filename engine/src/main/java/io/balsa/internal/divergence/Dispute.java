@@ -19,8 +19,6 @@ final class Dispute {
     private static final String MEMBERS = "members";
 
     final Fence.Range range;
-    /** Whether a snapshot of the disputed state was requested, because another is about to replace it. */
-    boolean hasRequestedEvidence;
 
     /** Whether a majority agrees on a state that this replica is too far behind to compare with. That may replace its own. */
     boolean isSuperseded;

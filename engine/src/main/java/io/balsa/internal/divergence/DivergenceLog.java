@@ -60,6 +60,24 @@ final class DivergenceLog {
                         + " right, and name its member with balsa dispute resolve: see docs/divergence.md");
     }
 
+    static void logUnwitnessed(Envelope self, int member) {
+        log(
+                self,
+                Level.ERROR,
+                "sends no snapshot to node " + member + ", which is behind the log and has a state of its own,"
+                        + " because no second member has computed the state in that snapshot. Start the members that"
+                        + " are down. If that does not help, accept this state with balsa dispute resolve "
+                        + self.nodeId() + ": see docs/divergence.md");
+    }
+
+    static void logReplacedWithoutWitness(Envelope self, long index) {
+        log(
+                self,
+                Level.WARNING,
+                "has installed the snapshot at index " + index + ", which no other member could compare. Its earlier"
+                        + " state is kept in the folder snapshots, as *.diverged: see docs/divergence.md");
+    }
+
     static void logRefused(Envelope self, long index) {
         log(
                 self,

@@ -1,13 +1,12 @@
 package io.balsa.internal.divergence;
 
-import io.balsa.api.Member;
 import io.balsa.api.NodeStatus.Divergence;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.api.RaftListener;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.CheckReportDecoder;
+import io.balsa.codec.SnapshotWitness;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.divergence.Votes.Dissent;
 import io.balsa.internal.divergence.Votes.Peer;
 import io.balsa.internal.eventloop.LoopPart;
@@ -16,7 +15,6 @@ import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Decision;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.node.Counter;
 import io.balsa.spi.EntryFrame;
@@ -34,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DivergenceMonitor implements LoopPart {
     /** Name of the journal's note that keeps a node fenced across restarts. */
-    public static final String NOTE = "diverged";
+    public static final String NOTE = Fence.NOTE;
     /** That of a dispute, which {@link #isFenceNote} reads too. */
     public static final String DISPUTE_NOTE = Dispute.NOTE;
 
@@ -43,7 +41,7 @@ public final class DivergenceMonitor implements LoopPart {
     /** Intervals for which the other members' reports are awaited before a difference counts as undecided. */
     private static final int DISPUTE_INTERVALS = 2;
 
-    public final Resolution resolution = new Resolution();
+    public final Resolution resolution;
     public final ReplayGuard replay;
 
     private final CheckReportDecoder report = new CheckReportDecoder();
@@ -72,7 +70,7 @@ public final class DivergenceMonitor implements LoopPart {
 
     private boolean isAsleep;
     private boolean awaitsVotes;
-    /** A member that is a copy or in a dispute needs the next check, even if this replica falls asleep. */
+    /** A member that is a copy, is in a dispute or awaits a witness needs the next check, even if this replica falls asleep. */
     private boolean owesChecks;
 
     private long appliedAtNs;
@@ -86,6 +84,11 @@ public final class DivergenceMonitor implements LoopPart {
     private long differsAt;
     /** The last leader that was known during such a difference. An election changes no side. */
     private int lastLeader;
+
+    /** What the offer of the snapshot that was last fetched said. */
+    private SnapshotWitness fetched = SnapshotWitness.NULL_VAL;
+    /** Whether a snapshot of this state was requested, because another is about to replace it. */
+    private boolean hasRequestedEvidence;
 
     private record Parts(long intervalNs, Reports reports, Comparison comparison, Fence fence, Witnesses witnesses) {}
 
@@ -107,6 +110,7 @@ public final class DivergenceMonitor implements LoopPart {
         this.replay = new ReplayGuard(context, machine, journal);
         this.taker = new CheckTaker(context, machine, checks, votes, replay);
         this.decisions = new Decisions(journal);
+        this.resolution = new Resolution(context, machine, versions, lineage, votes, decisions, new ResolvedReplica());
     }
 
     /** Without them, a fenced replica stays so until it restarts. Before the first turn. */
@@ -144,20 +148,13 @@ public final class DivergenceMonitor implements LoopPart {
         machine.keepDigest(config.comparesResults());
         StateHasher hasher = new StateHasher(context, machine, config, budget, this::onHashFinished);
         Reports reports = new Reports(
-                context,
-                versions,
-                checks,
-                lineage,
-                decisions,
-                machine.codeVersion(),
-                config.comparesResults(),
-                hasher.format);
+                context, versions, checks, lineage, decisions, machine.codeVersion(), config.comparesResults(), hasher);
         Parts on = new Parts(
                 config.checkIntervalNs(),
                 reports,
                 new Comparison(checks, votes, hasher, reports.digestFormat),
                 new Fence(journal, config.repairBackoffNs()),
-                new Witnesses(context, votes, lineage, decisions, machine.codeVersion(), config.checkIntervalNs()));
+                new Witnesses(context, journal, votes, lineage, decisions, reports, config.checkIntervalNs()));
         parts = on;
         if (!context.pool().isElastic()) {
             checks.reserve();
@@ -168,6 +165,7 @@ public final class DivergenceMonitor implements LoopPart {
 
     /** Goes on with the fence or the dispute of the last run. */
     private void resume(Parts on) {
+        on.witnesses.readNote();
         Fence.Range noted = on.fence.readNote(appliedIndex);
         if (noted != null && isRestored) {
             fence(on, noted);
@@ -199,14 +197,18 @@ public final class DivergenceMonitor implements LoopPart {
         if (on != null) {
             hasNews |= on.reports.isDisputed;
             on.comparison.reset();
-            on.witnesses.reset();
+            on.witnesses.onInstalled(head, fetched == SnapshotWitness.PRESENT);
             if (service.isFenced()) {
                 on.fence.onInstalled(head);
             } else if (dispute != null && snapshots != null) {
                 DivergenceLog.logReplaced(context.raft().envelope(), head.index());
                 snapshots.setAsideBefore(head, () -> {});
                 closeDispute();
+            } else if (hasRequestedEvidence && fetched == SnapshotWitness.IMPOSSIBLE && snapshots != null) {
+                DivergenceLog.logReplacedWithoutWitness(context.raft().envelope(), head.index());
+                snapshots.setAsideBefore(head, () -> {});
             }
+            hasRequestedEvidence = false;
         }
     }
 
@@ -255,9 +257,7 @@ public final class DivergenceMonitor implements LoopPart {
             appliedIndex = applied;
             appliedAtNs = nowNs;
             sentAtNs = isAsleep ? nowNs : sentAtNs;
-            if (isOnlyReporting()) {
-                on.witnesses.onAgreement(0);
-            }
+            hasRequestedEvidence &= dispute != null;
             isAsleep = false;
         }
         hasNews |= decisions.pollStored();
@@ -269,6 +269,19 @@ public final class DivergenceMonitor implements LoopPart {
         if (hasNews || context.clock().hasPassed(on.intervalNs / REPORTS_PER_INTERVAL, lookedAtNs)) {
             lookedAtNs = nowNs;
             look(on);
+        }
+    }
+
+    /** Once a turn, before the log is purged. A sleeping replica gets no checks, so it asks for them when it has a new snapshot. */
+    public void pollWitnesses() {
+        Parts on = parts;
+        if (on == null || snapshots == null) {
+            return;
+        }
+        boolean awaited = on.reports.awaitsWitness;
+        on.reports.awaitsWitness = !service.isFenced() && on.witnesses.poll(snapshots.stored());
+        if (isAsleep && on.reports.awaitsWitness && !awaited) {
+            on.reports.sendToAll(0);
         }
     }
 
@@ -310,6 +323,7 @@ public final class DivergenceMonitor implements LoopPart {
                 && dissent != null
                 && context.clock().hasPassed(DISPUTE_INTERVALS * on.intervalNs, dissent.seenAtNs())) {
             dispute = new Dispute(disputeNote, rangeOf(dissent));
+            hasRequestedEvidence = false;
         }
         if (dispute != null) {
             dispute.update(votes);
@@ -340,7 +354,7 @@ public final class DivergenceMonitor implements LoopPart {
 
     /**
      * The replica of a host falls asleep, between two turns. That may happen after every command, so a follower reports only to the leader,
-     * which has fallen asleep before. A difference wakes the others. To confirm a copy or to end a dispute takes the checks of all members.
+     * which has fallen asleep before. A difference wakes the others. To confirm a copy, to find a witness or to end a dispute takes the checks of all members.
      */
     public void beforeSleep() {
         Parts on = parts;
@@ -349,7 +363,8 @@ public final class DivergenceMonitor implements LoopPart {
         }
         isAsleep = true;
         checkEndOfLog();
-        if (checks.count() > 0 && (owesChecks || dispute != null || !lineage.isIndependent())) {
+        if (checks.count() > 0
+                && (owesChecks || dispute != null || !lineage.isIndependent() || on.reports.awaitsWitness)) {
             owesChecks = false;
             on.reports.sendToAll(taker.unsent);
         } else if (taker.unsent > 0 && context.leaderId() != 0) {
@@ -395,9 +410,10 @@ public final class DivergenceMonitor implements LoopPart {
         Peer peer = onSender(member, received.senderIncarnation(), report.divergedAt());
         peer.onReport(report);
         // A decision holds across code versions, whose checks cannot be compared.
-        if (!resolution.onReport(peer, on.reports)
+        if (!resolution.onReport(peer, report, on.reports)
                 || report.codeVersion() != on.reports.codeVersion
                 || service.isFenced()) {
+            Comparison.skip(peer, report);
             return;
         }
         if (report.divergedAt() == 0) {
@@ -446,7 +462,7 @@ public final class DivergenceMonitor implements LoopPart {
     }
 
     private void reply(Parts on, Peer peer) {
-        boolean needsChecks = peer.source != peer.id || peer.isDisputed;
+        boolean needsChecks = peer.source != peer.id || peer.isDisputed || Reports.awaitsWitness(report);
         owesChecks |= needsChecks && !isAsleep;
         if (on.comparison.firstDiffering != Comparison.NONE) {
             on.reports.send(peer.id, checks.count() - on.comparison.firstDiffering, true);
@@ -461,33 +477,12 @@ public final class DivergenceMonitor implements LoopPart {
         return new Fence.Range(dissent.agreedAt() + 1, dissent.index());
     }
 
-    /** Another member has a state that follows that decision. */
-    private void onDecision(Decision decision) {
-        Parts on = parts;
-        if (on != null && decisions.learn(decision)) {
-            fenceIfOverruled(on);
-            on.fence.skipBackoff();
-        }
-    }
-
     /** A replica without a state only waits for the right snapshot, so a new member raises no alarm. */
     private void fenceIfOverruled(Parts on) {
         if (decisions.isOverruled() && !service.isFenced() && hasState()) {
             fence(on, dispute == null ? new Fence.Range(1, appliedIndex) : dispute.range);
             on.fence.skipBackoff();
         }
-    }
-
-    /** An operator has chosen this state. */
-    private void onChosen() {
-        Parts on = Objects.requireNonNull(parts);
-        closeDispute();
-        votes.forgetAll();
-        if (service.isFenced()) {
-            range = null;
-            lift(on, State.NONE);
-        }
-        countVotes(on);
     }
 
     private void fence(Parts on, Fence.Range diverged) {
@@ -566,20 +561,35 @@ public final class DivergenceMonitor implements LoopPart {
         return state == State.DISPUTED && opposesLeader();
     }
 
-    /** Rule 53: whether a second member has computed the state in that snapshot, or none can because states are not compared. */
+    /** Rule 53: whether a second member has computed the state in that snapshot, or the checks are off. */
     public boolean isWitnessed(SnapshotHead head) {
-        return parts == null
-                || parts.witnesses.covers(head)
-                || (!isUndecided() && !parts.witnesses.isPossibleWithout(0));
+        return parts == null || parts.witnesses.covers(head);
     }
 
-    /** Whether a member that has no other way to catch up may get a snapshot without a witness. Asked again until it may. */
-    public boolean mayOfferUnwitnessed(int member, SnapshotHead head) {
+    /** What an offer of that snapshot tells a member. */
+    public SnapshotWitness witnessOf(SnapshotHead head, int member) {
+        if (parts == null || parts.witnesses.covers(head)) {
+            return SnapshotWitness.PRESENT;
+        }
+        return parts.witnesses.isPossibleWithout(member) ? SnapshotWitness.AWAITED : SnapshotWitness.IMPOSSIBLE;
+    }
+
+    /**
+     * Whether a member that has no other way to catch up may get a snapshot without a witness. Asked again until it may.
+     *
+     * @param hasState false if the member is known to have none
+     */
+    public boolean mayOfferUnwitnessed(int member, SnapshotHead head, boolean hasState) {
         if (hasOpponent()) {
             logWithheld(member, "is behind the log");
             return false;
         }
-        return parts == null || parts.witnesses.endsWaitFor(member, head);
+        return parts == null || parts.witnesses.endsWaitFor(member, head, hasState && !votes.isFenced(member));
+    }
+
+    /** Whether a member with a state of its own cannot catch up, because no snapshot has a witness. */
+    public boolean withholdsSnapshots() {
+        return parts != null && parts.witnesses.isWithholding();
     }
 
     private boolean hasOpponent() {
@@ -591,12 +601,15 @@ public final class DivergenceMonitor implements LoopPart {
         return parts != null && parts.witnesses.isAwaited() && !service.isFenced() && !hasOpponent();
     }
 
-    /** A sleeping follower gets no checks, so it cannot tell whether it has a witness. Its leader can. */
-    private boolean isOnlyReporting() {
-        return isAsleep && !context.isLeader() && lineage.isIndependent();
+    /** Whether a snapshot that is merely due should wait, because it would displace the last one that has a witness. */
+    public boolean needsOlderSnapshot() {
+        return parts != null
+                && snapshots != null
+                && !service.isFenced()
+                && parts.witnesses.needsOlderOf(snapshots.stored());
     }
 
-    /** The lowest index to keep, so that the other side of a dispute or an absent witness needs no snapshot; {@link Long#MAX_VALUE} for none. */
+    /** The lowest index to keep, so that no member needs a snapshot that it would not get; {@link Long#MAX_VALUE} for none. */
     public long neededFrom() {
         // A fenced replica needs room to save its state and to fetch the chosen one.
         if (resolution.awaitedMember() != 0 && !context.raft().diskSpace().isFull()) {
@@ -605,12 +618,9 @@ public final class DivergenceMonitor implements LoopPart {
         if (dispute != null) {
             return dispute.neededFrom(votes);
         }
-        return parts == null
-                        || service.isFenced()
-                        || isOnlyReporting()
-                        || context.raft().diskSpace().isFull()
+        return parts == null || service.isFenced() || context.raft().diskSpace().isFull()
                 ? Long.MAX_VALUE
-                : parts.witnesses.neededFrom(appliedAtNs);
+                : parts.witnesses.neededFrom();
     }
 
     /** Whether that member's state differs from this one, undecided. The member itself may not have heard of it. */
@@ -647,10 +657,12 @@ public final class DivergenceMonitor implements LoopPart {
     }
 
     /**
-     * Whether a snapshot may be fetched now. Not during a dispute, unless a majority agrees without this replica. Not before the state is
-     * kept as evidence, which this call may begin, and not while earlier snapshots are set aside.
+     * Whether a snapshot may be fetched now. Not during a dispute, unless a majority agrees without this replica, and not in place of its own state
+     * while a witness may yet come. Not before the state is kept as evidence, which this call may begin, and not while earlier snapshots are set aside.
+     *
+     * @param witness as in the offer; {@code NULL_VAL} from a release before 0.10.0
      */
-    public boolean acceptsSnapshots() {
+    public boolean acceptsSnapshot(SnapshotWitness witness) {
         if (dispute != null && keepsState()) {
             dispute.isSuperseded = votes.doOthersAgreeAfter(appliedIndex);
             if (!dispute.isSuperseded && !dispute.hasLoggedRefusal) {
@@ -658,17 +670,34 @@ public final class DivergenceMonitor implements LoopPart {
                 DivergenceLog.logRefused(context.raft().envelope(), appliedIndex);
             }
         }
-        if (keepsState()) {
+        if (keepsState() || (witness == SnapshotWitness.AWAITED && hasOwnState())) {
             return false;
         }
-        if (dispute == null || snapshots == null || service.isDiscarded()) {
+        // An outdated state machine takes no snapshots.
+        boolean needsEvidence =
+                dispute != null || (witness == SnapshotWitness.IMPOSSIBLE && hasOwnState() && !service.isOutdated());
+        if (!needsEvidence || snapshots == null || service.isDiscarded()) {
             return !service.isFenced() || awaitsState();
         }
-        if (!dispute.hasRequestedEvidence || (snapshots.awaitsRetry() && snapshots.areDeferred())) {
-            dispute.hasRequestedEvidence = true;
+        if (!hasRequestedEvidence || (snapshots.awaitsRetry() && snapshots.areDeferred())) {
+            hasRequestedEvidence = true;
             snapshots.save();
         }
         return !snapshots.isTaking() && !snapshots.awaitsRetry();
+    }
+
+    /** A fenced state is given up, and a copy that has applied nothing since has computed nothing. */
+    private boolean hasOwnState() {
+        return parts != null
+                && hasState()
+                && !service.isFenced()
+                && (lineage.isIndependent() || appliedIndex > lineage.restoredIndex());
+    }
+
+    /** The offer of a snapshot was taken. */
+    public void onFetching(Decision decision, SnapshotWitness witness) {
+        decisions.onFetching(decision);
+        fetched = witness;
     }
 
     /** Whether the state is to be replaced, even by a snapshot of the same index. */
@@ -709,325 +738,71 @@ public final class DivergenceMonitor implements LoopPart {
         return new Divergence(state, range == null ? 0 : range.from(), range == null ? 0 : range.to(), checkedIndex);
     }
 
-    /**
-     * Ends a dispute by an operator's decision (Rule 70).
-     *
-     * <p>The chosen member catches up, takes a snapshot and stores the decision. Each step needs a repeated request, so a command that was given
-     * up decides nothing later. The decision then spreads with reports and snapshot offers. It is no entry of the log, because a fenced replica
-     * applies none, and must still hear of a second decision if the chosen member is lost.
-     */
-    public final class Resolution {
-        /** A request that is not repeated for so long starts over. */
-        private static final long REPEAT_WITHIN_NS = 5_000_000_000L;
-
-        private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
-
-        private @Nullable Attempt attempt;
-        /** Of the request that made the last decision here. */
-        private long decidedToken;
-
-        private long ignoredId;
-
-        private static final class Attempt {
-            long token;
-            long requestedAtNs;
-            /** The newest check that a member had reported at the first request. */
-            long catchUpIndex;
-            /** The least index of the snapshot; 0 until it is requested. */
-            long snapshotIndex;
-            /** The newest snapshot when it was requested. The state may have changed since, although no entry was applied. */
-            @Nullable
-            SnapshotHead earlier;
-
-            boolean isSettingAside;
+    private final class ResolvedReplica implements Resolution.Replica {
+        @Override
+        public boolean areChecksOn() {
+            return parts != null;
         }
 
-        private Resolution() {}
+        @Override
+        public @Nullable Snapshots snapshots() {
+            return snapshots;
+        }
 
-        /** An operator names this member, or asks with {@link ResolveReply#QUERY}. Requests are rare, so they allocate. */
-        public ResolveReply onRequest(long token) {
-            if (parts == null) {
-                return refuse("its divergence checks are off; set balsa.divergence.check-interval and restart it");
+        @Override
+        public long appliedIndex() {
+            return appliedIndex;
+        }
+
+        @Override
+        public boolean hasState() {
+            return DivergenceMonitor.this.hasState();
+        }
+
+        @Override
+        public boolean isUndecided() {
+            return DivergenceMonitor.this.isUndecided();
+        }
+
+        @Override
+        public boolean needsDecision() {
+            return state == State.DISPUTED || withholdsSnapshots();
+        }
+
+        @Override
+        public boolean hasRefusedSnapshot() {
+            return dispute != null && dispute.hasLoggedRefusal;
+        }
+
+        @Override
+        public boolean awaitsState() {
+            return DivergenceMonitor.this.awaitsState();
+        }
+
+        @Override
+        public void reportToAll() {
+            hasNews = true;
+        }
+
+        @Override
+        public void onChosen() {
+            Parts on = Objects.requireNonNull(parts);
+            closeDispute();
+            votes.forgetAll();
+            if (service.isFenced()) {
+                range = null;
+                lift(on, State.NONE);
             }
-            if (token == ResolveReply.QUERY) {
-                // A sleeping group does not repeat a lost report.
-                hasNews = true;
-                return reply(Step.DONE, "");
+            countVotes(on);
+        }
+
+        @Override
+        public void onDecision(Decision decision) {
+            Parts on = parts;
+            if (on != null && decisions.learn(decision)) {
+                fenceIfOverruled(on);
+                on.fence.skipBackoff();
             }
-            if (isChosen() && (token == decidedToken || (token == token() && !hasDispute()))) {
-                return decided();
-            }
-            if (token != token()) {
-                return refuse(
-                        "it has restarted, installed a snapshot or learned of another decision since the command began;"
-                                + " check that its state is still right, and run the command again");
-            }
-            if (snapshots == null || !snapshots.isSupported()) {
-                return refuse("it takes no snapshots, so no member can fetch its state;"
-                        + " restart the members that are wrong, which then apply their logs again");
-            }
-            String refusal = refusal();
-            return refusal == null ? prepare(attemptOf(token), snapshots) : refuse(refusal);
-        }
-
-        /** Changes with everything that makes a request stale. */
-        private long token() {
-            long hash = context.raft().envelope().incarnation() * MULTIPLIER + lineage.restoredId();
-            return (hash * MULTIPLIER + decisions.newest().id()) << 1 | 1;
-        }
-
-        private boolean isChosen() {
-            return decisions.followed().member() == self() && !decisions.isOverruled() && !service.isFenced();
-        }
-
-        /** A member that waits for a state which this one cannot give counts too, so that a decision for a lost member can be replaced. */
-        private boolean hasDispute() {
-            return state == State.DISPUTED
-                    || isUndecided()
-                    || decisions.isOverruled()
-                    || votes.members()
-                            .anyMatch(peer ->
-                                    peer.newestDecisionId > decisions.followed().id()
-                                            || (peer.isDisputed && !votes.isFenced(peer.id) && !isBehind(peer)));
-        }
-
-        private boolean isBehind(Peer peer) {
-            return decisions.followed().isAfter(peer.decision);
-        }
-
-        private @Nullable String refusal() {
-            if (!hasState()) {
-                return "it has no state; name another member";
-            }
-            if (service.isFenced() && !decisions.isOverruled()) {
-                // A chosen member can crash after it has stored the decision, and before it has lifted its fence.
-                if (decisions.followed().member() != self() || !votes.members().allMatch(this::isBehind)) {
-                    return "a majority has outvoted it, and it is fenced; name another member";
-                }
-            } else if (!hasDispute()) {
-                return "it knows of no dispute; balsa status shows the members that are in one";
-            }
-            for (Member member : context.raft().membership().all()) {
-                int version = versions.of(member.id(), context.raft());
-                if (version != 0 && version < Features.DECISIONS) {
-                    return "member " + member.id() + " runs a release before 0.4.0; upgrade it first";
-                }
-            }
-            return votes.members()
-                    .map(this::incompatibility)
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(null);
-        }
-
-        private @Nullable String incompatibility(Peer peer) {
-            if (peer.codeVersion != machine.codeVersion()) {
-                return "member " + peer.id + " has another codeVersion(); finish the upgrade first";
-            }
-            if (snapshots != null && snapshots.areDeferred() && !peer.hasSameStateType) {
-                return "member " + peer.id
-                        + " has another type of state, and could not restore this one; upgrade it first";
-            }
-            return null;
-        }
-
-        /** Whether a member's last report showed the type of state that this replica has. */
-        public boolean hasSameStateType(int member) {
-            return votes.members().anyMatch(peer -> peer.id == member && peer.hasSameStateType);
-        }
-
-        private Attempt attemptOf(long token) {
-            Attempt present = attempt;
-            if (present == null || present.token != token || !isPreparing()) {
-                present = new Attempt();
-                present.token = token;
-                present.catchUpIndex = votes.members()
-                        .mapToLong(peer -> peer.reportedIndex)
-                        .max()
-                        .orElse(0);
-            }
-            present.requestedAtNs = context.clock().nowNs();
-            attempt = present;
-            return present;
-        }
-
-        private boolean isPreparing() {
-            return attempt != null && !context.clock().hasPassed(REPEAT_WITHIN_NS, attempt.requestedAtNs);
-        }
-
-        /** The snapshot comes before the decision, because a replay after a restart may give another state than the one that was chosen. */
-        private ResolveReply prepare(Attempt present, Snapshots snapshots) {
-            if (context.leaderId() == 0) {
-                return reply(Step.WAITING, "it knows of no leader; a majority of the voters must run and reach it");
-            }
-            if (context.raft().commitIndex() < present.catchUpIndex) {
-                return reply(
-                        Step.WAITING,
-                        dispute != null && dispute.hasLoggedRefusal
-                                ? "its log is behind the other members', and the leader no longer has the entries that"
-                                        + " it lacks; see \"Snapshots during a dispute\" in docs/divergence.md"
-                                : "its log is behind the other members'");
-            }
-            if (snapshots.isFetching() || (service.isFenced() && !awaitsState())) {
-                return reply(Step.WAITING, "it is saving its state or installing a snapshot");
-            }
-            SnapshotHead head = snapshots.newest();
-            if (present.snapshotIndex == 0) {
-                present.snapshotIndex = appliedIndex;
-                present.earlier = head;
-                snapshots.saveAnew();
-            } else if (head != null && !head.equals(present.earlier) && holdsOwnState(head, present.snapshotIndex)) {
-                return isOnlyOneAt(head, present, snapshots)
-                        ? decide(present.token, head)
-                        : reply(Step.WAITING, "it is setting an earlier snapshot aside");
-            } else if (snapshots.awaitsRetry()) {
-                return refuse("it could not write a snapshot; its log says why");
-            } else if (!snapshots.isTaking()) {
-                snapshots.saveAnew();
-            }
-            return reply(Step.WAITING, "it is writing a snapshot");
-        }
-
-        /** A restart or an offer could take either of two snapshots of one index, so the earlier is set aside first. */
-        private static boolean isOnlyOneAt(SnapshotHead head, Attempt present, Snapshots snapshots) {
-            if (present.earlier == null || present.earlier.index() < head.index()) {
-                return true;
-            }
-            if (!present.isSettingAside) {
-                present.isSettingAside = true;
-                snapshots.setAsideBefore(head, () -> present.earlier = null);
-            }
-            return false;
-        }
-
-        /** The store also lists a snapshot that was fetched and never installed. */
-        private boolean holdsOwnState(SnapshotHead head, long leastIndex) {
-            return head.index() >= leastIndex && head.index() <= appliedIndex && lineage.mayBeOwn(head);
-        }
-
-        /** The clock orders this decision after one whose member stopped before any other heard of it. */
-        private ResolveReply decide(long token, SnapshotHead head) {
-            long known = votes.members()
-                    .mapToLong(peer -> peer.newestDecisionId)
-                    .reduce(decisions.newest().id(), Math::max);
-            onChosen();
-            decisions.make(new Decision(Math.max(known + 1, context.clock().nowMs()), self()), head.index());
-            DivergenceLog.logChosen(context.raft().envelope(), head.index());
-            decidedToken = token;
-            attempt = null;
-            return decided();
-        }
-
-        private ResolveReply decided() {
-            return decisions.isStoring() ? reply(Step.WAITING, "it is storing the decision") : reply(Step.DONE, "");
-        }
-
-        private ResolveReply refuse(String reason) {
-            attempt = null;
-            return reply(Step.REFUSED, reason);
-        }
-
-        private ResolveReply reply(Step step, String reason) {
-            return new ResolveReply(self(), step, reason, token(), decisions.followed());
-        }
-
-        /** Returns whether the member's state follows the same decision as this one. Only then are their checks compared. */
-        private boolean onReport(Peer peer, Reports reports) {
-            peer.hasSameStateType = report.stateHashFormat() == reports.stateHashFormat;
-            if (peer.decision.isAfter(decisions.followed())) {
-                onLaterDecision(peer);
-            } else if (isBehind(peer)) {
-                onEarlierDecision(peer, reports);
-            } else {
-                return true;
-            }
-            votes.forget(peer);
-            return false;
-        }
-
-        /** A member that the log can no longer serve cannot bring its state up to date. To wait for it would stop the cluster. */
-        private void onLaterDecision(Peer peer) {
-            if (votes.isFenced(peer.id) || !votes.isMember(peer.id)) {
-                return;
-            }
-            if (report.commitIndex() + 1 >= context.raft().firstIndex()) {
-                onDecision(peer.decision);
-            } else if (ignoredId != peer.decision.id() && peer.decision.isAfter(decisions.newest())) {
-                ignoredId = peer.decision.id();
-                DivergenceLog.logIgnored(context.raft().envelope(), peer.id);
-            }
-        }
-
-        /** Any member with the chosen state offers it, because the chosen member may be unable to lead. */
-        private void onEarlierDecision(Peer peer, Reports reports) {
-            if (service.isFenced()
-                    || peer.newestDecisionId > decisions.followed().id()) {
-                return;
-            }
-            if (peer.newestDecisionId < decisions.followed().id() || !votes.isFenced(peer.id)) {
-                reports.send(peer.id, 0, true);
-            }
-            if (report.wantedIndex() > 0 && snapshots != null && !isUndecided()) {
-                snapshots.offerRepair(peer.id, report.wantedIndex());
-            }
-        }
-
-        /** Whether a member may not have heard of the decision that this state follows. */
-        private boolean isUnannounced() {
-            return decisions.followed().exists() && !votes.doAllFollow(decisions.followed());
-        }
-
-        /** A member offers a snapshot that follows that decision. Returns whether it may replace this state. */
-        public boolean onOffer(Decision offered) {
-            onDecision(offered);
-            return admits(offered);
-        }
-
-        private boolean admits(Decision ofSnapshot) {
-            return parts == null || (!decisions.newest().isAfter(ofSnapshot) && !isPreparing());
-        }
-
-        public void onFetching(Decision ofSnapshot) {
-            decisions.onFetching(ofSnapshot);
-        }
-
-        /** Whether the snapshot that is being fetched may still replace this state. */
-        public boolean admitsFetched() {
-            return admits(decisions.fetched());
-        }
-
-        /** Whether this replica's snapshots may be offered. */
-        public boolean mayOffer() {
-            return !decisions.isStoring();
-        }
-
-        /** The decision that a snapshot of this replica follows. */
-        public Decision decisionOf(SnapshotHead own) {
-            return decisions.of(own);
-        }
-
-        /** The least index of a snapshot for a member that asks for one from {@code wantedIndex} on. */
-        public long leastOfferedIndex(long wantedIndex) {
-            return Math.max(wantedIndex, decisions.fromIndex());
-        }
-
-        /** The member whose state this replica waits for; 0 unless it is overruled. */
-        public int awaitedMember() {
-            return parts != null && decisions.isOverruled() ? decisions.newest().member() : 0;
-        }
-
-        /** The decision that this replica's state follows. */
-        public Decision followed() {
-            return decisions.followed();
-        }
-
-        /** The latest decision that this replica knows of. */
-        public Decision newest() {
-            return decisions.newest();
-        }
-
-        private int self() {
-            return context.raft().envelope().nodeId();
         }
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * fenced across restarts until they are out of use.
  */
 final class Fence {
-    private static final String NOTE = DivergenceMonitor.NOTE;
+    static final String NOTE = "diverged";
     private static final String FROM = "from-index";
     private static final String TO = "to-index";
     private static final int MAX_DOUBLINGS = 6;

@@ -34,6 +34,11 @@ final class Note {
         }
     }
 
+    /** Whether all that was written survives a crash. */
+    boolean isDurable() {
+        return journal.hasKeptNotes();
+    }
+
     void write(Map<String, String> lines) {
         if (isStored) {
             journal.keepNote(name, Notes.write(new TreeMap<>(lines)));

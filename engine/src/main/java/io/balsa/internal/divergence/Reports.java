@@ -3,6 +3,7 @@ package io.balsa.internal.divergence;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.BooleanType;
+import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.CheckReportEncoder;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.platform.BufferPool;
@@ -32,6 +33,8 @@ final class Reports {
     long wantedIndex;
     /** Whether it has a difference that no majority has decided. */
     boolean isDisputed;
+    /** Whether its newest snapshot has no witness. */
+    boolean awaitsWitness;
 
     private final UnsafeBuffer frame = BufferPool.emptyBuffer();
     private final CheckReportEncoder report = new CheckReportEncoder();
@@ -40,7 +43,7 @@ final class Reports {
     private final Checks checks;
     private final Lineage lineage;
     private final Decisions decisions;
-    final long stateHashFormat;
+    final StateHasher hasher;
 
     Reports(
             LoopContext context,
@@ -50,8 +53,8 @@ final class Reports {
             Decisions decisions,
             long codeVersion,
             boolean comparesResults,
-            long stateHashFormat) {
-        this.stateHashFormat = stateHashFormat;
+            StateHasher hasher) {
+        this.hasher = hasher;
         this.context = context;
         this.versions = versions;
         this.checks = checks;
@@ -97,7 +100,7 @@ final class Reports {
         }
         context.pool().grow(frame, HEAD_LENGTH + count * Checks.LENGTH, 0);
         Link link = context.links().to(member);
-        int blockLength = decisions.newest().exists()
+        int blockLength = decisions.newest().exists() || awaitsWitness || hasher.isDisabled()
                 ? CheckReportEncoder.BLOCK_LENGTH
                 : CheckReportEncoder.decisionIdEncodingOffset();
         link.envelope(frame, CheckReportEncoder.TEMPLATE_ID, blockLength);
@@ -106,7 +109,7 @@ final class Reports {
                 .divergedAt(divergedAt)
                 .wantedIndex(wantedIndex)
                 .digestFormat(digestFormat)
-                .stateHashFormat(stateHashFormat)
+                .stateHashFormat(hasher.format)
                 .restoredIndex(lineage.restoredIndex())
                 .source(lineage.source())
                 .isDisputed(isDisputed ? BooleanType.TRUE : BooleanType.FALSE)
@@ -115,14 +118,29 @@ final class Reports {
                 .chosenMember(decisions.followed().member())
                 .newestDecisionId(decisions.newest().id())
                 .commitIndex(context.raft().commitIndex())
+                .awaitsWitness(awaitsWitness ? BooleanType.TRUE : BooleanType.FALSE)
+                .isHashDisabled(hasher.isDisabled() ? BooleanType.TRUE : BooleanType.FALSE)
                 .limit(Envelope.LENGTH + blockLength);
         report.putChecks(checks.bytes(), first * Checks.LENGTH, count * Checks.LENGTH);
-        if (stateHashFormat != 0
+        if (hasher.format != 0
                 && versions.of(member, context.raft()) < CheckReportEncoder.stateHashFormatSinceVersion()) {
             // That release would compare them with its stateHash().
             Checks.clearStateHashes(frame, report.limit(), count);
         }
         link.send(frame, 0, report.limit());
+    }
+
+    /** Whether the sender of a report asks for checks, because its newest snapshot has no witness. */
+    static boolean awaitsWitness(CheckReportDecoder received) {
+        return isWhole(received) && received.awaitsWitnessRaw() == BooleanType.TRUE.value();
+    }
+
+    static boolean isHashDisabled(CheckReportDecoder received) {
+        return isWhole(received) && received.isHashDisabledRaw() == BooleanType.TRUE.value();
+    }
+
+    private static boolean isWhole(CheckReportDecoder received) {
+        return received.encodedLength() > CheckReportDecoder.isHashDisabledEncodingOffset();
     }
 
     void releaseBuffers() {

@@ -2,6 +2,7 @@ package io.balsa.internal.divergence;
 
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.spi.SnapshotHead;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What the repair of a diverged replica needs of a node's snapshots. Loop thread. */
@@ -33,6 +34,9 @@ public interface Snapshots {
     /** The newest one that is not known to be unreadable. */
     @Nullable
     SnapshotHead newest();
+
+    /** All that are in the store, the newest first. */
+    List<SnapshotHead> stored();
 
     /** Whether another member's is being fetched or installed. */
     boolean isFetching();

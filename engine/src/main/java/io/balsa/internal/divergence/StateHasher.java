@@ -110,6 +110,10 @@ final class StateHasher {
         return isDisabled || (inspector == null && hasReturnedZero && !hasReturnedHash);
     }
 
+    boolean isDisabled() {
+        return isDisabled;
+    }
+
     private long restNs() {
         return isDisabled ? 0 : total.ns * PERCENT / config.stateHashPercent();
     }

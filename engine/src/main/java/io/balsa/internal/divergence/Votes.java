@@ -312,6 +312,23 @@ final class Votes {
         return peer == null ? 0 : peer.reportedIndex;
     }
 
+    /** The lowest such index of the other members that are not fenced; {@link Long#MAX_VALUE} if there is none. Allocates nothing. */
+    long lowestReportedIndex() {
+        Membership members = membership();
+        return Math.min(
+                lowestReportedBy(members.voters()),
+                Math.min(lowestReportedBy(members.outgoing()), lowestReportedBy(members.learners())));
+    }
+
+    private long lowestReportedBy(List<Member> members) {
+        long lowest = Long.MAX_VALUE;
+        for (int i = 0; i < members.size(); i++) {
+            int id = members.get(i).id();
+            lowest = id == self() || isFenced(id) ? lowest : Math.min(lowest, reportedIndex(id));
+        }
+        return lowest;
+    }
+
     /** The newest check on which a majority agreed with this replica, whose own newest is at {@code ownIndex}. */
     long checkedIndex(long ownIndex, boolean countsCopies) {
         return Math.max(0, quorum().reached(id -> countsCopies ? agreedAt(id, ownIndex) : backedAt(id, ownIndex)));

@@ -3,61 +3,132 @@ package io.balsa.internal.divergence;
 import io.balsa.api.Member;
 import io.balsa.internal.divergence.Votes.Peer;
 import io.balsa.internal.request.LoopContext;
+import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks how far a second member has computed the state of this replica (Rule 53). Such a member is a <em>witness</em>.
  *
- * <p>A state that has no witness may be wrong, and the member that would show it may be down. So this replica keeps the log for that member,
- * and holds its newer snapshots back. Both have a limit, because a healthy cluster whose witnesses are gone looks the same.
+ * <p>A state that has no witness may be wrong, so it replaces no other member's own. Each member must therefore be able to catch up from the log,
+ * or from a snapshot that has a witness. This class says what to keep for that, and stores which snapshot it is, because the witness may be
+ * down after a restart.
  */
 final class Witnesses {
+    private static final String NOTE = "witnessed";
+    private static final String ID = "id";
+    private static final String INDEX = "index";
+
     /** Check intervals after which a witness counts as absent. The first check that two replicas share may take two. */
     private static final int INTERVALS = 3;
 
     private final LoopContext context;
+    private final Note note;
     private final Votes votes;
     private final Lineage lineage;
     private final Decisions decisions;
-    private final long codeVersion;
+    private final Reports reports;
     private final long intervalNs;
 
     /** The newest check at which a witness had the same state. */
     private long witnessedIndex;
 
-    private boolean hasAgreed;
-    private long agreedAtNs;
+    /** Of the newest snapshot that has a witness, as in the note. The index is 0 for none. */
+    private long snapshotIndex;
 
-    /** Of the snapshot that a member waits for; 0 for none. */
-    private long awaitedIndex;
+    private long snapshotId;
+    /** The same index, once the note is durable. */
+    private long storedIndex;
 
-    private long awaitedSinceNs;
-    private long awaitedAtNs;
+    /** Null until a member has waited for a witness. */
+    private @Nullable Wait wait;
+
+    private static final class Wait {
+        /** Of the snapshot. */
+        long index;
+
+        long sinceNs;
+        long askedAtNs;
+        /** Whether a member with its own state has waited in vain. */
+        boolean isOverdue;
+    }
 
     Witnesses(
-            LoopContext context, Votes votes, Lineage lineage, Decisions decisions, long codeVersion, long intervalNs) {
+            LoopContext context,
+            Journal journal,
+            Votes votes,
+            Lineage lineage,
+            Decisions decisions,
+            Reports reports,
+            long intervalNs) {
         this.context = context;
+        this.note = new Note(journal, NOTE);
         this.votes = votes;
         this.lineage = lineage;
         this.decisions = decisions;
-        this.codeVersion = codeVersion;
+        this.reports = reports;
         this.intervalNs = intervalNs;
-        if (lineage.restoredIndex() == 0) {
-            onAgreement(0);
+    }
+
+    /** At the start, after the restore. A replay from an earlier snapshot than the noted one may give another state. */
+    void readNote() {
+        Map<String, String> lines = note.read();
+        if (lines == null || lines.isEmpty()) {
+            return;
+        }
+        try {
+            long index = Long.parseLong(lines.get(INDEX));
+            snapshotId = Long.parseLong(lines.get(ID));
+            snapshotIndex = index <= lineage.restoredIndex() ? index : 0;
+            storedIndex = snapshotIndex;
+        } catch (NumberFormatException damaged) {
+            snapshotIndex = 0;
         }
     }
 
-    /** This replica has another state. */
-    void reset() {
+    /** This replica has the state of another member's snapshot. */
+    void onInstalled(SnapshotHead head, boolean isWitnessed) {
         witnessedIndex = 0;
-        hasAgreed = false;
+        storedIndex = 0;
+        if (isWitnessed) {
+            remember(head);
+        } else if (snapshotIndex != 0) {
+            snapshotIndex = 0;
+            note.write(Map.of());
+        }
+    }
+
+    /**
+     * Once a turn.
+     *
+     * @param stored this replica's snapshots, the newest first
+     * @return whether the newest has no witness yet
+     */
+    boolean poll(List<SnapshotHead> stored) {
+        for (int i = 0; i < stored.size() && stored.get(i).index() > snapshotIndex; i++) {
+            if (covers(stored.get(i))) {
+                remember(stored.get(i));
+            }
+        }
+        if (storedIndex != snapshotIndex && note.isDurable()) {
+            storedIndex = snapshotIndex;
+        }
+        return !stored.isEmpty() && stored.getFirst().index() > snapshotIndex;
+    }
+
+    private void remember(SnapshotHead head) {
+        snapshotIndex = head.index();
+        snapshotId = head.id();
+        note.write(Map.of(ID, Long.toString(snapshotId), INDEX, Long.toString(snapshotIndex)));
     }
 
     /** Whether a member has computed its state apart from this replica: it has another source, or began from a witnessed snapshot. */
     boolean isWitness(Peer peer, long restoredIndex) {
+        long index = Math.max(index(), snapshotIndex);
         return votes.isMember(peer.id)
-                && ((lineage.isIndependent() && restoredIndex <= index())
+                && (((lineage.isIndependent() || lineage.restoredIndex() <= index) && restoredIndex <= index)
                         || (peer.source != lineage.source()
                                 && votes.isMember(peer.source)
                                 && votes.isMember(lineage.source())));
@@ -66,8 +137,6 @@ final class Witnesses {
     /** @param stateIndex at which the witness had the same state; 0 if the checks showed only equal results */
     void onAgreement(long stateIndex) {
         witnessedIndex = Math.max(witnessedIndex, stateIndex);
-        hasAgreed = true;
-        agreedAtNs = context.clock().nowNs();
     }
 
     /** An operator's choice needs no witness. */
@@ -76,34 +145,68 @@ final class Witnesses {
     }
 
     boolean covers(SnapshotHead head) {
-        return head.index() <= index() && head.index() >= decisions.fromIndex() && lineage.mayBeOwn(head);
+        return head.index() >= decisions.fromIndex()
+                && (isNoted(head) || (head.index() <= index() && lineage.mayBeOwn(head)));
     }
 
-    /** The lowest index that a witness needs; {@link Long#MAX_VALUE} while one keeps up, or if no member could be one. */
-    long neededFrom(long appliedAtNs) {
-        boolean isAbsent = !hasAgreed || appliedAtNs - agreedAtNs >= INTERVALS * intervalNs;
-        return isAbsent && isPossibleWithout(0) ? index() + 1 : Long.MAX_VALUE;
+    private boolean isNoted(SnapshotHead head) {
+        return head.index() == snapshotIndex && head.id() == snapshotId;
     }
 
-    /** A member needs this snapshot, which has no witness. Returns whether none is to be expected any more. */
-    boolean endsWaitFor(int member, SnapshotHead head) {
+    /** The lowest index to keep: the log may go as far as a snapshot has a witness, or as far as every member has applied it. */
+    long neededFrom() {
+        long appliedByAll = votes.lowestReportedIndex();
+        return appliedByAll == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(appliedByAll, storedIndex) + 1;
+    }
+
+    /** Whether the next snapshot would displace the last one that has a witness, although a third member may need that. */
+    boolean needsOlderOf(List<SnapshotHead> stored) {
+        return stored.size() > 1
+                && !covers(stored.getFirst())
+                && covers(stored.get(1))
+                && votes.lowestReportedIndex() < stored.get(1).index()
+                && context.raft().membership().all().size() > 2;
+    }
+
+    /**
+     * A member needs this snapshot, which has no witness. Returns whether it may have it: if no other member could ever be a witness, or if it has no
+     * state to lose and none has come in time.
+     */
+    boolean endsWaitFor(int member, SnapshotHead head, boolean hasOwnState) {
         if (!isPossibleWithout(member)) {
             return true;
         }
-        awaitedAtNs = context.clock().nowNs();
-        if (head.index() != awaitedIndex) {
-            awaitedIndex = head.index();
-            awaitedSinceNs = awaitedAtNs;
+        Wait present = wait == null ? new Wait() : wait;
+        wait = present;
+        present.isOverdue = isWithholding();
+        present.askedAtNs = context.clock().nowNs();
+        if (head.index() != present.index) {
+            present.index = head.index();
+            present.sinceNs = present.askedAtNs;
         }
-        return context.clock().hasPassed(INTERVALS * intervalNs, awaitedSinceNs);
+        boolean hasWaited = context.clock().hasPassed(INTERVALS * intervalNs, present.sinceNs);
+        if (hasWaited && hasOwnState && !present.isOverdue) {
+            present.isOverdue = true;
+            DivergenceLog.logUnwitnessed(context.raft().envelope(), member);
+        }
+        return hasWaited && !hasOwnState;
+    }
+
+    /** Whether a member cannot catch up until a witness returns or an operator decides. */
+    boolean isWithholding() {
+        return wait != null && wait.isOverdue && !context.clock().hasPassed(offerNs(), wait.askedAtNs);
     }
 
     /** Whether a member waits for a snapshot, or is about to fetch it. */
     boolean isAwaited() {
-        long offerNs = context.raftConfig().electionTimeoutNs();
-        return awaitedIndex != 0
-                && !context.clock().hasPassed(offerNs, awaitedAtNs)
-                && !context.clock().hasPassed(INTERVALS * intervalNs + 2 * offerNs, awaitedSinceNs);
+        return wait != null
+                && !context.clock().hasPassed(offerNs(), wait.askedAtNs)
+                && !context.clock().hasPassed(INTERVALS * intervalNs + 2 * offerNs(), wait.sinceNs);
+    }
+
+    /** A member that waits is considered for an offer at least once in this time. */
+    private long offerNs() {
+        return context.raftConfig().electionTimeoutNs();
     }
 
     /** Whether any other member could be a witness. One that has not reported could. */
@@ -111,7 +214,9 @@ final class Witnesses {
         List<Member> members = context.raft().membership().all();
         for (int i = 0; i < members.size(); i++) {
             int id = members.get(i).id();
-            if (id != member && id != context.raft().envelope().nodeId() && !votes.hasOtherCode(id, codeVersion)) {
+            if (id != member
+                    && id != context.raft().envelope().nodeId()
+                    && !votes.hasOtherCode(id, reports.codeVersion)) {
                 return true;
             }
         }

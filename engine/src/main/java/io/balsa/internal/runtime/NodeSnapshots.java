@@ -5,8 +5,9 @@ import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.codec.SnapshotUnavailableDecoder;
 import io.balsa.codec.SnapshotWantedDecoder;
+import io.balsa.codec.SnapshotWitness;
 import io.balsa.core.Raft;
-import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
+import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.Snapshots;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.eventloop.LoopPart;
@@ -210,6 +211,11 @@ final class NodeSnapshots
     }
 
     @Override
+    public List<SnapshotHead> stored() {
+        return store.list();
+    }
+
+    @Override
     public boolean isFetching() {
         return !fetch.isIdle();
     }
@@ -222,7 +228,7 @@ final class NodeSnapshots
     @Override
     public void offerRepair(int member, long wantedIndex) {
         long leastIndex = resolution.leastOfferedIndex(wantedIndex);
-        boolean isOffered = offers.offerFrom(context.raft(), member, leastIndex, true);
+        boolean isOffered = offers.offerRepair(context.raft(), member, leastIndex);
         boolean isDue = !isOffered && !taker.isWriting() && applier.appliedIndex() >= leastIndex;
         if (areDeferred() && resolution.hasSameStateType(member)) {
             if (isDue && forRepair == null) {
@@ -254,8 +260,19 @@ final class NodeSnapshots
     }
 
     @Override
-    public boolean mayOfferUnwitnessed(int member, SnapshotHead head) {
-        return applier.divergence.mayOfferUnwitnessed(member, head);
+    public SnapshotWitness witnessOf(SnapshotHead head, int member) {
+        return applier.divergence.witnessOf(head, member);
+    }
+
+    @Override
+    public boolean mayOfferUnwitnessed(int member, SnapshotHead head, boolean hasState) {
+        return applier.divergence.mayOfferUnwitnessed(member, head, hasState);
+    }
+
+    /** Only for as long as the log after that snapshot is kept. */
+    @Override
+    public boolean needsOlderSnapshot() {
+        return applier.divergence.needsOlderSnapshot() && cursors.limitSinceStart(0) <= taker.neededFrom();
     }
 
     @Override
@@ -452,6 +469,7 @@ final class NodeSnapshots
     }
 
     private void purge(long nowNs) {
+        applier.divergence.pollWitnesses();
         long neededFrom = taker.neededFrom();
         neededFrom = Math.min(neededFrom, Math.min(cursors.neededFrom(), cursors.limit(readers.neededFrom())));
         if (!holds.isEmpty()) {
@@ -544,7 +562,7 @@ final class NodeSnapshots
         boolean isStale = lost == null && !applier.divergence.awaitsState() && fetch.hasJustInstalled();
         if ((isOfLeader || isChosen || coversHole(offer))
                 && !isStale
-                && applier.divergence.acceptsSnapshots()
+                && applier.divergence.acceptsSnapshot(witnessOf(offer))
                 && raft.admitsSnapshot(offer.index(), offer.indexTerm())) {
             fetch(member, offer);
         }
@@ -552,10 +570,20 @@ final class NodeSnapshots
 
     private void fetch(int member, SnapshotOfferDecoder offer) {
         Decision decision = Decision.of(offer);
+        SnapshotWitness witness = witnessOf(offer);
         if (fetch.onOffer(member, offer, context.clock().nowNs())) {
-            resolution.onFetching(decision);
+            applier.divergence.onFetching(decision, witness);
             holdRequests = holdRequests == null ? newHoldRequests() : holdRequests;
         }
+    }
+
+    /** Before the offer's configuration is read. A value of a later release promises nothing. */
+    private static SnapshotWitness witnessOf(SnapshotOfferDecoder offer) {
+        if (offer.actingVersion() < SnapshotOfferDecoder.witnessSinceVersion()
+                || offer.encodedLength() <= SnapshotOfferDecoder.witnessEncodingOffset()) {
+            return SnapshotWitness.NULL_VAL;
+        }
+        return offer.witnessRaw() > SnapshotWitness.IMPOSSIBLE.value() ? SnapshotWitness.AWAITED : offer.witness();
     }
 
     private HoldRequests newHoldRequests() {
@@ -597,7 +625,7 @@ final class NodeSnapshots
         if (!raft.isTermDurable()
                 || service.isFenced()
                 || (hasState ? applier.divergence.isUndecided() : applier.divergence.withholdsStateFrom(member))
-                || offers.offerFrom(raft, member, resolution.leastOfferedIndex(wanted.leastIndex()), false)) {
+                || offers.offerFrom(raft, member, resolution.leastOfferedIndex(wanted.leastIndex()), hasState)) {
             return;
         }
         long nowNs = context.clock().nowNs();

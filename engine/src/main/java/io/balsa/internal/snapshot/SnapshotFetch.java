@@ -56,7 +56,6 @@ public final class SnapshotFetch {
     }
 
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
-    private final SnapshotRequestEncoder request = new SnapshotRequestEncoder();
 
     private final SnapshotStore store;
     private final Service service;
@@ -532,6 +531,7 @@ public final class SnapshotFetch {
         Fetched present = Objects.requireNonNull(fetched);
         Link link = links.to(present.source());
         link.envelope(frame, SnapshotRequestEncoder.TEMPLATE_ID, SnapshotRequestEncoder.BLOCK_LENGTH);
+        SnapshotRequestEncoder request = new SnapshotRequestEncoder();
         request.wrap(frame, Envelope.LENGTH)
                 .snapshotId(present.head().id())
                 .index(present.head().index())

@@ -3,6 +3,7 @@ package io.balsa.internal.snapshot;
 import io.balsa.api.Member;
 import io.balsa.codec.SnapshotOfferEncoder;
 import io.balsa.codec.SnapshotUnavailableEncoder;
+import io.balsa.codec.SnapshotWitness;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
@@ -34,8 +35,6 @@ public final class SnapshotOffers {
     /** So many times longer than a snapshot the log has to be that it replaces. Also the share of min-log-bytes that is worth a restore. */
     private static final int SHORTER_BY = 4;
 
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
-    private final SnapshotOfferEncoder offer = new SnapshotOfferEncoder();
     private final SnapshotStore store;
     private final BackgroundTasks tasks;
     private final Links links;
@@ -62,8 +61,11 @@ public final class SnapshotOffers {
         /** Whether a second member has computed the state in a snapshot (Rule 53). */
         boolean isWitnessed(SnapshotHead head);
 
-        /** Whether a member that needs a snapshot may get one that is not witnessed. */
-        boolean mayOfferUnwitnessed(int member, SnapshotHead head);
+        /** What an offer tells that member about it. */
+        SnapshotWitness witnessOf(SnapshotHead head, int member);
+
+        /** Whether a member that needs a snapshot may get one that is not witnessed. {@code hasState} is false if it is known to have none. */
+        boolean mayOfferUnwitnessed(int member, SnapshotHead head, boolean hasState);
 
         /** The operator's decision that a snapshot follows. */
         Decision decisionOf(SnapshotHead head);
@@ -115,7 +117,7 @@ public final class SnapshotOffers {
                 if (begun != null) {
                     offer(raft, member, begun);
                 } else if (!raft.members().isSilent(member) || permission.isWitnessed(newest)) {
-                    offerWitnessed(raft, member, newest, raft.firstIndex() - 1);
+                    offerNeeded(raft, member, newest, raft.firstIndex() - 1, !raft.hasEmptyLog(member));
                 }
                 continue;
             }
@@ -129,11 +131,19 @@ public final class SnapshotOffers {
     }
 
     /** Prefers an older snapshot with a witness: the member computes the rest from the log, and so becomes a witness itself. */
-    private void offerWitnessed(Raft raft, int member, SnapshotHead newest, long leastIndex) {
+    private boolean offerWitnessed(Raft raft, int member, SnapshotHead newest, long leastIndex) {
         SnapshotHead witnessed = usable.newest(permission::isWitnessed);
-        if (witnessed != null && (witnessed.isSame(newest) || witnessed.index() >= leastIndex)) {
-            offer(raft, member, witnessed);
-        } else if (permission.mayOfferUnwitnessed(member, newest)) {
+        if (witnessed == null || (!witnessed.isSame(newest) && witnessed.index() < leastIndex)) {
+            return false;
+        }
+        offer(raft, member, witnessed);
+        return true;
+    }
+
+    /** For a member that the log cannot serve. */
+    private void offerNeeded(Raft raft, int member, SnapshotHead newest, long leastIndex, boolean hasState) {
+        if (!offerWitnessed(raft, member, newest, leastIndex)
+                && permission.mayOfferUnwitnessed(member, newest, hasState)) {
             // A third member may have computed the previous snapshot before it went down, or before this node
             // restarted.
             SnapshotHead previous = raft.membership().all().size() > 2
@@ -146,25 +156,32 @@ public final class SnapshotOffers {
     /**
      * Answers a member that asks for a snapshot.
      *
-     * @param isFenced whether its state is outvoted or overruled, so that it loses nothing by a snapshot without a witness
+     * @param hasState false if it has lost its state
      * @return false when the newest snapshot does not reach that index
      */
-    public boolean offerFrom(Raft raft, int member, long leastIndex, boolean isFenced) {
+    public boolean offerFrom(Raft raft, int member, long leastIndex, boolean hasState) {
         SnapshotHead newest = usable.newest();
         if (newest == null || newest.index() < leastIndex) {
             return false;
         }
-        if (isFenced) {
-            offer(raft, member, newest);
-        } else {
-            offerWitnessed(raft, member, newest, Math.max(leastIndex, raft.firstIndex() - 1));
+        offerNeeded(raft, member, newest, Math.max(leastIndex, raft.firstIndex() - 1), hasState);
+        return true;
+    }
+
+    /** As {@link #offerFrom} for a fenced member. Its state is outvoted or overruled, and saved, so the snapshot needs no witness. */
+    public boolean offerRepair(Raft raft, int member, long leastIndex) {
+        SnapshotHead newest = usable.newest();
+        if (newest == null || newest.index() < leastIndex) {
+            return false;
         }
+        offer(raft, member, newest);
         return true;
     }
 
     /** Tells a member that has lost its state where the log ends from which this node could make one. */
     public void refuse(int member, long lastIndex) {
         Link link = links.to(member);
+        ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
         link.envelope(frame, SnapshotUnavailableEncoder.TEMPLATE_ID, SnapshotUnavailableEncoder.BLOCK_LENGTH);
         SnapshotUnavailableEncoder reply = new SnapshotUnavailableEncoder().wrap(frame, Envelope.LENGTH);
         link.send(frame, 0, reply.lastIndex(lastIndex).limit());
@@ -202,9 +219,10 @@ public final class SnapshotOffers {
         isOfferOverdue = false;
         Link link = links.to(member);
         Decision decision = permission.decisionOf(head);
-        int blockLength =
-                decision.exists() ? SnapshotOfferEncoder.BLOCK_LENGTH : SnapshotOfferEncoder.decisionIdEncodingOffset();
-        link.envelope(frame, SnapshotOfferEncoder.TEMPLATE_ID, blockLength);
+        // Offers are rare, and a host has very many loops, so none keeps a buffer for them.
+        ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
+        SnapshotOfferEncoder offer = new SnapshotOfferEncoder();
+        link.envelope(frame, SnapshotOfferEncoder.TEMPLATE_ID, SnapshotOfferEncoder.BLOCK_LENGTH);
         offer.wrap(frame, Envelope.LENGTH)
                 .term(raft.term())
                 .index(head.index())
@@ -215,7 +233,7 @@ public final class SnapshotOffers {
                 .length(length)
                 .decisionId(decision.id())
                 .chosenMember(decision.member())
-                .limit(Envelope.LENGTH + blockLength);
+                .witness(permission.witnessOf(head, member));
         offer.putConfiguration(head.configuration(), 0, head.configuration().length);
         link.send(frame, 0, offer.limit());
     }

@@ -77,6 +77,11 @@ public final class SnapshotTaker {
 
         PauseTurns newPauseTurns(long maxWaitNs);
 
+        /** Whether the older snapshot is still needed, so that one that is merely due waits. */
+        default boolean needsOlderSnapshot() {
+            return false;
+        }
+
         /** The time of this turn. */
         long nowNs();
     }
@@ -213,7 +218,7 @@ public final class SnapshotTaker {
     }
 
     private boolean isDue(long nowNs, long bytes) {
-        return config.isDue(bytes, newestBytes, nowNs - newestAtNs)
+        return config.isDue(bytes, newestBytes, nowNs - newestAtNs) && !owner.needsOlderSnapshot()
                 || config.isDueWhileShort(bytes, newestBytes) && room.isShort(nowNs, bytes, newestBytes);
     }
 

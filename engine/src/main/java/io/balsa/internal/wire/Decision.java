@@ -15,7 +15,7 @@ public record Decision(long id, int member) {
     /** Before the offer's configuration is read. */
     public static Decision of(SnapshotOfferDecoder offer) {
         boolean isPresent = offer.actingVersion() >= Features.DECISIONS
-                && offer.encodedLength() >= SnapshotOfferDecoder.BLOCK_LENGTH;
+                && offer.encodedLength() >= SnapshotOfferDecoder.witnessEncodingOffset();
         return isPresent ? new Decision(offer.decisionId(), offer.chosenMember()) : NONE;
     }
 
@@ -31,7 +31,7 @@ public record Decision(long id, int member) {
     /** Whether the report has the fields from {@code decisionId} on. Before its checks are read. */
     public static boolean isIn(CheckReportDecoder report) {
         return report.actingVersion() >= Features.DECISIONS
-                && report.encodedLength() >= CheckReportDecoder.BLOCK_LENGTH;
+                && report.encodedLength() >= CheckReportDecoder.awaitsWitnessEncodingOffset();
     }
 
     public boolean exists() {

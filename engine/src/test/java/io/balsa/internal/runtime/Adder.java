@@ -65,6 +65,9 @@ final class Adder implements StateMachine {
     @Nullable
     StateInspector inspector;
 
+    /** Added to the id of each timer that a command schedules. */
+    long timerError;
+
     long codeVersion;
     int highestVersion;
 
@@ -153,7 +156,7 @@ final class Adder implements StateMachine {
         session = command.session();
         if (command.length() == 2 * Long.BYTES) {
             long delayMs = command.buffer().getLong(command.offset() + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
-            Objects.requireNonNull(effects).schedule(number, command.clusterTimeMs() + delayMs);
+            Objects.requireNonNull(effects).schedule(number + timerError, command.clusterTimeMs() + delayMs);
             return;
         }
         if (number == REJECTED) {

@@ -8,7 +8,7 @@ import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.ClusterCalls;
-import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
+import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.runtime.TurnedCluster.Node;
@@ -228,10 +228,13 @@ class DecisionTest extends DisputeFixture {
         begin(true);
         purge();
         cluster.kill(node(3));
-        dropReports(2, 1);
-        node(1).adder.corrupt(100);
-        write(1);
+        // Only a snapshot with a witness is sent, so node 2 shares the fault for a while.
+        List.of(1, 2).forEach(id -> node(id).adder.corrupt(100));
         purge();
+        write(1);
+        dropReports(2, 1);
+        node(2).adder.corrupt(-100);
+        write(1);
         start(3);
         cluster.network.link(1, 3).dropWhere(DecisionTest::isChunk);
         cluster.until(

@@ -2,13 +2,17 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Freshness;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.api.Outcome;
+import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.Heard;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -92,6 +96,56 @@ class DisputedAnswersTest extends DisputeFixture {
         cluster.turns(200);
 
         assertThat(heard.numbers).containsExactly(Heard.MISSED);
+    }
+
+    @Test
+    void aFeedOnAnyNodeGetsTheLeadersSnapshot() throws Exception {
+        disputeOfThree(true);
+        cluster.nodes.values().forEach(node -> node.loop.wantSnapshot());
+        cluster.turns(10);
+
+        for (int leader : new int[] {2, 3, 1}) {
+            lead(leader);
+            cluster.turns(10);
+            for (Node node : cluster.nodes.values()) {
+                assertThat(FencedNodeTest.restoredSum(
+                                cluster, node.calls.feeds().tail(CommandFeed.END)))
+                        .isEqualTo(node(leader).adder.sum());
+            }
+        }
+    }
+
+    @Test
+    void aFeedOnAnyNodeGetsOnlyTheTimersOfTheLeadersState() {
+        snapshots = new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1 << 20);
+        disputeOfThree(true);
+        List<Timers> readers = cluster.nodes.values().stream()
+                .map(node -> new Timers(node.calls.feeds().tail(node.loop.appliedIndex() + 1), new ArrayList<>()))
+                .toList();
+        readFor(readers, 200);
+        cluster.nodes.values().forEach(node -> node.adder.timerError = node.id);
+
+        cluster.outcome(node(1).submit(Adder.addLater(10, 10)));
+        readFor(readers, 2_000);
+
+        assertThat(readers).allSatisfy(reader -> assertThat(reader.fired).containsExactly(11L));
+    }
+
+    private record Timers(CommandFeed feed, List<Long> fired) implements CommandFeed.EventHandler {
+        @Override
+        public void onCommand(Command command) {}
+
+        @Override
+        public void onTimer(long timer, long index, long clusterTimeMs) {
+            fired.add(timer);
+        }
+    }
+
+    private void readFor(List<Timers> readers, int turns) {
+        for (int i = 0; i < turns; i++) {
+            readers.forEach(reader -> reader.feed.pollWithEvents(reader, Duration.ZERO));
+            cluster.turn();
+        }
     }
 
     private void disputeOfThree(boolean hashes) {

@@ -7,7 +7,7 @@ import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.codec.CheckReportDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
-import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
+import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
@@ -149,18 +149,19 @@ class DisputedStateTest extends DisputeFixture {
     void aTransferIsGivenUpWhenADifferenceShows(int turnsBeforeChunk) {
         snapshots = KEEPS_NO_LOG;
         begin(true);
-        cluster.kill(node(3));
         purge();
-        dropReports(1, 2);
-        dropReports(2, 1);
-        node(1).adder.corrupt(100);
+        // Only a snapshot with a witness is sent, so two nodes have the fault.
+        for (int id : new int[] {1, 3}) {
+            dropReports(id, 2);
+            dropReports(2, id);
+            node(id).adder.corrupt(100);
+        }
         write(1);
         purge();
         long sum = rightSum;
-        cutOff(2);
-        copyTo(3);
         leaveBehind(2);
         cluster.network.heal();
+        dropReports(3, 2);
         dropReports(2, 3);
         dropReports(2, 1);
         cluster.network.link(1, 2).dropWhere(frame -> is(frame, SnapshotChunkDecoder.TEMPLATE_ID));

@@ -108,7 +108,8 @@ class FencedNodeTest {
         for (int i = 0; i < 2; i++) {
             add(1);
             cluster.nodes.values().forEach(node -> node.loop.wantSnapshot());
-            cluster.turns(10);
+            // The log is purged only once the snapshot has been compared.
+            cluster.turns(1_000);
         }
         cluster.kill(losing);
         diverge(wrong);
@@ -171,6 +172,10 @@ class FencedNodeTest {
     }
 
     private long restoredSum(CommandFeed feed) throws ExecutionException, InterruptedException {
+        return restoredSum(cluster, feed);
+    }
+
+    static long restoredSum(TurnedCluster cluster, CommandFeed feed) throws ExecutionException, InterruptedException {
         long[] sum = new long[1];
         CommandFeed.SnapshotReader reader = state -> {
             sum[0] = new DataInputStream(state).readLong();

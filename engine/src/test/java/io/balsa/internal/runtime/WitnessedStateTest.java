@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.CapturedLog;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.config.DivergenceConfig;
+import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.divergence.Resolution;
+import io.balsa.internal.divergence.ResolveReply;
+import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import java.util.List;
@@ -123,6 +127,145 @@ class WitnessedStateTest extends DisputeFixture {
 
         assertThat(node(2).count(Counter.SNAPSHOTS_INSTALLED)).isZero();
         assertDisputeStays();
+    }
+
+    @Test
+    void noTimeoutLetsAStateWithoutAWitnessReplaceAnother() {
+        Node paused = loseEveryWitnessedSnapshot(100);
+        long sum = paused.adder.sum();
+
+        resume(paused);
+        cluster.turns(5_000);
+
+        assertThat(node(3).adder.sum()).isEqualTo(sum);
+        assertThat(node(3).count(Counter.SNAPSHOTS_INSTALLED)).isZero();
+    }
+
+    @Test
+    void theWaitEndsWhenTheWitnessReturns() {
+        resume(loseEveryWitnessedSnapshot(0));
+        cluster.turns(2_000);
+
+        start(2);
+
+        cluster.until("the state", () -> node(3).adder.sum() == rightSum);
+        assertThat(cluster.store(3).evidence()).isEmpty();
+    }
+
+    @Test
+    void theLeaderNamesTheStepThatEndsTheWaitForALostWitness() {
+        try (CapturedLog log = new CapturedLog("io.balsa.node")) {
+            resume(loseEveryWitnessedSnapshot(0));
+            cluster.turns(2_000);
+            Awaitility.await()
+                    .until(() -> !log.containing("balsa dispute resolve 1").isEmpty());
+        }
+
+        Resolution resolution = node(1).loop.divergence().resolution;
+        long token = resolution.onRequest(ResolveReply.QUERY).token();
+        cluster.until("the decision", () -> resolution.onRequest(token).step() == Step.DONE);
+
+        cluster.until("the state", () -> node(3).adder.sum() == rightSum && stateOf(3) == State.REPAIRED);
+        assertThat(cluster.store(3).evidence()).isNotEmpty();
+        write(1);
+    }
+
+    @Test
+    void snapshotsThatAreDueDoNotDisplaceTheLastOneWithAWitness() {
+        snapshots = new SnapshotConfig(256, 0, 0, 1 << 30);
+        Node paused = leaveThirdBehind(true);
+        dropReports(2, 1);
+        node(1).adder.corrupt(100);
+        for (int i = 0; i < 10; i++) {
+            write(1);
+        }
+        cluster.kill(node(2));
+        restart(1);
+
+        resume(paused);
+
+        cluster.until("the right state", () -> node(3).adder.sum() == rightSum);
+    }
+
+    @Test
+    void aMemberThatHasInstalledAWitnessedSnapshotPassesItOn() {
+        Node paused = leaveThirdBehind(true);
+        cluster.kill(node(2));
+        resume(paused);
+        cluster.until("the state", () -> node(3).adder.sum() == rightSum);
+        cluster.kill(node(1));
+        restart(3);
+
+        assertThat(node(3).loop.divergence().isWitnessed(cluster.store(3).list().getFirst()))
+                .isTrue();
+    }
+
+    @Test
+    void aSingleVoterKeepsTheLogForItsLearner() {
+        Node paused = leaveLearnerBehind();
+
+        resume(paused);
+        cluster.turns(2_000);
+        write(1);
+
+        assertThat(node(2).count(Counter.SNAPSHOTS_INSTALLED)).isZero();
+        assertThat(node(2).adder.sum()).isEqualTo(rightSum);
+        assertThat(stateOf(2)).isEqualTo(State.DISPUTED);
+    }
+
+    @Test
+    void beyondTheLimitTheLearnerOfASingleVoterSavesItsStateAndCatchesUp() {
+        snapshots = KEEPS_NO_LOG;
+        Node paused = leaveLearnerBehind();
+        long applied = paused.loop.appliedIndex();
+
+        resume(paused);
+        cluster.until("the state", () -> node(2).adder.sum() == node(1).adder.sum());
+        cluster.turns(10);
+
+        assertThat(cluster.store(2).evidence()).anyMatch(head -> head.index() == applied);
+    }
+
+    @Test
+    void aMemberWithAnotherCodeVersionHoldsTheLogOnlyWhileItIsBehind() {
+        begin(true);
+        cluster.kill(node(3));
+        change(members -> members.remove(3));
+        cluster.kill(node(2));
+        cluster.start(2).adder.codeVersion = 2;
+        enableChecks(node(2));
+        long before = node(1).loop.appliedIndex();
+
+        write(1);
+        purge();
+        write(1);
+
+        assertThat(node(1).loop.raft().firstIndex()).isGreaterThan(before + 1);
+    }
+
+    /** Node 3 keeps its state, behind the log. Node 2 is down, and has compared neither of the snapshots of node 1. */
+    private Node loseEveryWitnessedSnapshot(long error) {
+        Node paused = leaveThirdBehind(true);
+        dropReports(2, 1);
+        dropReports(1, 2);
+        node(1).adder.corrupt(error);
+        purge();
+        cluster.kill(node(2));
+        return paused;
+    }
+
+    /** The only voter has miscounted while its learner was away. */
+    private Node leaveLearnerBehind() {
+        begin(true);
+        cluster.kill(node(3));
+        change(members -> members.remove(3));
+        change(members -> members.demote(2));
+        write(1);
+        Node paused = pause(2);
+        node(1).adder.corrupt(100);
+        cluster.turns(2_000);
+        purge();
+        return paused;
     }
 
     @Test

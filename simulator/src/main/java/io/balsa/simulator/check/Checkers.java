@@ -60,6 +60,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             DivergedFenced::new,
             WrongStateStays::new,
             DisputedLogKept::new,
+            OwnStateKept::new,
+            UnwitnessedLogKept::new,
             ChosenStateStays::new,
             StateRecovery::new,
             WithinLimits::new,

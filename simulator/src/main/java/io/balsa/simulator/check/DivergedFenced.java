@@ -146,6 +146,7 @@ final class DivergedFenced extends Checker {
         return Divergences.operatorOf(node).hasNamed(DisputeOperator.awaitedMember(node));
     }
 
+    /** {@link OwnStateKept} makes sure that the fault reached a node only by injection, or after that node had lost or given up its state. */
     private boolean wereAllFaulty() {
         for (NodeView view : cluster.nodes()) {
             Node node = view.node();

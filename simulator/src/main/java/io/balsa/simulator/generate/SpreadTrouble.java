@@ -67,6 +67,32 @@ final class SpreadTrouble {
                 : plan;
     }
 
+    /**
+     * One member is far behind, and the other stops soon after the fault, so the leader's later snapshots have no witness. In half of the plans
+     * both are learners, and the leader goes on alone. They return in any order.
+     */
+    static Plan withAbsentWitness(Chance chance, Plan drawn) {
+        if (drawn.parameters().hasDefaultSettings()) {
+            return withOpenDispute(chance, drawn);
+        }
+        SpreadTrouble trouble = new SpreadTrouble(chance);
+        if (chance.below(2) == 0) {
+            trouble.at(FAULT_MS / 2 + SECOND / 4, new MemberAction.Demote(2));
+            trouble.at(FAULT_MS / 2 + SECOND / 2, new MemberAction.Demote(NODES));
+        }
+        trouble.at(chance.between(SECOND, FAULT_MS), new LifeAction.Crash(NODES));
+        trouble.at(FAULT_MS + chance.below(SECOND), new LifeAction.Crash(2));
+        if (chance.below(2) == 0) {
+            long crashMs = chance.between(FAULT_MS + SECOND, 2 * FAULT_MS);
+            trouble.at(crashMs, new LifeAction.Crash(WRONG));
+            trouble.at(crashMs + SECOND / 2, new LifeAction.Start(WRONG));
+        }
+        for (int node = WRONG + 1; node <= NODES; node++) {
+            trouble.at(chance.between(2 * FAULT_MS + SECOND, SAFETY_MS - 1), new LifeAction.Start(node));
+        }
+        return trouble.plan(drawn);
+    }
+
     private void at(long atMs, Action action) {
         actions.add(new Plan.Timed(atMs, action));
     }

@@ -20,6 +20,15 @@ class RareCheckersTest {
     }
 
     @Test
+    void aLaggingMemberAfterAFault() {
+        assertJudged(
+                "seed=1 safety-ms=7000 think-ms=30 segment-bytes=8192 snapshot-log-bytes=256 check-ms=250 nodes=5;"
+                        + " 1s transfer successor=1; 1.5s crash node=5; 2s diverge node=2 in=state; 6s start node=5",
+                "OwnStateKept",
+                "UnwitnessedLogKept");
+    }
+
+    @Test
     void longResults() {
         assertJudged(QUIET + " long-output=1 check-ms=250", "ResultsInLimit");
     }

@@ -110,12 +110,16 @@ class DisputedRedisTest {
         List<Integer> ports = FreePorts.udp(2);
         List<Member> members = List.of(start(1, ports), start(2, ports));
         for (Member member : members) {
-            Awaitility.await().atMost(PATIENCE).until(() -> member.say("EVAL \"return redis.call('incr', 'n')\" 0")
-                    .startsWith(":"));
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() -> member.say("EVAL \"return redis.call('incr', 'n')\" 0")
+                            .startsWith(":"));
         }
         assertThat(members.getFirst().say("SET key node@")).isEqualTo("+OK\r\n");
-        Awaitility.await().atMost(PATIENCE).until(() -> members.stream()
-                .allMatch(member -> member.node.status().divergence().state() == State.DISPUTED));
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> members.stream()
+                        .allMatch(member -> member.node.status().divergence().state() == State.DISPUTED));
         int leaderId = members.getFirst().node.status().role() == RoleName.LEADER ? 1 : 2;
         Member leader = members.get(leaderId - 1);
         Member other = members.get(2 - leaderId);

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
-import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
+import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.testing.MemoryNetwork;

@@ -35,6 +35,8 @@ class HostBackfillTest {
                     () -> feed.poll(command -> {}, Duration.ZERO) == 0 && feed.position() != CommandFeed.END);
         }
         List<Long> held = writeAndSnapshot();
+        // The log is purged only once a snapshot has been compared.
+        hosts.pass(2000);
 
         for (int id = 1; id <= 3; id++) {
             replace(id, id + 3);

@@ -3,7 +3,7 @@ package io.balsa.internal.host.server;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.internal.divergence.DivergenceMonitor.Resolution;
+import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.node.Counter;

@@ -42,6 +42,8 @@ class HostKeptLogTest {
 
         writeAndSnapshot(40);
         assertThat(status()).doesNotContainKey("holding_member");
+        // The log is purged only once a snapshot has been compared.
+        hosts.pass(2000);
         assertThat(loop(1, 1).statusValues().get("first_index"))
                 .asInstanceOf(LONG)
                 .isGreaterThan(45);
