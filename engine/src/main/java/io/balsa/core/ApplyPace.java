@@ -31,8 +31,11 @@ final class ApplyPace {
 
     private static final long SLOWER_NS = 50_000;
 
-    /** A state machine that takes less of the time is not what limits the cluster. */
-    private static final float SATURATED = 0.8f;
+    /**
+     * A state machine that takes less of the time is not what limits the cluster. One that does can be idle for a quarter of it: if one long command
+     * fills the queue, the next waits until the followers have applied it.
+     */
+    private static final float SATURATED = 2f / 3;
 
     /** Costs are compared as averages over this part of {@code max-apply-lag}. */
     private static final int MEANS_PER_LAG = 4;
