@@ -65,7 +65,7 @@ class MetricsTest {
             return answered != null && answered.count() == 1 && answered.totalTime(TimeUnit.NANOSECONDS) > 0;
         });
         assertThat(registry.get("balsa.commands").functionCounter().count()).isOne();
-        assertThat(registry.get("balsa.state.machine.busy").functionCounters()).hasSize(2);
+        assertThat(registry.get("balsa.state.machine.busy").functionCounters()).hasSize(3);
         assertThat(registry.get("balsa.admission.refused").functionCounters()).hasSize(2);
         List<String> exported = new ArrayList<>();
         registry.forEachMeter(meter -> exported.add(meter.getId().getName()));

@@ -51,6 +51,7 @@ final class ApplyPace {
     private final Quorum.Score backlogs = this::backlogOf;
     private final Quorum.Score costs = this::costOf;
     private final Quorum.Score othersCosts = this::othersCostOf;
+    private final Quorum.Score applied = this::appliedBy;
     private final RaftState state;
     private final ProgressTracker progress;
 
@@ -138,6 +139,15 @@ final class ApplyPace {
     private boolean lags(Progress peer, long commandNs) {
         long lagNs = (state.commitIndex() - Math.min(peer.matchIndex(), peer.appliedIndex)) * commandNs;
         return peer.applyState != ApplyState.READY || lagNs > state.config.maxApplyLagNs() / LAG_DIVISOR;
+    }
+
+    long majorityAppliedIndex() {
+        return state.quorum().reached(applied);
+    }
+
+    private long appliedBy(int id) {
+        Progress peer = progress.find(id);
+        return peer == null ? Long.MAX_VALUE : isApplying(peer) ? peer.appliedIndex : 0;
     }
 
     private boolean isApplying(Progress peer) {

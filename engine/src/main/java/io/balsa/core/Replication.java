@@ -71,6 +71,11 @@ public final class Replication {
         return roles.leader.pace.majorityLagNs();
     }
 
+    /** Leader: the index that enough followers for a majority have reported as applied. */
+    public long majorityAppliedIndex() {
+        return roles.leader.pace.majorityAppliedIndex();
+    }
+
     /** Leader: what a command costs the slowest of itself and the fastest majority. */
     public long majorityCostNs() {
         return roles.leader.pace.majorityCostNs();

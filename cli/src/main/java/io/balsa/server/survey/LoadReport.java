@@ -15,8 +15,19 @@ import java.util.stream.Stream;
  * @param utilizationPercent the share of the time that the state machine took; on a host, those of all groups
  * @param refusalsPerSecond for overload. A call counts each time that it is refused
  * @param mostRefusedGroup empty on a node, and on a host that refuses nothing
+ * @param timerPercent the part of the utilization that is the timers'; 0 for a member of 0.9.0
+ * @param timersBehindMs how far timers hold back the cluster time; on a host, that of the group that is furthest behind
  */
-public record LoadReport(int id, long utilizationPercent, long refusalsPerSecond, String mostRefusedGroup) {
+public record LoadReport(
+        int id,
+        long utilizationPercent,
+        long refusalsPerSecond,
+        String mostRefusedGroup,
+        long timerPercent,
+        long timersBehindMs) {
+    /** A round of timers may hold the time back for less. */
+    private static final long BEHIND_MS = 1_000;
+
     /** A member that refuses calls at a lower utilization is probably held back by something else. */
     private static final int SATURATED_PERCENT = 70;
 
@@ -39,26 +50,43 @@ public record LoadReport(int id, long utilizationPercent, long refusalsPerSecond
                 (int) member.number("node_id"),
                 isKnown ? member.number(RecentLoad.UTILIZATION) : -1,
                 isKnown ? member.number(RecentLoad.REFUSALS) : -1,
-                member.text(HostValues.MOST_REFUSED));
+                member.text(HostValues.MOST_REFUSED),
+                member.number(RecentLoad.TIMER_UTILIZATION),
+                member.number(RecentLoad.TIMERS_BEHIND));
     }
 
     /**
-     * A line with the utilizations, and one for each member that refuses calls. Empty if no member reports its load.
+     * A line with the utilizations, and one for each member that refuses calls or whose timers are behind. Empty if no member reports its load.
      *
      * @param noun {@code node} or {@code host}
      */
     public static List<String> lines(List<LoadReport> members, String noun) {
         String utilizations = members.stream()
                 .filter(member -> member.utilizationPercent >= 0)
-                .map(member -> noun + " " + member.id + " " + member.utilizationPercent + "%")
+                .map(member -> noun + " " + member.id + " " + member.utilizationPercent + "%"
+                        + (member.timerPercent > 0 ? " (timers " + member.timerPercent + "%)" : ""))
                 .collect(Collectors.joining(", "));
         if (utilizations.isEmpty()) {
             return List.of();
         }
         Stream<String> refusals =
                 members.stream().filter(member -> member.refusalsPerSecond > 0).map(member -> member.refusals(noun));
-        return Stream.concat(Stream.of("state machine utilization: " + utilizations), refusals)
+        Stream<String> timers = members.stream()
+                .filter(member -> member.timersBehindMs >= BEHIND_MS)
+                .map(member -> member.timers(noun));
+        return Stream.of(Stream.of("state machine utilization: " + utilizations), refusals, timers)
+                .flatMap(lines -> lines)
                 .toList();
+    }
+
+    private String timers(String noun) {
+        return String.format(
+                Locale.ROOT,
+                "timers on %s %d are %.1f s behind, and so is the cluster time. If this lasts, make them fewer or"
+                        + " cheaper: see docs/develop/state-machine.md#timers-under-load",
+                noun,
+                id,
+                timersBehindMs / 1e3);
     }
 
     private String refusals(String noun) {

@@ -59,7 +59,8 @@ class DiagnosisTest {
         ClusterReport report = diagnosis(answers, answers).report();
 
         assertThat(report.isWell()).isTrue();
-        assertThat(report.load()).containsExactly(new LoadReport(1, 99, 5000, ""), new LoadReport(2, -1, -1, ""));
+        assertThat(report.load())
+                .containsExactly(new LoadReport(1, 99, 5000, "", 0, 0), new LoadReport(2, -1, -1, "", 0, 0));
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.balsa.internal.eventloop;
 
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
 
 /** Time as one turn of the loop sees it: read once, and the wall clock only when somebody asks. Loop thread. */
 public final class LoopClock {
@@ -16,6 +18,7 @@ public final class LoopClock {
     private boolean isWallRead;
     private boolean isCorrected;
     private LongUnaryOperator correction = LongUnaryOperator.identity();
+    private @Nullable LongSupplier stamps;
 
     public LoopClock(NanoClock monotonic, EpochClock wall) {
         this(monotonic, wall, new Alarm());
@@ -45,13 +48,22 @@ public final class LoopClock {
         correction = given;
     }
 
-    /** Time of day of this turn, in milliseconds since the epoch: for entries, never for a timeout. */
+    /** Time of day of this turn, in milliseconds since the epoch; never for a timeout. */
     public long nowMs() {
         if (!isCorrected) {
             isCorrected = true;
             nowMs = correction.applyAsLong(wallMs());
         }
         return nowMs;
+    }
+
+    public void stampBy(LongSupplier given) {
+        stamps = given;
+    }
+
+    /** The time for a leader's next entry: {@link #nowMs}, or earlier while timers are behind. */
+    public long stampMs() {
+        return stamps == null ? nowMs() : stamps.getAsLong();
     }
 
     /** This machine's wall clock in this turn, right or wrong. */

@@ -47,7 +47,7 @@ final class CallerIds {
         }
         int id = defined.size() + 1;
         UnsafeBuffer payload = new UnsafeBuffer(CallerCodec.encode(caller));
-        raft.origin(0, 0, context.clock().nowMs());
+        raft.origin(0, 0, context.clock().stampMs());
         raft.caller(id);
         long index = raft.append(EntryType.CALLER, payload, 0, payload.capacity());
         if (index < 0) {

@@ -141,7 +141,7 @@ public final class ClusterVersion {
                 && service.reachedTerm() == raft.term()
                 && raisedTerm != raft.term()
                 && !isHeldElsewhere.getAsBoolean()) {
-            raft.origin(0, next, context.clock().nowMs());
+            raft.origin(0, next, context.clock().stampMs());
             if (raft.append(EntryType.CLUSTER_VERSION, BufferPool.emptyBuffer(), 0, 0) > 0) {
                 raisedTerm = raft.term();
                 raft.members().requireVersion(next);

@@ -8,6 +8,7 @@ import io.balsa.internal.eventloop.RecentMedian;
 import io.balsa.internal.eventloop.WorkCost;
 import io.balsa.internal.request.QueueLimit.Verdict;
 import io.balsa.internal.request.SenderQueue.Account;
+import io.balsa.internal.statemachine.Service;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class LoadLimit implements LoopPart {
 
     public final WorkCost commandCost;
     public final WorkCost readCost;
+    public final TimerPace timers;
 
     private final LoopContext context;
     private final Raft raft;
@@ -53,7 +55,12 @@ public final class LoadLimit implements LoopPart {
     }
 
     /** @param host null for a node, and for the catalogue */
-    public LoadLimit(LoopContext context, AdmissionConfig config, @Nullable Host host, LongSupplier appliedIndex) {
+    public LoadLimit(
+            LoopContext context,
+            Service service,
+            AdmissionConfig config,
+            @Nullable Host host,
+            LongSupplier appliedIndex) {
         this.host = host;
         this.context = context;
         this.raft = context.raft();
@@ -63,6 +70,7 @@ public final class LoadLimit implements LoopPart {
         commandCost = new WorkCost(context.clock());
         readCost = new WorkCost(context.clock());
         commits = new CommitDelay(raft, delayNs);
+        timers = new TimerPace(context, service, commits, delayNs);
     }
 
     /** Once a turn, after entries were committed and applied. */
@@ -71,6 +79,7 @@ public final class LoadLimit implements LoopPart {
         if (context.isLeader()) {
             commits.poll(nowNs);
         }
+        timers.poll();
         if (commands != null) {
             commands.onApplied(appliedIndex.getAsLong(), nowNs);
             commands.limit.advance(nowNs);
@@ -140,7 +149,8 @@ public final class LoadLimit implements LoopPart {
         }
         long roundNs = Math.min(commits.queue.baseNs(), commits.queue.roundNs());
         Verdict verdict = admitted.limit.judgeShare(sender, count, roundNs + from.roundTripNs, replies);
-        if (verdict == Verdict.ADMITTED && !hasTimeFor(admitted, sender, from.roundTripNs, count, length)) {
+        if (verdict == Verdict.ADMITTED
+                && (timers.holdsBack(from) || !hasTimeFor(admitted, sender, from.roundTripNs, count, length))) {
             verdict = Verdict.BUSY;
         }
         refusedCommands += verdict == Verdict.BUSY ? count : 0;
@@ -266,9 +276,9 @@ public final class LoadLimit implements LoopPart {
         return true;
     }
 
-    /** The time in the state machine since the start, for commands and reads together. */
+    /** The time in the state machine since the start, for commands, reads and timers together. */
     public long busyNs() {
-        return commandCost.totalNs() + readCost.totalNs();
+        return commandCost.totalNs() + readCost.totalNs() + timers.totalNs();
     }
 
     /** Of commands and reads together. */

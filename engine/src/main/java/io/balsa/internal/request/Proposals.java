@@ -23,9 +23,9 @@ import io.balsa.node.DropReason;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.CommandNumber;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     /** The id of a session is an index, and no log gets so long. */
     private static final long BEYOND_SESSIONS = 1L << 48;
 
-    private final Int2ObjectHashMap<DuplicateFilter> seenFrom = new Int2ObjectHashMap<>();
+    /** A map would be larger, and a host has very many loops. */
+    private Forwarder[] forwarders = {};
 
     private final Checksum checksum = new Checksum();
 
@@ -72,6 +73,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     private int commandsInTurn;
 
+    private record Forwarder(int member, DuplicateFilter seen) {}
+
     public Proposals(
             LoopContext context,
             Service service,
@@ -102,12 +105,18 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     /** Requests that a member forwards. */
     public void onMember(int member, RequestsDecoder frame) {
-        DuplicateFilter seen = seenFrom.get(member);
-        if (seen == null) {
-            seen = new DuplicateFilter();
-            seenFrom.put(member, seen);
+        onRemote(Requester.MEMBER, member, filterOf(member), frame);
+    }
+
+    private DuplicateFilter filterOf(int member) {
+        for (Forwarder known : forwarders) {
+            if (known.member == member) {
+                return known.seen;
+            }
         }
-        onRemote(Requester.MEMBER, member, seen, frame);
+        forwarders = Arrays.copyOf(forwarders, forwarders.length + 1);
+        forwarders[forwarders.length - 1] = new Forwarder(member, new DuplicateFilter());
+        return forwarders[forwarders.length - 1].seen;
     }
 
     /** Requests of a client that said hello. */
@@ -350,7 +359,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         if (callerId < 0) {
             return callerId;
         }
-        raft.origin(session, sequence, context.clock().nowMs());
+        raft.origin(session, sequence, context.clock().stampMs());
         raft.caller((int) callerId);
         raft.order(order);
         return awaitOutcome(raft.append(type, payload, offset, length));
@@ -455,8 +464,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         if (cluster.hasUpgrades()) {
             upgrades().releaseBuffers();
         }
-        if (!seenFrom.isEmpty()) {
-            seenFrom.forEachInt((member, seen) -> seen.shrink(service::hasReleased));
+        for (Forwarder forwarder : forwarders) {
+            forwarder.seen.shrink(service::hasReleased);
         }
     }
 

@@ -230,7 +230,7 @@ final class SchemaEntries {
             payload.putByte(0, (byte)
                     ((appended == 0 ? StoredSchemas.FIRST_PART : 0) | (isLast ? StoredSchemas.LAST_PART : 0)));
             payload.putStringWithoutLengthAscii(1, text, appended, length);
-            raft.origin(0, 0, context.clock().nowMs());
+            raft.origin(0, 0, context.clock().stampMs());
             long index = raft.append(EntryType.SCHEMA, payload, 0, payload.capacity());
             if (index < 0) {
                 return index;

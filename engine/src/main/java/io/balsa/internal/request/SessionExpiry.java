@@ -62,7 +62,7 @@ public final class SessionExpiry {
             return;
         }
         DirectBuffer payload = deadlines.due(context.raft().maxCommandLength());
-        raft.origin(0, 0, context.clock().nowMs());
+        raft.origin(0, 0, context.clock().stampMs());
         appendedIndex = raft.append(EntryType.EXPIRY, payload, 0, payload.capacity());
         retryAtNs = steadyNs + (appendedIndex < 0 ? context.raftConfig().heartbeatIntervalNs() : 0);
     }
@@ -92,15 +92,12 @@ public final class SessionExpiry {
         return untilNs == Long.MAX_VALUE ? untilNs : Math.ceilDiv(untilNs, TimeUnit.MILLISECONDS.toNanos(1));
     }
 
-    /** Leader: how long until the state machine needs an entry that only carries the time; {@link Long#MAX_VALUE} for never. */
+    /** Leader: how long until a session needs an entry that only carries the time; {@link Long#MAX_VALUE} for never. */
     public long msUntilNoOp() {
         if (service.hasEvictions()) {
             return 0;
         }
-        long timerMs = service.nextTimerMs();
-        long untilMs =
-                timerMs == Long.MAX_VALUE ? timerMs : timerMs - context.clock().nowMs();
-        return service.hasLeaderExpiry() ? untilMs : Math.min(untilMs, msUntilEvent());
+        return service.hasLeaderExpiry() ? Long.MAX_VALUE : msUntilEvent();
     }
 
     /** Leader: how long until the state machine has to hear that a session has ended. A group sleeps through the end of other sessions. */

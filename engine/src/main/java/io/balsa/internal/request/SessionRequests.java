@@ -149,7 +149,7 @@ final class SessionRequests {
     private boolean expireSessions() {
         boolean isDue = expiry.msUntilSessionEnds() <= 0;
         if (isDue && !service.hasLeaderExpiry() && raft.commitIndex() == raft.lastIndex()) {
-            raft.origin(0, 0, context.clock().nowMs());
+            raft.origin(0, 0, context.clock().stampMs());
             raft.append(EntryType.NO_OP, NOTHING, 0, 0);
         }
         return isDue || service.reachedTerm() != raft.term();

@@ -126,7 +126,7 @@ public final class Upgrades {
 
     /** Appends an {@code UPGRADE} entry, and returns as {@link Raft#append} does. */
     long append(DirectBuffer payload) {
-        raft.origin(0, 0, context.clock().nowMs());
+        raft.origin(0, 0, context.clock().stampMs());
         return raft.append(EntryType.UPGRADE, payload, 0, payload.capacity());
     }
 

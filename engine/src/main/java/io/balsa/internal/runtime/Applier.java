@@ -21,6 +21,7 @@ import io.balsa.node.Counter;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
+import io.balsa.spi.TimeStamps;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -365,7 +366,7 @@ final class Applier implements LoopPart, CommittedEntries {
             return false;
         }
         divergence.beforeEntry(entry);
-        if (!machine.reach(entry, share)) {
+        if (service.nextTimerMs() <= TimeStamps.millis(entry.clusterTimeMs()) && !fireTimers()) {
             return false;
         }
         if (entry.enablesBatches()) {
@@ -386,6 +387,14 @@ final class Applier implements LoopPart, CommittedEntries {
             }
         }
         return true;
+    }
+
+    /** Their time is their own, and not that of the entry's sender. @return whether all have fired */
+    private boolean fireTimers() {
+        load.timers.beginFiring();
+        boolean haveAllFired = machine.reach(entry, share);
+        cost.exclude(load.timers.endFiring(entry.index()));
+        return haveAllFired;
     }
 
     private void answer(ResultBlock results) {

@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.Map;
 
 /** The time in the state machine and the refusals for load, since the start. Nodes and hosts use the same names, so that one alert serves both. */
-public record LoadTotals(long commandNs, long readNs, long refusedCommands, long refusedReads) {
-    public static final LoadTotals NONE = new LoadTotals(0, 0, 0, 0);
+public record LoadTotals(long commandNs, long readNs, long timerNs, long refusedCommands, long refusedReads) {
+    public static final LoadTotals NONE = new LoadTotals(0, 0, 0, 0, 0);
 
     /** Loop thread. */
     public LoadTotals plus(LoadLimit load) {
         return new LoadTotals(
                 commandNs + load.commandCost.totalNs(),
                 readNs + load.readCost.totalNs(),
+                timerNs + load.timers.totalNs(),
                 refusedCommands + load.refusedCommands(),
                 refusedReads + load.refusedReads());
     }
@@ -22,6 +23,7 @@ public record LoadTotals(long commandNs, long readNs, long refusedCommands, long
         return List.of(
                 busy("commands", commandNs),
                 busy("reads", readNs),
+                busy("timers", timerNs),
                 refused("commands", refusedCommands),
                 refused("reads", refusedReads));
     }

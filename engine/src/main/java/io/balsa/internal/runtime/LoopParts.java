@@ -112,7 +112,7 @@ final class LoopParts {
         cluster = add(new ClusterRequests(context, answers, version, clocks, service));
         int maxResult = setup.limits.maxResultLength();
         var machine = new GuardedStateMachine(service, maxResult, counters, pendingCalls.interrupts(), setup.pool);
-        load = add(new LoadLimit(context, setup.admission, setup.host, this::appliedIndex));
+        load = add(new LoadLimit(context, service, setup.admission, setup.host, this::appliedIndex));
         queries = addQueries(setup, machine);
         grants = add(new ReadGrants(context));
         probes = new ProbeAnswers(context, queries, answers);
@@ -313,7 +313,7 @@ final class LoopParts {
 
         @Override
         public long majorityTimeMs() {
-            return clock.nowMs();
+            return clock.stampMs();
         }
 
         @Override

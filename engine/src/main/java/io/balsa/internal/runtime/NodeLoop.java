@@ -113,6 +113,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
                 latencies.beforeTurn(nowNs, wasLively);
             }
             if (recentLoad != null) {
+                recentLoad.onTimers(parts.load.timers.totalNs(), parts.load.timers.behindMs());
                 recentLoad.poll(nowNs, parts.load.busyNs(), parts.load.refusals());
             }
             work = 0;
@@ -204,8 +205,8 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     private void advanceTimeForTimers() {
         if (raft.takesCommands()
                 && parts.applier.appliedIndex() == raft.lastIndex()
-                && parts.proposals.expiry.msUntilNoOp() <= 0) {
-            raft.origin(0, 0, clock.nowMs());
+                && (parts.load.timers.isRoundDue() || parts.proposals.expiry.msUntilNoOp() <= 0)) {
+            raft.origin(0, 0, clock.stampMs());
             raft.append(EntryType.NO_OP, NO_PAYLOAD, 0, 0);
         }
     }
@@ -404,9 +405,14 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     @Override
     public long msUntilTimer() {
         SessionExpiry expiry = parts.proposals.expiry;
-        return parts.context.isLeader()
-                ? Math.min(Math.min(expiry.msUntilNoOp(), expiry.msUntilEvent()), parts.cluster.msUntilUpgrade())
-                : Long.MAX_VALUE;
+        if (!parts.context.isLeader()) {
+            return Long.MAX_VALUE;
+        }
+        long timerMs = parts.service.nextTimerMs();
+        return Math.min(
+                Math.min(expiry.msUntilNoOp(), expiry.msUntilEvent()),
+                Math.min(
+                        timerMs == Long.MAX_VALUE ? timerMs : timerMs - clock.nowMs(), parts.cluster.msUntilUpgrade()));
     }
 
     @Override

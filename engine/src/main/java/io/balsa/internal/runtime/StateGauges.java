@@ -13,6 +13,7 @@ public final class StateGauges {
     private final CodeGauges code = new CodeGauges();
     private long sessions;
     private long timers;
+    private long timersBehindMs;
     private long resultBytes;
     private long droppedResults;
 
@@ -21,6 +22,7 @@ public final class StateGauges {
         Service service = loop.service();
         sessions += service.sessions();
         timers += service.pendingTimers();
+        timersBehindMs = Math.max(timersBehindMs, loop.load().timers.behindMs());
         // Each group reports the totals of its host.
         resultBytes = Math.max(resultBytes, service.resultMemory().totalBytes());
         droppedResults = Math.max(droppedResults, service.resultMemory().droppedResults());
@@ -52,6 +54,9 @@ public final class StateGauges {
                 Map.of(),
                 (double) droppedResults));
         metrics.add(count("balsa.timers.pending", "Timers that are scheduled and have not fired.", timers));
+        String behind = "How far the leader holds back the cluster time, because timers need more time than they get.";
+        metrics.add(new Metric(
+                Metric.Kind.GAUGE, "balsa.timers.behind", "seconds", behind, Map.of(), timersBehindMs / 1e3));
         oldestUnreadMs.forEach((cursor, timeMs) -> metrics.add(new Metric(
                 Metric.Kind.GAUGE,
                 "balsa.cursor.lag",

@@ -159,6 +159,7 @@ final class StatusAnswers {
         StatusValues.addSyncTime(values, context.raft().members().replication().syncNs(nodeId), context.raftConfig());
         if (loop.recentLoad != null) {
             LoadLimit load = loop.load();
+            loop.recentLoad.onTimers(load.timers.totalNs(), load.timers.behindMs());
             loop.recentLoad.putInto(values, context.clock().nowNs(), load.busyNs(), load.refusals());
         }
     }

@@ -61,6 +61,7 @@ public final class Service {
     private long reachedStamp;
 
     private int remaining;
+    private int firedTimers;
     private long nowMs;
     private long era;
     private boolean isDiscarded;
@@ -216,6 +217,7 @@ public final class Service {
     }
 
     private void fire(long timer, long index) {
+        firedTimers++;
         if (digest != null) {
             digest.addTimer(timer, index);
         }
@@ -667,6 +669,25 @@ public final class Service {
     /** When the next timer is due, in the cluster's time; {@link Long#MAX_VALUE} for never. */
     public long nextTimerMs() {
         return timers.nextAtMs();
+    }
+
+    /** When the timer is due that has so many before it; {@link Long#MAX_VALUE} if there is none. */
+    public long timerMsAfter(int others) {
+        return timers.atMsAfter(others);
+    }
+
+    public int timersDueBy(long timeMs) {
+        return timers.countUntil(timeMs);
+    }
+
+    /** In this process. It may overflow. */
+    public int firedTimers() {
+        return firedTimers;
+    }
+
+    /** Highest {@linkplain TimeStamps time stamp} that the state reflects. */
+    public long reachedStamp() {
+        return reachedStamp;
     }
 
     /** Whether the state machine needs an entry when a session ends. */

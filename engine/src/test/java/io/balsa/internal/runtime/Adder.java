@@ -16,6 +16,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
@@ -52,6 +53,12 @@ final class Adder implements StateMachine {
     int discarded;
     /** Runs within every command, query and timer: what takes the machine its time, for instance. */
     Runnable labour = () -> {};
+
+    /** Runs within every timer, with its id and the cluster time. */
+    BiConsumer<Long, Long> onTimer = (_, _) -> {};
+
+    /** Of the last command. */
+    long lastTimeMs;
 
     /** Of the last command. */
     @Nullable
@@ -99,6 +106,11 @@ final class Adder implements StateMachine {
         return command;
     }
 
+    /** As {@link #addLater}, at a cluster time. */
+    static byte[] addAt(long number, long atMs) {
+        return addLater(number, -atMs);
+    }
+
     /** The command that adds a number and sends a session so many messages with the sum; 0 for that of the command. */
     static byte[] addAndTell(long number, long session, long messages) {
         byte[] command = new byte[3 * Long.BYTES];
@@ -127,6 +139,7 @@ final class Adder implements StateMachine {
     @Override
     public void onTimer(long timer, long index, long clusterTimeMs) {
         labour.run();
+        onTimer.accept(timer, clusterTimeMs);
         sum += timer;
         added.add(timer);
     }
@@ -152,11 +165,13 @@ final class Adder implements StateMachine {
             throw new IllegalStateException("index " + command.index() + " after " + lastIndex);
         }
         lastIndex = command.index();
+        lastTimeMs = command.clusterTimeMs();
         caller = command.caller();
         session = command.session();
         if (command.length() == 2 * Long.BYTES) {
             long delayMs = command.buffer().getLong(command.offset() + Long.BYTES, ByteOrder.LITTLE_ENDIAN);
-            Objects.requireNonNull(effects).schedule(number + timerError, command.clusterTimeMs() + delayMs);
+            Objects.requireNonNull(effects)
+                    .schedule(number + timerError, delayMs < 0 ? -delayMs : command.clusterTimeMs() + delayMs);
             return;
         }
         if (number == REJECTED) {

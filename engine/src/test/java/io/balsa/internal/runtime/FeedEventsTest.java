@@ -129,8 +129,9 @@ class FeedEventsTest {
     private void fire(int timers) {
         Node leader = cluster.leader();
         long sum = leader.adder.sum() + LongStream.rangeClosed(1, timers).sum();
+        long atMs = leader.loop.parts.clock.nowMs() + HOUR_MS;
         for (int timer = 1; timer <= timers; timer++) {
-            cluster.outcome(leader.submit(Adder.addLater(timer, HOUR_MS)));
+            cluster.outcome(leader.submit(Adder.addAt(timer, atMs)));
         }
         cluster.clock.jump(2 * HOUR_MS);
         cluster.until("the timers", () -> cluster.leader().adder.sum() == sum);

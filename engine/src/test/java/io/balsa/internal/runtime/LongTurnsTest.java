@@ -200,9 +200,10 @@ class LongTurnsTest {
     private long setTimers(int count) {
         Node leader = cluster.leader();
         cluster.openSession(leader);
+        long atMs = leader.loop.parts.clock.nowMs() + TimeUnit.SECONDS.toMillis(10);
         List<CompletableFuture<Outcome>> set = new ArrayList<>();
         for (int number = 1; number <= count; number++) {
-            set.add(leader.submit(Adder.addLater(number, TimeUnit.SECONDS.toMillis(10))));
+            set.add(leader.submit(Adder.addAt(number, atMs)));
         }
         assertThat(set).allMatch(command -> cluster.outcome(command).isApplied());
         return count * (count + 1L) / 2;

@@ -56,6 +56,6 @@ class RecentLoadTest {
     private List<String> values() {
         Map<String, String> values = new LinkedHashMap<>();
         recent.putInto(values, nowNs, busyNs, refusals);
-        return List.copyOf(values.values());
+        return List.of(values.getOrDefault(RecentLoad.UTILIZATION, ""), values.getOrDefault(RecentLoad.REFUSALS, ""));
     }
 }

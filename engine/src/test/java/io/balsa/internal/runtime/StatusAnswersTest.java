@@ -73,7 +73,10 @@ class StatusAnswersTest {
                 .isBetween(80L, 100L);
         assertThat(Long.parseLong(values.getOrDefault(RecentLoad.REFUSALS, ""))).isPositive();
         StatusDetails details = StatusDetails.of(leader.loop);
-        assertThat(details.load().metrics()).hasSize(4).allMatch(metric -> metric.value() > 0);
+        assertThat(details.load().metrics())
+                .filteredOn(metric -> !metric.tags().containsValue("timers"))
+                .hasSize(4)
+                .allMatch(metric -> metric.value() > 0);
         assertThat(details.isCatchingUp()).isFalse();
         assertThat(details.obstacle()).isEqualTo(Obstacle.NONE);
 

@@ -78,7 +78,8 @@ public final class Generators {
             exclusive("foreign-cursor", 0.04, GuardTrouble::withCursorOfAnotherName),
             of("changed-rule", 0.15, GuardTrouble::withChangedRules),
             of("dropped-results", 0.12, FeatureChoice::withDroppedResults),
-            exclusive("absent-witness", 0.02, SpreadTrouble::withAbsentWitness));
+            exclusive("absent-witness", 0.02, SpreadTrouble::withAbsentWitness),
+            exclusive("costly-timers", 0.02, CostlyTimers::draw));
 
     private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
 

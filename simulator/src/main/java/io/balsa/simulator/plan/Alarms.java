@@ -61,16 +61,25 @@ final class Alarms implements StateMachine {
         }
         registers.apply(command, result);
         long drawn = Chance.mix(command.index());
-        if (Math.floorMod(drawn, SHARE) == 0) {
+        if (RepeatingTimers.of(command) instanceof RepeatingTimers timers) {
+            repeat(timers, nowMs);
+        } else if (Math.floorMod(drawn, SHARE) == 0) {
             set(command.index(), nowMs, 1 + Math.floorMod(Chance.mix(drawn), LONGEST_MS));
-        } else if (Math.floorMod(drawn, SHARE) == 1 && !dueMs.isEmpty()) {
-            long timer = dueMs.firstKey();
+        } else if (Math.floorMod(drawn, SHARE) == 1 && dueMs.ceilingKey(0L) instanceof Long timer) {
             dueMs.remove(timer);
             require(
                     Objects.requireNonNull(effects).cancel(timer),
                     "is not there to be taken back",
                     timer,
                     command.index());
+        }
+    }
+
+    private void repeat(RepeatingTimers timers, long nowMs) {
+        dueMs.headMap(0L).keySet().forEach(Objects.requireNonNull(effects)::cancel);
+        dueMs.headMap(0L).clear();
+        for (long number = 0; number < timers.count(); number++) {
+            set(timers.idOf(number), nowMs, timers.firstDelayMs(number));
         }
     }
 
@@ -84,6 +93,9 @@ final class Alarms implements StateMachine {
         Long due = dueMs.remove(timer);
         require(due != null && due <= clusterTimeMs, "fires early, or twice,", timer, index);
         fired = Chance.mix(fired * 31 + Chance.mix(timer * 31 + clusterTimeMs));
+        if (RepeatingTimers.isOne(timer)) {
+            set(timer, clusterTimeMs, RepeatingTimers.periodMsOf(timer));
+        }
     }
 
     @Override

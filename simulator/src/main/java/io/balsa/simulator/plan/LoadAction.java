@@ -84,6 +84,21 @@ public sealed interface LoadAction extends Action {
         }
     }
 
+    /**
+     * A client schedules {@link RepeatingTimers}, and cancels them after so long. One timeout of a call later comes the verdict on their backlog. On hosts
+     * only the first group gets them. Needs {@link Parameter#SESSIONS}.
+     *
+     * @param percent of the time, which they must at least get
+     */
+    record RepeatTimers(int timers, long timerUs, long periodMs, long spreadMs, int percent, long ms)
+            implements LoadAction {
+        @Override
+        public boolean perform(Stage stage) {
+            stage.sites().slowApplying.isHealed = false;
+            return stage.clients.test(this);
+        }
+    }
+
     /** As {@link OfferWork}, with so many calls at once. */
     record OfferWorkBurst(int team, Place at, int callers, Calls calls, long costUs, int resultBytes, int count)
             implements LoadAction {

@@ -19,6 +19,7 @@ final class PlanCheck {
 
     private static final Set<String> POSITIVE = Set.of("bytesPerSecond", "everyMs", "perSecond", "callers");
     private static final Set<String> WORK = Set.of("costUs", "resultBytes");
+    private static final Set<String> TIMERS = Set.of("timers", "timerUs", "periodMs", "spreadMs");
     /** Clocks go back, too. */
     private static final Set<Class<?>> MAY_BE_NEGATIVE = Set.of(ClockAction.Jump.class, ClockAction.Drift.class);
 
@@ -161,6 +162,8 @@ final class PlanCheck {
                 requireEnd(number.intValue(), nodes);
             } else if (WORK.contains(name)) {
                 require(number.longValue(), 0, Work.MOST, name);
+            } else if (TIMERS.contains(name)) {
+                require(number.longValue(), name.equals("spreadMs") ? 0 : 1, RepeatingTimers.MOST, name);
             } else if (name.equals(PERCENT)) {
                 require(number.longValue(), 0, ALL_PERCENT, name);
             } else if (!mayBeNegative) {

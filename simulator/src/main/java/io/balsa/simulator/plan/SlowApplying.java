@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 
-/** The time that commands and queries cost the state machines of nodes, which their turns see on their clocks. */
+/** The time that commands, queries and timers cost the state machines of nodes, which their turns see on their clocks. */
 final class SlowApplying implements NodeObserver {
     private final Map<Integer, Cost> costs = new TreeMap<>();
     private final Map<Node, Replay> replays = new LinkedHashMap<>();
@@ -84,6 +84,14 @@ final class SlowApplying implements NodeObserver {
             node.compute(queryCost);
         }
         spend(node, Work.ofQuery(query, offset, length));
+    }
+
+    @Override
+    public void onTimer(Node node, long timer, long index) {
+        spend(node, new Work(RepeatingTimers.costUsOf(timer), 0));
+        if (RepeatingTimers.isOne(timer) && costs.get(node.id()) instanceof Cost cost) {
+            node.compute(node.isLeader() ? cost.leading : cost.following);
+        }
     }
 
     private void spend(Node node, Work work) {

@@ -11,6 +11,7 @@ import io.balsa.simulator.check.OneHistoryServes;
 import io.balsa.simulator.check.OperatorRecord;
 import io.balsa.simulator.check.ReplayTruth;
 import io.balsa.simulator.check.ServesAtCapacity;
+import io.balsa.simulator.check.TimersKeepPace;
 import io.balsa.simulator.plan.Demand;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class Jury {
                 LeadSettles.NAME,
                 ServesAtCapacity.NAME,
                 AnswersInTime.NAME,
+                TimersKeepPace.NAME,
                 FeedTruth.NAME,
                 ReplayTruth.NAME,
                 ORACLE,

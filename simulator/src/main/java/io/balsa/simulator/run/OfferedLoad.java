@@ -7,6 +7,7 @@ import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.AnswersInTime;
 import io.balsa.simulator.check.LoadRecord;
 import io.balsa.simulator.check.ServesAtCapacity;
+import io.balsa.simulator.check.TimersKeepPace;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.plan.DemandAction;
 import io.balsa.simulator.plan.LoadAction;
@@ -15,6 +16,7 @@ import io.balsa.simulator.plan.LoadAction.Place;
 import io.balsa.simulator.plan.Parameter;
 import io.balsa.simulator.plan.Parameters;
 import io.balsa.simulator.plan.Plan;
+import io.balsa.simulator.plan.RepeatingTimers;
 import io.balsa.simulator.plan.Stage;
 import io.balsa.simulator.plan.Work;
 import java.time.Duration;
@@ -38,6 +40,8 @@ final class OfferedLoad {
     private static final Duration REFILL_INTERVAL = Duration.ofMillis(10);
     /** After the last deadline, for the callers to notice it. */
     private static final long GRACE_MS = 200;
+
+    private static final Team OF_TIMERS = new Team(-1, Place.REMOTE);
 
     private final Simulation simulation;
     private final Judge judge;
@@ -76,6 +80,7 @@ final class OfferedLoad {
                 case LoadAction.OfferBurst burst -> addCallers(new Team(0, burst.at()), burst.callers());
                 case LoadAction.OfferWork offer -> addCallers(new Team(offer.team(), offer.at()), offer.callers());
                 case LoadAction.OfferWorkBurst burst -> addCallers(new Team(burst.team(), burst.at()), burst.callers());
+                case LoadAction.RepeatTimers _ -> addCallers(OF_TIMERS, 1);
                 case DemandAction.KeepCapacity _, DemandAction.ServeLightCallers _, DemandAction.AnswerAll _ ->
                     bystander = bystander == null ? simulation.remoteClient() : bystander;
                 default -> {}
@@ -113,6 +118,22 @@ final class OfferedLoad {
         Work work = workOf(burst.costUs(), burst.resultBytes());
         Offer offer = new Offer(new Team(burst.team(), burst.at()), burst.callers(), burst.calls(), 0, work);
         return start(offer, 0, endNs -> refill(offer, burst.count(), new ArrayList<>(), endNs));
+    }
+
+    boolean repeat(LoadAction.RepeatTimers action) {
+        if (parameters.get(Parameter.SESSIONS) == 0) {
+            throw new UnfitPlanException(
+                    "repeat-timers needs a state machine with timers: add sessions=1 behind the seed");
+        }
+        if (isLoaded) {
+            var timers = new RepeatingTimers(action.timers(), action.timerUs(), action.periodMs(), action.spreadMs());
+            var checker = new TimersKeepPace(simulation, timers, action.percent(), action.ms() * Stage.MS);
+            SimClient client = callersOf(OF_TIMERS).getFirst();
+            client.propose(timers.command());
+            simulation.in(Duration.ofMillis(action.ms()), () -> client.propose(RepeatingTimers.NONE.command()));
+            judgeAfter(action.ms(), checker::close, TimersKeepPace.NAME, checker::judge);
+        }
+        return isLoaded;
     }
 
     private Work workOf(long costUs, int resultBytes) {
@@ -208,7 +229,7 @@ final class OfferedLoad {
                 Math.max(1, demand.perSecond() - ofNeighbour / 2),
                 demand.roundMs() * Stage.MS,
                 Math.min(demand.overloadMs(), demand.ms()) * Stage.MS);
-        judgeAfter(demand.ms(), begun, ServesAtCapacity.NAME, checker::judge);
+        judgeAfter(demand.ms(), begun::close, ServesAtCapacity.NAME, checker::judge);
         return true;
     }
 
@@ -216,13 +237,13 @@ final class OfferedLoad {
         LoadRecord begun = begin(demand.ms());
         ServesAtCapacity checker = new ServesAtCapacity(begun, 0, demand.roundMs() * Stage.MS, demand.ms() * Stage.MS);
         int percent = isLoaded ? demand.percent() : 0;
-        judgeAfter(demand.ms(), begun, ServesAtCapacity.NAME, () -> checker.judgeLightCallers(percent));
+        judgeAfter(demand.ms(), begun::close, ServesAtCapacity.NAME, () -> checker.judgeLightCallers(percent));
         return true;
     }
 
     boolean answerAll(DemandAction.AnswerAll demand) {
         LoadRecord begun = begin(demand.ms());
-        judgeAfter(demand.ms(), begun, AnswersInTime.NAME, () -> AnswersInTime.judge(begun));
+        judgeAfter(demand.ms(), begun::close, AnswersInTime.NAME, () -> AnswersInTime.judge(begun));
         return true;
     }
 
@@ -252,14 +273,14 @@ final class OfferedLoad {
     }
 
     /** A demand that the healing cuts short has no verdict. */
-    private void judgeAfter(long ms, LoadRecord judged, String checker, Runnable verdict) {
+    private void judgeAfter(long ms, Runnable close, String checker, Runnable verdict) {
         simulation.in(Duration.ofMillis(ms + parameters.get(Parameter.SUBMIT_MS) + GRACE_MS), () -> {
             if (isOver) {
                 simulation.judgements.of(checker).exempt();
             } else if (jury.includes(checker)) {
                 verdict.run();
             }
-            judged.close();
+            close.run();
         });
     }
 

@@ -65,6 +65,7 @@ final class Workload {
             case LoadAction.OfferLoad offer -> offered.offer(offer);
             case LoadAction.OfferBurst burst -> offered.offer(burst);
             case LoadAction.OfferWork offer -> offered.offer(offer);
+            case LoadAction.RepeatTimers timers -> offered.repeat(timers);
             case LoadAction.OfferWorkBurst burst -> offered.offer(burst);
             case DemandAction.ServeLightCallers demand -> offered.serveLightCallers(demand);
             case DemandAction.KeepCapacity demand -> offered.keepCapacity(demand);

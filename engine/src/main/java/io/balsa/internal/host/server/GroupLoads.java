@@ -14,6 +14,12 @@ final class GroupLoads {
 
     private long busyNs;
     private long refusals;
+    private long timerNs;
+
+    void onTimers(long tookNs, long behindMs) {
+        timerNs += tookNs;
+        recent.onTimers(timerNs, behindMs);
+    }
 
     void onTurn(int groupId, long tookNs, long refused) {
         busyNs += tookNs;

@@ -387,6 +387,7 @@ public final class Replica extends RunQueue.Item {
         LoadLimit load = running.load();
         long busyNs = load.busyNs();
         long refusals = load.refusals();
+        long timerNs = load.timers.totalNs();
         long appliedIndex = running.appliedIndex();
         turnLoop(running, sleeping);
         if (!isCatalogue()) {
@@ -394,6 +395,7 @@ public final class Replica extends RunQueue.Item {
                 shard.load.onApplied();
             }
             shard.groupLoads.onTurn(spec.id(), load.busyNs() - busyNs, load.refusals() - refusals);
+            shard.groupLoads.onTimers(load.timers.totalNs() - timerNs, load.timers.behindMs());
         }
     }
 
