@@ -92,13 +92,15 @@ class NeighbourTest {
         IO.println(neighbour + (isSecure ? " with TLS" : "") + ": light client " + figures(ofLight) + "; neighbour "
                 + figures(ofHeavy) + "; new terms " + (cluster.term(1) - term));
 
-        long applied = light.submit(CostlyService.cancel(1, TIMERS)).join().asLong() - 1 - before;
-        List<Ended> commands = Stream.concat(ofLight.stream(), ofHeavy.stream())
-                .filter(Ended::isCommand)
-                .toList();
-        long certain = count(commands, Outcome.Applied.class);
-        assertThat(applied).isBetween(certain, certain + count(commands, Outcome.Unknown.class));
+        long after = light.submit(CostlyService.cancel(1, TIMERS)).join().asLong();
+        assertOutcomesAgree(after - 1 - before, Stream.concat(ofLight.stream(), ofHeavy.stream()));
         cluster.assertAllRun();
+    }
+
+    private static void assertOutcomesAgree(long appliedCommands, Stream<Ended> calls) {
+        List<Ended> commands = calls.filter(Ended::isCommand).toList();
+        long certain = count(commands, Outcome.Applied.class);
+        assertThat(appliedCommands).isBetween(certain, certain + count(commands, Outcome.Unknown.class));
     }
 
     private static CompletableFuture<Ended> call(RaftClient client, byte[] call, boolean isCommand) {

@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.ResultWriter;
 import io.balsa.simulator.Registers;
 import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
 /**
@@ -32,7 +33,7 @@ public record Work(long costUs, int resultBytes) {
     }
 
     public long costNs() {
-        return costUs * Stage.US;
+        return TimeUnit.MICROSECONDS.toNanos(costUs);
     }
 
     private long key() {
