@@ -117,6 +117,7 @@
             <validValue name="NOT_APPENDED">2</validValue>
             <validValue name="UNKNOWN">3</validValue>
             <validValue name="RESULTS" sinceVersion="6" description="APPLIED for consecutive commands of a batch: the payload is an int32 length and the bytes of each result">4</validValue>
+            <validValue name="RUNNING" sinceVersion="19" description="No outcome yet: the read whose correlation id is the payload takes much time or memory. The reply's own id is -1, which no request has, so earlier releases ignore it">5</validValue>
         </enum>
         <enum name="RecordType" encodingType="uint8">
             <validValue name="SEGMENT" description="First of every segment: what all segments before it add up to">1</validValue>

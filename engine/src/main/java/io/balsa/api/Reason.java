@@ -66,8 +66,8 @@ public enum Reason {
      */
     NO_FREE_SESSION(27),
     /**
-     * Two nodes in turn fell silent while they had this query, so it was not sent to a third. It, or another query at that time, may take longer
-     * than the election timeout. The logs of those nodes say so.
+     * A node was lost while this query took much of its time or memory, or two nodes in turn fell silent while they had it. So it was not sent to
+     * another. It, or another query at that time, may take longer than the election timeout, or fill the heap. The logs of those nodes say so.
      */
     NODES_STALLED(28);
 

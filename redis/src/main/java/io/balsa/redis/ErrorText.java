@@ -44,7 +44,8 @@ final class ErrorText {
                     + " limit";
 
     static final String TOO_MANY_KEYS =
-            "ERR the keys are longer than balsa.server.output-buffer-limit; use SCAN, or raise that limit";
+            "ERR the keys are longer than balsa.server.output-buffer-limit, or than max-memory-clients has room for;"
+                    + " use SCAN, or raise that limit";
 
     static final String WRITTEN_BUT_TOO_LARGE =
             "ERR the command took effect, and its answer is longer than balsa.limits.max-result-length of this node's"

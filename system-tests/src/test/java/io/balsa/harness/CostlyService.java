@@ -22,11 +22,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,7 @@ public final class CostlyService implements StateMachine {
     private static final int TIMERS = 1;
     private static final int FILL_HEAP = 2;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final long SLOW_STAGE_NS = 10_000_000;
     private static final byte[] ZEROS = new byte[4096];
 
     private @Nullable Effects effects;
@@ -155,10 +159,13 @@ public final class CostlyService implements StateMachine {
     /** Answers each line of its input with a line of output. Arguments: the configuration file, and {@code node} or {@code host}. */
     public static void main(String[] arguments) {
         BalsaConfig config = BalsaConfig.load(Path.of(arguments[0]));
-        RaftNode node = arguments[1].equals("host") ? startHost(config) : startNode(config);
+        RaftHost host = arguments[1].equals("host") ? startHost(config) : null;
+        RaftNode node = host == null ? startNode(config) : createGroup(host, GROUP);
         for (String line = IO.readln(); line != null; line = IO.readln()) {
             String[] words = line.split(" ", -1);
-            IO.println("answer " + words[0] + " " + answer(node, words) + ";");
+            Object answer =
+                    host != null && words[1].equals("groups") ? callNewGroups(host, words) : answer(node, words);
+            IO.println("answer " + words[0] + " " + answer + ";");
         }
         System.exit(0);
     }
@@ -170,17 +177,48 @@ public final class CostlyService implements StateMachine {
             case "term" -> node.status().term();
             case "applied" -> node.status().appliedIndex();
             case "snapshot" -> node.takeSnapshot(TIMEOUT).join();
-            case "submit", "query" -> {
-                byte[] call = HexFormat.of().parseHex(words[3]);
-                List<CompletableFuture<Boolean>> applied = Stream.generate(
-                                () -> words[1].equals("query") ? node.query(call, TIMEOUT) : node.submit(call, TIMEOUT))
-                        .limit(Integer.parseInt(words[2]))
-                        .map(outcome -> outcome.thenApply(Outcome::isApplied))
-                        .toList();
-                yield applied.stream().filter(CompletableFuture::join).count();
-            }
+            case "submit" -> countApplied(words, call -> node.submit(call, TIMEOUT));
+            case "query" -> countApplied(words, call -> node.query(call, TIMEOUT));
+            case "slowly" ->
+                countApplied(words, call -> node.query(call, TIMEOUT).whenComplete((_, _) -> spend(SLOW_STAGE_NS)));
             default -> throw new IllegalArgumentException(words[1]);
         };
+    }
+
+    /** @param words end with a number of calls, which are made at once, and the call */
+    private static long countApplied(String[] words, Function<byte[], CompletableFuture<Outcome>> caller) {
+        byte[] call = HexFormat.of().parseHex(words[3]);
+        List<CompletableFuture<Boolean>> applied = Stream.generate(
+                        () -> caller.apply(call).thenApply(Outcome::isApplied))
+                .limit(Integer.parseInt(words[2]))
+                .toList();
+        return applied.stream().filter(CompletableFuture::join).count();
+    }
+
+    /** Sends one command to each of so many new groups, and then one query. @return the lower number of those that were applied */
+    private static long callNewGroups(RaftHost host, String[] words) {
+        List<RaftNode> groups = IntStream.range(0, Integer.parseInt(words[2]))
+                .mapToObj(i -> createGroup(host, GROUP + i))
+                .toList();
+        Iterator<RaftNode> written = groups.iterator();
+        Iterator<RaftNode> read = groups.iterator();
+        return Math.min(
+                countApplied(words, call -> written.next().submit(call, TIMEOUT)),
+                countApplied(words, call -> read.next().query(call, TIMEOUT)));
+    }
+
+    private static RaftNode createGroup(RaftHost host, String name) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                host.createGroup(name, "costly").join();
+                return host.node(name).join();
+            } catch (CompletionException e) {
+                // The other hosts may still be starting.
+                if (!(e.getCause() instanceof OutcomeException) || attempt == START_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private static RaftNode startNode(BalsaConfig config) {
@@ -191,22 +229,11 @@ public final class CostlyService implements StateMachine {
                 .start();
     }
 
-    private static RaftNode startHost(BalsaConfig config) {
-        RaftHost host = RaftHost.builder(config)
+    private static RaftHost startHost(BalsaConfig config) {
+        return RaftHost.builder(config)
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
                 .stateMachines(_ -> new CostlyService())
                 .start();
-        for (int attempt = 1; ; attempt++) {
-            try {
-                host.createGroup(GROUP, "costly").join();
-                return host.node(GROUP).join();
-            } catch (CompletionException e) {
-                // The other hosts may still be starting.
-                if (!(e.getCause() instanceof OutcomeException) || attempt == START_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
     }
 }

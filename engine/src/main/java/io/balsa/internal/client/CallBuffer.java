@@ -125,6 +125,11 @@ abstract class CallBuffer implements CommandClaim.Owner {
         return correlationIds[answered];
     }
 
+    /** The caller of the first call without an outcome. */
+    Object nextCaller() {
+        return Objects.requireNonNull(callers[answered] == null ? lastCaller : callers[answered]);
+    }
+
     /** The caller of the first call without an outcome, which counts as answered from now on. */
     Object takeCaller() {
         Object caller = callers[answered];

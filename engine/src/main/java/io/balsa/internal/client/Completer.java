@@ -63,6 +63,7 @@ public final class Completer implements Completions.Consumer {
         this.threads = threads;
         this.maxSpares = maxSpares;
         this.mayWait = mayWait;
+        completions.results = mayWait ? WaitingResults.OF_THIS_JVM : WaitingResults.UNLIMITED;
     }
 
     /** Starts a thread that stays until the end, so that callers get their outcomes even if the heap is full. Before the loop starts. */

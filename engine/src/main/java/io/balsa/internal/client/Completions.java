@@ -36,6 +36,9 @@ public final class Completions {
         default void awaitEnd(long timeoutNs) {}
     }
 
+    /** Set before the loop starts. */
+    WaitingResults results = WaitingResults.UNLIMITED;
+
     private final CallQueue queue;
     private Consumer consumer = new Consumer() {};
 
@@ -75,6 +78,7 @@ public final class Completions {
             return;
         }
         queue.releaseCalls(-1);
+        results.add(call.resultLength());
         Waiter seen;
         do {
             seen = newest.get();
@@ -157,6 +161,7 @@ public final class Completions {
         boolean isInterrupted = false;
         for (Waiter call = take(); call != null; call = take()) {
             queue.releaseCalls(1);
+            results.remove(call.resultLength());
             complete(call);
             isInterrupted |= Thread.interrupted();
             told++;

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * have arrived or are reported as missed. Allocates nothing in steady state. Loop thread.
  */
 public final class OrderedDelivery implements MessageTaker {
-    private static final int KINDS =
-            CallKinds.SUBMIT | CallKinds.PLAIN | CallKinds.RESERVED | CallKinds.QUERY | CallKinds.READ;
+    static final int KINDS = CallKinds.SUBMIT | CallKinds.PLAIN | CallKinds.RESERVED | CallKinds.QUERY | CallKinds.READ;
 
     /** Counted for each event beside its payload. */
     private static final int OVERHEAD = 32;
@@ -150,6 +149,7 @@ public final class OrderedDelivery implements MessageTaker {
     void applied(Request request, Event call, long index, long term, DirectBuffer results, int offset, int length) {
         call.fill(index, request.isRead() ? Rank.QUERY : Rank.COMMAND, results, offset, length);
         call.term = term;
+        delivery.waitingResults().add(length);
         knownIndex = Math.max(knownIndex, index);
         if (request.isChained() && index > chainIndex) {
             chainNumber = request.number() + request.answered() - 1;
@@ -315,6 +315,7 @@ public final class OrderedDelivery implements MessageTaker {
             waiter.completesOnLoop = true;
         }
         if (call.failure == null) {
+            delivery.waitingResults().remove(call.length);
             delivery.deliver(caller, call.id, call.index, call.term, call.payload, 0, call.length);
         } else {
             delivery.deliver(caller, call.id, call.failure, call.isUnknown, call.doubt);

@@ -6,13 +6,19 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.api.ResultNotice;
 import io.balsa.internal.platform.BoundedBuffer;
+import io.balsa.internal.platform.FailureLog;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.wire.Guards;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes each outcome to its caller: to a handler at once, to a {@link Waiter} through {@link Completions}, and in a stream in order. Loop thread. */
 final class OutcomeDelivery {
+    private static final FailureLog LOG = new FailureLog("io.balsa.client");
+    private static final AtomicLong DROPPED = new AtomicLong();
+
     /** A handler can read its own result and nothing beyond. */
     private final UnsafeBuffer result = BoundedBuffer.make();
 
@@ -38,6 +44,10 @@ final class OutcomeDelivery {
 
     /** The first call of the request without an outcome was applied. */
     void applied(Request request, long index, long term, DirectBuffer results, int offset, int length) {
+        if (!completions.results.hasRoomFor(length) && wouldWait(request)) {
+            dropResult(request, index, term, results, offset, length);
+            return;
+        }
         long correlationId = request.nextCorrelationId();
         Object caller = request.takeCaller();
         Request earlier = request.previousInStream;
@@ -48,8 +58,40 @@ final class OutcomeDelivery {
             deliver(caller, correlationId, index, term, results, offset, length);
         } else {
             UnsafeBuffer copy = copyOf(results, offset, length);
-            defer(earlier, () -> deliver(caller, correlationId, index, term, copy, 0, length));
+            completions.results.add(length);
+            defer(earlier, () -> {
+                completions.results.remove(length);
+                deliver(caller, correlationId, index, term, copy, 0, length);
+            });
         }
+    }
+
+    /** A handler gets its result in place, and a blocked thread waits for only one. */
+    private boolean wouldWait(Request request) {
+        Object caller = request.nextCaller();
+        boolean isBlocked = caller instanceof Waiter waiter && waiter.future() == null;
+        return (request.kind() & OrderedDelivery.KINDS) != 0
+                && !isBlocked
+                && (caller instanceof Waiter || ordered != null || request.previousInStream != null);
+    }
+
+    /** A read can be repeated. The caller of a command learns that it was applied, or rejected. */
+    private void dropResult(Request request, long index, long term, DirectBuffer results, int offset, int length) {
+        LOG.warn(
+                "results that wait for their callers take a quarter of the heap, so one of " + length
+                        + " bytes is dropped. Make the stages that are chained to futures faster, or have fewer calls"
+                        + " in flight",
+                DROPPED.incrementAndGet());
+        if (request.isRead()) {
+            failed(request, Reason.BUSY, false, null);
+            return;
+        }
+        byte[] substitute = Guards.substitute(index, length, results, offset, length);
+        applied(request, index, term, new UnsafeBuffer(substitute), 0, substitute.length);
+    }
+
+    WaitingResults waitingResults() {
+        return completions.results;
     }
 
     private static UnsafeBuffer copyOf(DirectBuffer source, int offset, int length) {

@@ -194,6 +194,7 @@ public final class Request extends CallBuffer {
     private boolean isCancelled;
     private boolean isReserved;
     private int silences;
+    private boolean isRunningLong;
     private long token;
 
     /** In which it was sent to another node. */
@@ -369,6 +370,7 @@ public final class Request extends CallBuffer {
 
     void onSent(long inEpoch) {
         on(Event.SEND);
+        isRunningLong = false;
         epoch = inEpoch;
     }
 
@@ -414,6 +416,15 @@ public final class Request extends CallBuffer {
         isInDoubt |= mayHaveApplied;
     }
 
+    /** The node that has this read reports that it takes much time or memory. */
+    void onRunningLong() {
+        isRunningLong = true;
+    }
+
+    boolean isRunningLong() {
+        return isRunningLong;
+    }
+
     /** The node that had it has fallen silent. @return how many have */
     int onSilence() {
         return ++silences;
@@ -452,6 +463,7 @@ public final class Request extends CallBuffer {
         nextOfKind = null;
         throttle = null;
         silences = 0;
+        isRunningLong = false;
         deferred = null;
         segment = null;
         stage = Stage.NONE;

@@ -468,7 +468,9 @@ public final class Sender {
             Request request = calls.find(token);
             isAfterSilence &= reply.statusRaw() != ReplyStatus.APPLIED.value();
             boolean isUsed;
-            if ((token & PROBE_MARK) == PROBE_MARK) {
+            if (reply.statusRaw() == ReplyStatus.RUNNING.value()) {
+                isUsed = onRunning(reply, replies);
+            } else if ((token & PROBE_MARK) == PROBE_MARK) {
                 isUsed = reply.statusRaw() == ReplyStatus.APPLIED.value()
                         && onProbeAnswered(token, listener.firstEpoch());
             } else {
@@ -479,6 +481,18 @@ public final class Sender {
             ignoredReplies += isUsed ? 0 : 1;
             reply.skipPayload();
         }
+    }
+
+    private boolean onRunning(ReplyDecoder reply, RepliesDecoder replies) {
+        int offset = replies.limit() + ReplyDecoder.payloadHeaderLength();
+        Request read = reply.payloadLength() == Long.BYTES
+                ? calls.find(replies.buffer().getLong(offset, RepliesDecoder.BYTE_ORDER))
+                : null;
+        if (read == null || !read.isRead()) {
+            return false;
+        }
+        read.onRunningLong();
+        return true;
     }
 
     private boolean onReply(Request request, ReplyDecoder reply, RepliesDecoder replies, Listener listener) {
@@ -780,7 +794,13 @@ public final class Sender {
     public void loseSentBefore(long epoch) {
         isProbeUrgent = true;
         forEachSentBefore(epoch, request -> {
-            if (!repeatIfHarmless(request)) {
+            if (request.isRunningLong()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "a node was lost while it ran a query that took much time or memory, so that query is not sent"
+                                + " to another, and ends with NODES_STALLED (docs/develop/calls.md#slow-queries)");
+                calls.notAppended(request, Reason.NODES_STALLED);
+            } else if (!repeatIfHarmless(request)) {
                 calls.unknown(request, Reason.LEADER_LOST);
             }
         });

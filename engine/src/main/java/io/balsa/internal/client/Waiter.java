@@ -62,6 +62,10 @@ final class Waiter {
         this.term = term;
     }
 
+    int resultLength() {
+        return result == null ? 0 : result.length;
+    }
+
     void setNotAppended(Reason why) {
         isNotAppended = true;
         reason = why;

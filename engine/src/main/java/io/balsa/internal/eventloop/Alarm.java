@@ -13,6 +13,12 @@ public final class Alarm {
 
     private volatile @Nullable Thread keeper;
     private volatile boolean isPending;
+    private final QueryWatch queries = new QueryWatch(() -> LockSupport.unpark(keeper));
+
+    /** The same thread keeps it. */
+    public QueryWatch queries() {
+        return queries;
+    }
 
     /** Sets the alarm, unless it is pending. Loop thread. */
     void set() {
@@ -36,8 +42,9 @@ public final class Alarm {
                 LockSupport.parkNanos(this, DELAY_NS);
                 isPending = false;
             } else {
-                LockSupport.parkNanos(this, leftNs);
+                LockSupport.parkNanos(this, Math.min(leftNs, queries.sleepNs()));
             }
+            queries.check(System.nanoTime());
         }
     }
 }

@@ -30,6 +30,10 @@ public final class LoopClock {
         this.wall = wall;
     }
 
+    public QueryWatch queryWatch() {
+        return alarm.queries();
+    }
+
     /** A turn begins. @return its time */
     public long turn() {
         isWallRead = false;

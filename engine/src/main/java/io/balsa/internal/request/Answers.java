@@ -145,6 +145,7 @@ public final class Answers implements LoopPart {
     /** The loop has ended: drops what was not sent. */
     public void discard() {
         unsent.forEach(ReplyBatch::close);
+        members.forEachInt((id, batch) -> batch.close());
         context.clientMemory().close();
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.config.LimitsConfig;
+import org.jspecify.annotations.Nullable;
 
 /** The heap that a loop holds for remote clients, counted against {@code balsa.limits.max-client-buffer-bytes}. Loop thread. */
 public final class ClientMemory {
@@ -13,10 +14,15 @@ public final class ClientMemory {
     public static final class Budget {
         private final long limit;
         private long used;
+        private @Nullable Budget ofMembers;
 
         public Budget(LimitsConfig limits) {
-            limit = Math.max(
-                    limits.clientBufferShare(), (long) MIN_RESULTS * Math.max(SMALL_BUFFER, limits.maxResultLength()));
+            this(Math.max(
+                    limits.clientBufferShare(), (long) MIN_RESULTS * Math.max(SMALL_BUFFER, limits.maxResultLength())));
+        }
+
+        private Budget(long limit) {
+            this.limit = limit;
         }
     }
 
@@ -26,6 +32,12 @@ public final class ClientMemory {
 
     public ClientMemory(Budget budget) {
         this.budget = budget;
+    }
+
+    /** For the replies to one member. All members have as much again, so that stalled clients take none of it. */
+    ClientMemory ofMember() {
+        budget.ofMembers = budget.ofMembers == null ? new Budget(budget.limit) : budget.ofMembers;
+        return new ClientMemory(budget.ofMembers);
     }
 
     /** Negative for what was released. */

@@ -1,5 +1,6 @@
 package io.balsa.internal.request;
 
+import io.balsa.api.Identity;
 import io.balsa.api.Reason;
 import io.balsa.codec.ReadIndexRequestEncoder;
 import io.balsa.codec.RequestsDecoder.RequestDecoder;
@@ -23,6 +24,7 @@ import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Linearizable reads (ReadIndex, dissertation §6.4), in the order in which they came. All that arrive in one turn share one
@@ -60,6 +62,12 @@ public final class Queries implements LoopPart {
 
     /** Whether this replica is on the other side of a dispute (Rule 53). */
     private final BooleanSupplier opposesLeader;
+
+    /** Null in an idle replica. */
+    private @Nullable Runnable reporter;
+
+    /** Whose query runs. */
+    private Requester asking = requester;
 
     private int waiting;
     private long askedUpTo;
@@ -343,11 +351,18 @@ public final class Queries implements LoopPart {
         }
     }
 
+    /** As {@link ResultBuffer#trim}, for the results of queries and of commands. */
+    public void trimResults() {
+        result.trim();
+        machine.trimResults();
+    }
+
     /** Between turns: gives up memory that is not in use. */
     @Override
     public void releaseBuffers() {
         reads.releaseBuffers();
         questions.shrink();
+        reporter = null;
         result.releaseBuffers();
     }
 
@@ -459,12 +474,37 @@ public final class Queries implements LoopPart {
     }
 
     private void answer(Requester from, DirectBuffer query, int offset, int length) {
-        Reason failure = machine.query(context.authorizer().callerOf(from), query, offset, length, result.reset());
+        Reason failure = run(from, query, offset, length);
         if (failure == null) {
             answers.applied(from, appliedIndex.getAsLong(), context.raft().term(), result);
         } else {
             answers.notAppended(from, failure);
         }
+    }
+
+    /** A local caller ends with this process, so only a remote one could carry the query to another member. */
+    private @Nullable Reason run(Requester from, DirectBuffer query, int offset, int length) {
+        Identity caller = context.authorizer().callerOf(from);
+        if (from.kind == Requester.LOCAL) {
+            return machine.query(caller, query, offset, length, result.reset());
+        }
+        asking = from;
+        reporter = reporter == null ? this::reportRunning : reporter;
+        context.clock().queryWatch().begin(reporter);
+        try {
+            return machine.query(caller, query, offset, length, result.reset());
+        } finally {
+            context.clock().queryWatch().end();
+        }
+    }
+
+    /** In a frame of its own, because the replies of this turn may have to wait for messages. */
+    private void reportRunning() {
+        ReplyBatch report = new ReplyBatch(context, asking.kind, asking.source);
+        report.running(asking.correlationId);
+        report.flush();
+        report.close();
+        context.transport().flush();
     }
 
     private Requester requesterAt(long position) {

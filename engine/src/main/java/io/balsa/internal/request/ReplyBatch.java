@@ -82,6 +82,18 @@ public final class ReplyBatch {
         }
     }
 
+    /** Tells the caller of a read that it is running, and takes much time or memory. */
+    void running(long correlationId) {
+        UnsafeBuffer id = new UnsafeBuffer(new byte[Long.BYTES]);
+        id.putLong(0, correlationId, RepliesEncoder.BYTE_ORDER);
+        begin(-1, Long.BYTES)
+                .index(0)
+                .term(0)
+                .status(ReplyStatus.RUNNING)
+                .reason((short) 0)
+                .putPayload(id, 0, Long.BYTES);
+    }
+
     void notAppended(long correlationId, Reason reason) {
         refuse(correlationId, ReplyStatus.NOT_APPENDED, reason);
     }

@@ -38,7 +38,8 @@ final class ReplyChannel {
         this.clock = context.clock();
         this.memberId = kind == Requester.MEMBER ? (int) source : 0;
         this.clientLink = source;
-        this.memory = context.clientMemory();
+        this.memory =
+                memberId == 0 ? context.clientMemory() : context.clientMemory().ofMember();
         this.waiting = new RecordQueue(64, maxBytes, context.pool());
         // So that a frame that the transport has no room for has room in the queue.
         this.usualFrameLength = Math.min(Envelope.USUAL_FRAME_LENGTH, Math.min(maxFrameLength(), maxBytes / 2));
@@ -75,7 +76,7 @@ final class ReplyChannel {
     boolean mayKeepEncoder(int capacity) {
         encoderBytes = capacity;
         count();
-        if (memberId == 0 && memory.isScarce()) {
+        if (memory.isScarce()) {
             encoderBytes = 0;
             count();
         }
@@ -89,11 +90,11 @@ final class ReplyChannel {
     }
 
     boolean mayGrowTo(long length) {
-        return memberId != 0 || memory.allows(length);
+        return memory.allows(length);
     }
 
     private void count() {
-        long bytes = memberId == 0 ? (long) waiting.buffer().capacity() + encoderBytes + lostBytes : 0;
+        long bytes = (long) waiting.buffer().capacity() + encoderBytes + lostBytes;
         memory.add(bytes - countedBytes);
         countedBytes = bytes;
     }
@@ -121,7 +122,7 @@ final class ReplyChannel {
                 return false;
             }
             waiting.release(head);
-            if (waiting.isEmpty() && memberId == 0 && memory.isScarce()) {
+            if (waiting.isEmpty() && memory.isScarce()) {
                 releaseBuffers();
             }
         }

@@ -532,6 +532,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         parts.introductions.send(raft, parts.context.links(), nowNs);
         parts.router.histories.poll(nowNs);
         parts.proposals.endTurn();
+        parts.queries.trimResults();
         applyBackPressure();
         statusBoard.answer();
         parts.departure.poll(isQuiet(), parts.clients);

@@ -281,8 +281,10 @@ public final class GuardedStateMachine {
             counters.add(Counter.QUERY_FAILURES, 1);
             return Reason.TOO_LARGE;
         } catch (Throwable e) {
-            // The caller goes on to the next node, which must not end of it too.
-            ProcessErrors.rethrow(e);
+            // What a query has collected is garbage now. If the node stopped, the caller would go on to the next one.
+            if (!(e instanceof OutOfMemoryError)) {
+                ProcessErrors.rethrow(e);
+            }
             counters.queryFailed(e);
             return Reason.FAILED;
         } finally {
@@ -357,6 +359,11 @@ public final class GuardedStateMachine {
         block.clear();
         retained.clear();
         service.releaseBuffers();
+    }
+
+    /** As {@link ResultBuffer#trim}. */
+    public void trimResults() {
+        results.trim();
     }
 
     /** The state that entries and queries run on. */

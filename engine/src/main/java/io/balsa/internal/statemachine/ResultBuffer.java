@@ -24,6 +24,7 @@ public final class ResultBuffer implements ResultWriter {
     private static final int HEAD_LENGTH = 64;
 
     private static final int CHUNK_LENGTH = 64 * 1024;
+    private static final int LONGEST_KEPT = 32 * 1024;
 
     private final int maxLength;
     private final BufferPool pool;
@@ -72,6 +73,13 @@ public final class ResultBuffer implements ResultWriter {
     public void releaseBuffers() {
         reset();
         pool.release(bytes);
+    }
+
+    /** Between turns: returns long memory to the pool of a host, where each of many groups would otherwise keep its own. */
+    public void trim() {
+        if (bytes.capacity() > LONGEST_KEPT && pool.isElastic()) {
+            releaseBuffers();
+        }
     }
 
     /** As {@link #reset}, for the results of commands. */

@@ -1,11 +1,10 @@
 package io.balsa.internal.statemachine;
 
+import static io.balsa.internal.wire.Guards.substitute;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.balsa.api.CommandStream;
 import io.balsa.api.ResultNotice;
 import io.balsa.internal.platform.FailureLog;
-import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.internal.wire.SettledCommand;
 import java.util.Arrays;
@@ -27,13 +26,6 @@ final class ResultLimit {
 
     ResultLimit(int maxLength) {
         this.maxLength = maxLength;
-    }
-
-    /** What the caller gets in place of a result that begins with these bytes. A rejection loses only its cause. */
-    private static byte[] substitute(long index, long length, DirectBuffer head, int offset, int headLength) {
-        return Guards.isRejection(head, offset, headLength)
-                ? new byte[] {CommandStream.REJECTED}
-                : ResultNotice.of(index, length);
     }
 
     /** Replaces the last result in the buffer, which is too long. */

@@ -3,6 +3,7 @@ package io.balsa.internal.wire;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.balsa.api.CommandStream;
+import io.balsa.api.ResultNotice;
 import io.balsa.codec.CommandOrder;
 import org.agrona.DirectBuffer;
 
@@ -15,6 +16,13 @@ public final class Guards {
 
     public static CommandOrder guarded(CommandOrder order) {
         return order == CommandOrder.NONE ? order : CommandOrder.get((short) (order.value() + DISTANCE));
+    }
+
+    /** What the caller gets in place of a result that begins with these bytes. A rejection loses only its cause. */
+    public static byte[] substitute(long index, long length, DirectBuffer head, int offset, int headLength) {
+        return isRejection(head, offset, headLength)
+                ? new byte[] {CommandStream.REJECTED}
+                : ResultNotice.of(index, length);
     }
 
     public static boolean isGuarded(int orderCode) {

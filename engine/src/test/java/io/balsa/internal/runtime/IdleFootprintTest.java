@@ -10,7 +10,9 @@ import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.remote.ClientLoop;
+import io.balsa.internal.eventloop.Alarm;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.statemachine.ResultMemory;
@@ -36,7 +38,7 @@ class IdleFootprintTest {
     private final BufferPool pool = new BufferPool(1 << 24);
     private final Footprint footprint = new Footprint(IdleFootprintTest::isOfTheTest);
 
-    /** Journal, transport, state machine, and the pool, the histograms and the total of results, which belong to the shard. */
+    /** Journal, transport, state machine, and the pool, the histograms, the alarm and the totals of memory, which belong to the shard. */
     private static boolean isOfTheTest(Object object) {
         return object.getClass().getPackageName().equals(Footprint.class.getPackageName())
                 || object instanceof Adder
@@ -44,6 +46,8 @@ class IdleFootprintTest {
                 || object instanceof TurnedCluster
                 || object instanceof BufferPool
                 || object instanceof ResultMemory.Total
+                || object instanceof Alarm
+                || object instanceof ClientMemory.Budget
                 || object instanceof Latencies;
     }
 

@@ -13,6 +13,7 @@ import io.balsa.testing.ForwardingTransport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.awaitility.Awaitility;
@@ -27,6 +28,7 @@ class SlowQueryTest {
     private final List<Node> stalled = new ArrayList<>();
 
     private boolean isStalling;
+    private Consumer<Node> onQuery = _ -> {};
 
     @Test
     void aQueryThatStallsTwoLeadersIsNotSentToAThird() {
@@ -35,6 +37,22 @@ class SlowQueryTest {
             assertThat(log.containing("two nodes in turn fell silent")).hasSize(1);
         }
         assertThat(stalled).hasSize(2);
+    }
+
+    @Test
+    void aQueryThatWasReportedAsRunningIsNotSentToASecond() {
+        // As a host does when a query blocks.
+        onQuery = node -> node.loop.parts.context.clock().queryWatch().onBlocked();
+
+        assertThat(readThatStalls(Integer.MAX_VALUE)).isEqualTo(new Outcome.NotAppended(Reason.NODES_STALLED));
+        assertThat(stalled).hasSize(1);
+    }
+
+    @Test
+    void aQueryThatWasReportedAsRunningIsStillAnswered() {
+        onQuery = node -> node.loop.parts.context.clock().queryWatch().onBlocked();
+
+        assertThat(readThatStalls(0).asLong()).isEqualTo(7);
     }
 
     @Test
@@ -72,6 +90,7 @@ class SlowQueryTest {
         cluster.pass(100);
         for (Node node : nodes.nodes.values()) {
             node.adder.labour = () -> {
+                onQuery.accept(node);
                 if (stalled.size() < times) {
                     stalled.add(node);
                     nodes.nodes.remove(node.id);

@@ -39,10 +39,11 @@ class GuardedStateMachineTest {
         assertThat(query(new AssertionError("unreachable"))).isEqualTo(Reason.FAILED);
         assertThat(query(new IOError(new IOException("gone")))).isEqualTo(Reason.FAILED);
         assertThat(query(new StackOverflowError())).isEqualTo(Reason.FAILED);
+        assertThat(query(new OutOfMemoryError("full"))).isEqualTo(Reason.FAILED);
     }
 
     @Test
-    void aProcessWithoutMemoryDoesNotGoOn() {
-        assertThatThrownBy(() -> query(new OutOfMemoryError("full"))).hasMessage("full");
+    void aProcessWithAFaultOfItsJvmDoesNotGoOn() {
+        assertThatThrownBy(() -> query(new InternalError("fault"))).hasMessage("fault");
     }
 }

@@ -135,6 +135,7 @@ public final class Shard implements Loop {
         this.setup = setup;
         journal = setup.journal();
         transport = setup.transport();
+        setup.clocks().alarm().queries().flushWith(transport::flush);
         hostConfig = setup.config().section(HostConfig.class);
         groupConfig = ofGroups(setup.config().raft());
         pool = new BufferPool(hostConfig.maxIdleBufferBytes());
@@ -358,6 +359,9 @@ public final class Shard implements Loop {
         running.setRelease(replica);
         boolean isBlocked = !replica.resume();
         running.setRelease(null);
+        if (isBlocked) {
+            setup.clocks().alarm().queries().onBlocked();
+        }
         observer.afterStep(replica);
         if (isBlocked != replica.isBlocked) {
             blocked.onBlocked(replica, isBlocked);
