@@ -376,6 +376,8 @@ final class Throttle {
             return false;
         }
         long roundNs = Math.max(path.roundNs(), path.hasQueue() ? path.predictNs(bytesOf(inFlight), nowNs) : 0);
+        // Refusals time no round. The longer they go on, the longer the queue that an admitted call would find.
+        roundNs = Math.max(roundNs, 2 * pauseNs);
         long timeoutNs = request.timeoutNs();
         long leftNs = request.deadlineNs() - nowNs;
         // A newer call with a shorter timeout says nothing about the time for all.

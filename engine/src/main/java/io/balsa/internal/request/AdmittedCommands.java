@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
  * those of a caller that has gone, because they still take their time. Loop thread.
  */
 final class AdmittedCommands {
-    /** The speed of the followers is compared with this node's over about so much work. */
-    private static final double COMPARED_OVER_NS = 100_000_000;
-
     final long term;
 
     /** Up to here, the log has commands of unknown senders. */
@@ -19,16 +16,10 @@ final class AdmittedCommands {
 
     final QueueLimit limit;
 
+    final FollowerSpeed followers = new FollowerSpeed();
+
     private final ArrayDeque<Run> runs = new ArrayDeque<>();
     private final ArrayDeque<Run> spare = new ArrayDeque<>();
-
-    // Decaying sums of what the same commands took this node by themselves, and the fastest majority with its other
-    // work.
-    private double ownWorkNs = SenderQueue.LEAST_CALL_NS;
-    private double majorityWorkNs = SenderQueue.LEAST_CALL_NS;
-
-    /** Commands that were applied, and are not in those sums yet. */
-    private long uncompared;
 
     /** When the commands would be done at the pace that lets a member catch up. */
     private long pacedUntilNs;
@@ -66,31 +57,11 @@ final class AdmittedCommands {
         for (Run run = runs.peekFirst(); run != null && run.firstIndex <= index; run = runs.peekFirst()) {
             long next = Math.min(index, run.lastIndex) + 1;
             run.sender.onDone(next - run.firstIndex, nowNs);
-            uncompared += next - run.firstIndex;
             run.firstIndex = next;
             if (next > run.lastIndex) {
                 spare.addLast(runs.removeFirst());
             }
         }
-    }
-
-    boolean hasUncompared() {
-        return uncompared > 0;
-    }
-
-    /** Followers know no senders, and report an average. With mixed costs it swings, as this node's does a moment earlier, but their ratio stays. */
-    void compareSpeeds(long ownAverageNs, long majorityAverageNs) {
-        double ownNs = (double) uncompared * Math.max(SenderQueue.LEAST_CALL_NS, ownAverageNs);
-        double majorityNs = Math.max(ownNs, (double) uncompared * majorityAverageNs);
-        double kept = COMPARED_OVER_NS / (COMPARED_OVER_NS + majorityNs);
-        ownWorkNs = kept * ownWorkNs + ownNs;
-        majorityWorkNs = kept * majorityWorkNs + majorityNs;
-        uncompared = 0;
-    }
-
-    /** How long the fastest majority needs for commands that take this node so long by themselves. */
-    long atMajority(long ownNs) {
-        return (long) (ownNs * majorityWorkNs / ownWorkNs);
     }
 
     /** The length of the queue as admission sees it, which is longer while a member catches up. */

@@ -83,8 +83,8 @@ public final class LoadLimit implements LoopPart {
         if (commands != null) {
             commands.onApplied(appliedIndex.getAsLong(), nowNs);
             commands.limit.advance(nowNs);
-            if (context.isLeader() && commands.hasUncompared()) {
-                commands.compareSpeeds(commandCost.callNs(), replication.majorityCostNs());
+            if (context.isLeader() && commands.followers.isBefore(appliedIndex.getAsLong())) {
+                commands.followers.onApplied(appliedIndex.getAsLong(), commandCost, replication.majorityCostNs());
             }
             commands = commands.term == raft.term() && commands.limit.senders.hasSenders() ? commands : null;
         }
@@ -161,7 +161,7 @@ public final class LoadLimit implements LoopPart {
         long nowNs = context.clock().nowNs();
         // After a stall, bytes seem far more costly than they are, and the pace is never corrected afterwards.
         long bytesNs = Math.min(commits.predictNs(length, nowNs), 4 * delayNs);
-        long workNs = Math.max(admitted.atMajority(count * sender.callNs()), bytesNs);
+        long workNs = Math.max(admitted.followers.scale(count * sender.callNs()), bytesNs);
         long averageNs = Math.max(1, Math.max(replication.majorityCostNs(), bytesNs / count));
         long paceNs = replication.catchUpPaceNs(averageNs);
         long queuedNs = commandQueueNs(admitted);
@@ -182,8 +182,12 @@ public final class LoadLimit implements LoopPart {
         long applied = appliedIndex.getAsLong();
         long inheritedNs = Math.max(0, admitted.inheritedIndex - applied) * commandCost.callNs();
         long ownNs = admitted.limit.senders.queuedNs() + inheritedNs;
+        long lagNs = replication.majorityLagNs();
+        if (lagNs > delayNs) {
+            lagNs = Math.min(lagNs, admitted.followers.mostLagNs(replication.majorityAppliedIndex()));
+        }
         // A follower learns of a commit a round later than the leader.
-        long followersNs = replication.majorityLagNs() + admitted.atMajority(ownNs) - commits.queue.roundNs();
+        long followersNs = lagNs + admitted.followers.scale(ownNs) - commits.queue.roundNs();
         return Math.max(commandCost.withGapsNs(ownNs), followersNs);
     }
 

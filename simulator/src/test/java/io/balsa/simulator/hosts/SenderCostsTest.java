@@ -77,6 +77,7 @@ class SenderCostsTest {
         "1, remote, 1, commands",
         "1, remote, 1, plain",
         "1, remote, 1, reads",
+        "1, remote, 50, commands",
         "1, leader, 1, commands",
         "1, follower, 1, commands",
         "0, remote, 1, commands",
