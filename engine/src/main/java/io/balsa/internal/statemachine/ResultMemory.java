@@ -15,6 +15,9 @@ public final class ResultMemory {
     /** A session or group that retains no more than this is never held back. */
     private static final int SMALL_BYTES = 64 * 1024;
 
+    /** However low the limit is, saving less than this in all is not worth refusing a client or forgetting an answer. */
+    private static final int SMALL_TOTAL_BYTES = 512 * 1024;
+
     /** Dropping looks at every session, so it frees this fraction of the limit at once, and waits until as much was added. */
     private static final int STEPS = 8;
 
@@ -132,7 +135,7 @@ public final class ResultMemory {
                 excess -= excess > 0 ? cut(table, level, excess) : 0;
             }
         }
-        if (excess > 0) {
+        if (excess > 0 && target + excess > SMALL_TOTAL_BYTES) {
             long maxBytes = Math.max(share, SMALL_BYTES);
             tables.forEach(table -> table.forEach(session -> session.forgetAnswers(maxBytes, table.pool)));
         }
@@ -185,7 +188,7 @@ public final class ResultMemory {
 
     /** At the limit, what is left cannot be dropped, so there are no new sessions. A group that retains less than an equal share is exempt. */
     public boolean mayOpen() {
-        long limit = limit();
+        long limit = Math.max(limit(), SMALL_TOTAL_BYTES);
         return total.bytes < limit || held <= SMALL_BYTES || held < limit / total.groups.size();
     }
 

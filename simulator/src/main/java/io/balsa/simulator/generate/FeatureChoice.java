@@ -13,6 +13,10 @@ final class FeatureChoice {
     private static final double PACED_SHARE = 0.3;
     private static final double LONG_OUTPUT_SHARE = 0.05;
     private static final double EVICTIONS_SHARE = 0.15;
+
+    /** The kept answers about more reserved ids would fill a small budget, and new clients would rightly be refused. */
+    private static final int MOST_RESERVING_CALLS = 2_500;
+
     private static final int CHECK_MS = 1_000;
     private static final int PRIORITY_LEVELS = 3;
 
@@ -44,10 +48,17 @@ final class FeatureChoice {
     static Plan withDroppedResults(Chance chance, Plan plan) {
         Parameters parameters = plan.parameters();
         boolean fits = parameters.get(Parameter.SESSIONS) != 0
+                && reservingCalls(parameters) <= MOST_RESERVING_CALLS
                 && parameters.get(Parameter.LONG_OUTPUT) == 0
                 && parameters.get(Parameter.DEFAULT_LIMITS) == 0
                 && parameters.get(Parameter.RESULT_BYTES) == 0;
         return fits ? compared(plan, parameters.with(Parameter.LONG_OUTPUT, 2)) : plan;
+    }
+
+    private static long reservingCalls(Parameters parameters) {
+        long callers = (long) parameters.get(Parameter.CLIENTS) * parameters.get(Parameter.IN_FLIGHT);
+        long calls = callers * parameters.get(Parameter.SAFETY_MS) / parameters.get(Parameter.THINK_MS);
+        return calls * parameters.get(Parameter.RESERVED_PERCENT) / 100;
     }
 
     private static Plan compared(Plan plan, Parameters parameters) {
