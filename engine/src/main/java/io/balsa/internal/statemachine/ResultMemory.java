@@ -1,6 +1,7 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.internal.platform.FailureLog;
+import io.balsa.spi.CommandNumber;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,7 +30,7 @@ public final class ResultMemory {
         /** Those that retain anything. */
         private final List<ResultMemory> groups = new ArrayList<>(0);
 
-        private boolean hasDefaultLimit;
+        private volatile long limit;
         private long bytes;
         private long addedSinceDrop;
         private long drops;
@@ -39,7 +40,9 @@ public final class ResultMemory {
         private long restoredBytes;
     }
 
-    private final Service service;
+    /** A restore replaces them. */
+    Sessions sessions;
+
     private Total total = new Total();
     private long held;
 
@@ -49,23 +52,25 @@ public final class ResultMemory {
     /** In {@link Total#groups}, while it holds anything. */
     private int slot;
 
-    ResultMemory(Service service) {
-        this.service = service;
+    ResultMemory(Sessions sessions, long configuredLimit) {
+        this.sessions = sessions;
+        total.limit = configuredLimit == 0 ? DEFAULT_LIMIT : configuredLimit;
     }
 
     /** Before a restore, and before the first entry. */
     public void share(Total shared) {
+        shared.limit = total.limit;
         total = shared;
     }
 
     /** In place of {@link #share}: the configured limit is not meant for these results, so they have the default to themselves. */
     public void keepApart() {
-        total.hasDefaultLimit = true;
+        total.limit = DEFAULT_LIMIT;
     }
 
     /** After each block of results, and once a turn. May drop the results of other groups. */
     public void update() {
-        BlockPool pool = service.sessionTable().pool;
+        BlockPool pool = sessions.pool;
         long limit = limit();
         if (total.bytes >= limit / 2 && pool.freeBytes() > SMALL_BYTES) {
             pool.clear();
@@ -102,10 +107,10 @@ public final class ResultMemory {
 
     private void drop(long limit) {
         List<ResultMemory> groups = List.copyOf(total.groups);
-        shrink(groups.stream().map(group -> group.service.sessionTable()).toList(), limit - limit / STEPS);
+        shrink(groups.stream().map(group -> group.sessions).toList(), limit - limit / STEPS);
         long dropped = 0;
         for (ResultMemory group : groups) {
-            BlockPool pool = group.service.sessionTable().pool;
+            BlockPool pool = group.sessions.pool;
             pool.takeAddedBytes();
             dropped += pool.takeDropped();
             group.count(pool.retainedBytes());
@@ -181,9 +186,15 @@ public final class ResultMemory {
         }
     }
 
-    /** From half the limit on, a session that retains much must acknowledge results before it adds more. */
+    /** From half the limit on, a session that retains much must acknowledge results before it adds more, unless it needs them to make progress. */
     public boolean admits(long session, long sequence, int count) {
-        return total.bytes < limit() / 2 || service.limits().staysWithin(SMALL_BYTES, session, sequence, count);
+        Session known = total.bytes < limit() / 2 ? null : sessions.find(session);
+        long number = CommandNumber.number(sequence);
+        long lowest = CommandNumber.lowest(sequence);
+        return known == null
+                || number == lowest
+                || !known.results.areNew(number, 1)
+                || known.results.expectedHeapBytes(lowest, number + count - 1) <= SMALL_BYTES;
     }
 
     /** At the limit, what is left cannot be dropped, so there are no new sessions. A group that retains less than an equal share is exempt. */
@@ -201,7 +212,7 @@ public final class ResultMemory {
     public long droppableBytes() {
         long[] bytes = {0};
         for (ResultMemory group : total.groups) {
-            group.service.sessionTable().forEach(session -> bytes[0] += session.droppableBytes());
+            group.sessions.forEach(session -> bytes[0] += session.droppableBytes());
         }
         return bytes[0];
     }
@@ -212,7 +223,6 @@ public final class ResultMemory {
     }
 
     private long limit() {
-        long configured = service.sessionConfig().maxTotalResultBytes();
-        return configured == 0 || total.hasDefaultLimit ? DEFAULT_LIMIT : configured;
+        return total.limit;
     }
 }

@@ -42,7 +42,7 @@ public final class Service {
     private final SessionConfig config;
     private final ServiceEffects effects;
     private final SessionLimits limits;
-    private final ResultMemory resultMemory = new ResultMemory(this);
+    private final ResultMemory resultMemory;
     private final Consumer<Session> onExpired = this::onExpired;
     private final boolean wantsSessionEvents;
     private final StoredSchemas schemas = new StoredSchemas();
@@ -86,6 +86,7 @@ public final class Service {
         this.config = config;
         this.effects = new ServiceEffects(this, config);
         this.limits = new SessionLimits(this);
+        this.resultMemory = new ResultMemory(sessions, config.maxTotalResultBytes());
         this.wantsSessionEvents = Arrays.stream(stateMachine.getClass().getMethods())
                 .anyMatch(method -> method.getDeclaringClass() != StateMachine.class
                         && (method.getName().equals("onSessionOpened")
@@ -782,6 +783,7 @@ public final class Service {
             clusterVersion = restoredVersion;
             assumedVersion = 0;
             sessions = restoredSessions;
+            resultMemory.sessions = restoredSessions;
             feed = restoredFeed;
             forks = restoredForks;
             terms = restoredTerms;

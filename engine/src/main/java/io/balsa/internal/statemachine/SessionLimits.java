@@ -53,17 +53,6 @@ public final class SessionLimits {
                 || full.fitsAfterRelease(lowest, service.sessionConfig().maxResultBytes());
     }
 
-    /** Whether a session is expected to retain at most that much heap with these commands, or needs them to make progress. */
-    public boolean staysWithin(long heapBytes, long session, long sequence, int count) {
-        long number = CommandNumber.number(sequence);
-        long lowest = CommandNumber.lowest(sequence);
-        Session known = service.findSession(session);
-        return known == null
-                || number == lowest
-                || !known.results.areNew(number, 1)
-                || known.results.expectedHeapBytes(lowest, number + count - 1) <= heapBytes;
-    }
-
     /** Whether a session may hold one more reserved number. */
     public boolean mayHold(long session) {
         Session known = service.findSession(session);
