@@ -9,7 +9,6 @@ import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.machine.VirtualClock;
-import io.balsa.simulator.plan.RepeatingTimers;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.TimeStamps;
 import java.util.ArrayList;

@@ -53,7 +53,11 @@ final class CostlyTimers {
         } else if (trouble == 2) {
             add(actions, chance.between(4_000, 8_000), new LifeAction.CrashLeader(2 * LASTING_MS));
         }
-        Parameters parameters = Parameters.SIMPLEST
+        return new Plan(drawn.seed(), parameters(chance, drawn, callingMs), List.of()).and(actions);
+    }
+
+    private static Parameters parameters(Chance chance, Plan drawn, long callingMs) {
+        return Parameters.SIMPLEST
                 .with(Parameter.NODES, Math.clamp(drawn.parameters().get(Parameter.NODES) | 1, 3, 5))
                 .with(Parameter.DEFAULT_LIMITS, 1)
                 .with(
@@ -68,7 +72,6 @@ final class CostlyTimers {
                 .with(Parameter.CLIENTS, 1)
                 .with(Parameter.THINK_MS, Parameter.THINK_MS.most())
                 .with(Parameter.SAFETY_MS, (int) (BEGIN_MS + callingMs + TIMEOUT_MS + 500));
-        return new Plan(drawn.seed(), parameters, List.of()).and(actions);
     }
 
     private static void add(List<Plan.Timed> actions, long sinceBeginMs, Action action) {

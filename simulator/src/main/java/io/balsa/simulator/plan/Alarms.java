@@ -9,6 +9,7 @@ import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
 import io.balsa.internal.wire.Guards;
 import io.balsa.simulator.Registers;
+import io.balsa.simulator.check.RepeatingTimers;
 import io.balsa.simulator.machine.Chance;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

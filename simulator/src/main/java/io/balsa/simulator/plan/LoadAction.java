@@ -85,7 +85,7 @@ public sealed interface LoadAction extends Action {
     }
 
     /**
-     * A client schedules {@link RepeatingTimers}, and cancels them after so long. One timeout of a call later comes the verdict on their backlog. On hosts
+     * A client schedules repeating timers, and cancels them after so long. One timeout of a call later comes the verdict on their backlog. On hosts
      * only the first group gets them. Needs {@link Parameter#SESSIONS}.
      *
      * @param percent of the time, which they must at least get

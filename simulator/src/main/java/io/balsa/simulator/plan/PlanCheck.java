@@ -1,6 +1,7 @@
 package io.balsa.simulator.plan;
 
 import io.balsa.internal.wire.Features;
+import io.balsa.simulator.check.RepeatingTimers;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Set;

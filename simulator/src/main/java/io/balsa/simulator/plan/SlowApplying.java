@@ -3,6 +3,7 @@ package io.balsa.simulator.plan;
 import io.balsa.api.Command;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
+import io.balsa.simulator.check.RepeatingTimers;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

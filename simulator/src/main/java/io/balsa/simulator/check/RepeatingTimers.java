@@ -1,11 +1,11 @@
-package io.balsa.simulator.plan;
+package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
 import io.balsa.simulator.Registers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that replaces the repeating timers of {@link Alarms}. A timer's id is negative, and holds its cost and period.
+ * A command that replaces the repeating timers of the state machine of a plan. A timer's id is negative, and holds its cost and period.
  *
  * @param count 0 cancels them
  * @param spreadMs their first deadlines are spread evenly over this time; with 0 they are all due at once
@@ -16,7 +16,7 @@ public record RepeatingTimers(long count, long costUs, long periodMs, long sprea
 
     private static final int MARK = 101;
     private static final int FIELD_BITS = 20;
-    static final long MOST = (1L << FIELD_BITS) - 1;
+    public static final long MOST = (1L << FIELD_BITS) - 1;
 
     /** It changes no register, because its comparison fails. */
     public byte[] command() {
@@ -33,11 +33,11 @@ public record RepeatingTimers(long count, long costUs, long periodMs, long sprea
         return new RepeatingTimers(fields >>> FIELD_BITS, costUsOf(first), periodMsOf(first), fields & MOST);
     }
 
-    long idOf(long number) {
+    public long idOf(long number) {
         return Long.MIN_VALUE | (costUs << FIELD_BITS | periodMs) << FIELD_BITS | number;
     }
 
-    long firstDelayMs(long number) {
+    public long firstDelayMs(long number) {
         return periodMs + number * spreadMs / count;
     }
 
@@ -55,7 +55,7 @@ public record RepeatingTimers(long count, long costUs, long periodMs, long sprea
         return isOne(timer) ? timer >>> 2 * FIELD_BITS & MOST : 0;
     }
 
-    static long periodMsOf(long timer) {
+    public static long periodMsOf(long timer) {
         return timer >>> FIELD_BITS & MOST;
     }
 }
