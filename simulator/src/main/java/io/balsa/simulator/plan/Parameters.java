@@ -55,7 +55,9 @@ public final class Parameters {
     private static final int STYLES = 16;
     private static final int BY_REFERENCE = 0;
     private static final int LAST_TIGHT = 3;
-    private static final int CLIENT_LINKS = 16;
+    /** Room for the remote clients that actions add to those of the load. */
+    private static final int FURTHER_CLIENTS = 16;
+
     private static final int PERCENT = 100;
     // In election timeouts.
     private static final int LEARNER_TIMEOUTS = 30;
@@ -326,7 +328,10 @@ public final class Parameters {
                 .submitRingBytes(ringBytes())
                 .maxPendingCalls(get(Parameter.PENDING_CALLS))
                 .maxPendingReads(get(Parameter.PENDING_READS))
-                .maxClients(hasDefaultLimits() ? Reference.config().limits().maxClients() : CLIENT_LINKS)
+                .maxClients(
+                        hasDefaultLimits()
+                                ? Reference.config().limits().maxClients()
+                                : get(Parameter.CLIENTS) + FURTHER_CLIENTS)
                 .framesPerTurn(get(Parameter.FRAMES_PER_TURN))
                 .commandsPerTurn(get(Parameter.COMMANDS_PER_TURN))
                 .appliesPerTurn(get(Parameter.APPLIES_PER_TURN))
