@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public final class Certificates {
+    static final String CURSOR_OWNER = "cursor-owner";
+    static final String CURSOR_STRANGER = "cursor-stranger";
+
+    /** The names in the {@code feed-readers} of every simulated node. */
+    public static final Set<String> FEED_READERS = Set.of(CURSOR_OWNER, CURSOR_STRANGER);
+
     private final Simulation simulation;
     /** By the id of the client. */
     private final Map<Long, Holder> holders = new TreeMap<>();

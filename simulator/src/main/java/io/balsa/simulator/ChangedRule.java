@@ -3,8 +3,8 @@ package io.balsa.simulator;
 import io.balsa.node.StateMachineException;
 import io.balsa.simulator.machine.Incarnation;
 import io.balsa.simulator.machine.SimHistory;
+import io.balsa.simulator.machine.SimStore;
 import io.balsa.spi.Recovered;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public final class ChangedRule {
-    private final Host host;
     private boolean isInstalled;
 
     /** The last command of the present or last run, if no earlier run has seen it and no snapshot has begun since; else 0. */
@@ -32,27 +31,17 @@ public final class ChangedRule {
     private long previousEnd;
     private boolean hasDiffered;
 
-    ChangedRule(Host host) {
-        this.host = host;
+    ChangedRule() {}
+
+    /** For the next start. */
+    void install() {
+        isInstalled = true;
     }
 
-    public static ChangedRule of(Node node) {
-        return node.host().rule;
-    }
-
-    /** For its next start. @return false when the checks are off */
-    public boolean install() {
-        isInstalled = host.simulation.divergences.config() != null;
-        return isInstalled;
-    }
-
-    /** Ends the fault. A node that has computed the other result is killed. */
-    public void heal() {
+    /** No further result differs. */
+    void remove() {
         isInstalled = false;
         changedIndex = 0;
-        if (hasDiffered && host.isUp()) {
-            host.node.crash();
-        }
     }
 
     /** Whether the present or last run has computed the other result. */
@@ -72,22 +61,20 @@ public final class ChangedRule {
     }
 
     /** Whether the present run may still be compared with the previous one. */
-    boolean isReplaying() {
-        return host.node.appliedIndex() < recoveredIndex
-                || (host.process() instanceof Incarnation process
-                        && process.loop().service().isUnverified());
+    boolean isReplaying(long appliedIndex, @Nullable Incarnation process) {
+        return appliedIndex < recoveredIndex
+                || (process != null && process.loop().service().isUnverified());
     }
 
-    /** While the host still has its previous process. Hosts call it repeatedly. */
-    void beforeStart(@Nullable Incarnation previous) {
-        if (host.wasMadeToDiverge) {
-            // Its replay does differ, and the operator accepts that.
-            host.store.dropReplayRecord(host.simulation.groupId());
-        }
+    /**
+     * While the host still has its previous process. Hosts call it repeatedly.
+     *
+     * @param hasDivergence whether a state machine of the cluster was made to diverge
+     */
+    void beforeStart(@Nullable Incarnation previous, SimStore store, boolean hasDivergence) {
         if (previous != null) {
-            boolean isRecorded = boot == host.store.bootId()
-                    && previous.loop().divergence().isBetweenEntries()
-                    && !Divergences.wasCaused(host.node);
+            boolean isRecorded =
+                    boot == store.bootId() && previous.loop().divergence().isBetweenEntries() && !hasDivergence;
             changedIndex = isInstalled && isRecorded ? lastCommand : 0;
             previousEnd = previous.loop().appliedIndex();
             isInstalled = false;
@@ -96,14 +83,12 @@ public final class ChangedRule {
         lastCommand = 0;
     }
 
-    void onStarted(Recovered recovered) {
-        boolean hasSameLog = recovered.lastIndex() >= previousEnd
-                && !host.store.isDamaged()
-                && host.node.history().equals(history);
+    void onStarted(Recovered recovered, SimStore store, SimHistory present) {
+        boolean hasSameLog = recovered.lastIndex() >= previousEnd && !store.isDamaged() && present.equals(history);
         changedIndex = hasSameLog ? changedIndex : 0;
         recoveredIndex = recovered.lastIndex();
-        boot = host.store.bootId();
-        history = host.node.history();
+        boot = store.bootId();
+        history = present;
     }
 
     /** @return whether the result of that command is to differ */
@@ -123,15 +108,5 @@ public final class ChangedRule {
         lastCommand = 0;
         changedIndex = 0;
         hasDiffered = false;
-    }
-
-    void onEnded() {
-        if (hasDiffered && isRefusal(host.failure)) {
-            host.simulation.in(Duration.ZERO, () -> {
-                if (hasDiffered && !host.node.isUp()) {
-                    host.node.start();
-                }
-            });
-        }
     }
 }

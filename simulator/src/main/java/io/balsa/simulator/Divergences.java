@@ -80,7 +80,7 @@ public final class Divergences {
         if (config == null || replica == null || !node.isUp() || isFenced(node) || hasDiverged(node)) {
             return false;
         }
-        if (node.host().rule.isReplaying()) {
+        if (node.host().rule.isReplaying(node.appliedIndex(), node.host().process())) {
             // The node would stop for its replay, which is the fault of ChangedRule.
             return false;
         }
@@ -104,6 +104,27 @@ public final class Divergences {
     /** Whether the fault was caused on any node of that node's cluster. */
     public static boolean wasCaused(Node node) {
         return node.host().simulation.divergences.faults > 0;
+    }
+
+    /** The next start of the node has a {@link ChangedRule}. @return false when the checks are off */
+    public static boolean changeRule(Node node) {
+        if (node.host().simulation.divergences.config == null) {
+            return false;
+        }
+        ruleOf(node).install();
+        return true;
+    }
+
+    /** Ends the fault of {@link #changeRule}. A node that has computed the other result is killed. */
+    public static void healRule(Node node) {
+        ruleOf(node).remove();
+        if (ruleOf(node).hasDiffered() && node.host().isUp()) {
+            node.crash();
+        }
+    }
+
+    public static ChangedRule ruleOf(Node node) {
+        return node.host().rule;
     }
 
     /** Whether the fault was caused more than once in the node's cluster, so that independent nodes may agree on a wrong state. */

@@ -21,6 +21,7 @@ import io.balsa.simulator.machine.SimStore;
 import io.balsa.simulator.machine.Sources;
 import io.balsa.simulator.machine.VirtualClock;
 import io.balsa.spi.Recovered;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +44,7 @@ abstract class Host implements Caller {
 
     final DiskPace pace;
     final VirtualClock clock;
-    final ChangedRule rule = new ChangedRule(this);
+    final ChangedRule rule = new ChangedRule();
 
     /** What the journal of its next process says. */
     boolean storesBatches = true;
@@ -139,7 +140,11 @@ abstract class Host implements Caller {
     }
 
     final void beforeStart() {
-        rule.beforeStart(process);
+        if (wasMadeToDiverge) {
+            // Its replay does differ, and the operator accepts that.
+            store.dropReplayRecord(simulation.groupId());
+        }
+        rule.beforeStart(process, store, Divergences.wasCaused(node));
         lives++;
         schema = "";
         failure = null;
@@ -153,7 +158,7 @@ abstract class Host implements Caller {
         process = begun;
         replica = stateMachine;
         isUp = true;
-        rule.onStarted(begun.recovered());
+        rule.onStarted(begun.recovered(), store, node.history());
         if (lives > 1) {
             simulation.coverage().exercised(Coverage.Feature.RESTART);
         }
@@ -182,7 +187,15 @@ abstract class Host implements Caller {
         isUp = false;
         simulation.onDeath(node);
         pendingCalls.lose();
-        rule.onEnded();
+        if (failure != null && isExpectedRefusal(failure)) {
+            simulation.in(Duration.ZERO, this::startEarlierRule);
+        }
+    }
+
+    private void startEarlierRule() {
+        if (rule.hasDiffered() && !node.isUp()) {
+            node.start();
+        }
     }
 
     /** Any other stop for a replay breaks the simulation, so that it fails also without checkers. */

@@ -11,7 +11,6 @@ import io.balsa.simulator.machine.Incarnation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal, not part of the API.
  */
 public final class NamedCursor {
-    private static final String OWNER = "cursor-owner";
-    private static final String STRANGER = "cursor-stranger";
-
-    /** The {@code feed-readers} of every simulated node. */
-    public static final Set<String> READERS = Set.of(OWNER, STRANGER);
-
     private static final String CURSOR = "owned";
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -49,20 +42,15 @@ public final class NamedCursor {
         DELETE
     }
 
-    NamedCursor(Simulation simulation) {
+    public NamedCursor(Simulation simulation) {
         this.simulation = simulation;
-    }
-
-    /** That of the node's cluster. */
-    public static NamedCursor of(Node node) {
-        return node.host().simulation.namedCursor;
     }
 
     /** The first call only starts the owner. @return false unless TLS is required, and while the owner has no cursor */
     public boolean touch(Touch how) {
         if (owner == null && !isOver && simulation.certificates.isRequired()) {
-            owner = simulation.remoteClient(new Identity(OWNER, Identity.Role.WRITE));
-            stranger = simulation.remoteClient(new Identity(STRANGER, Identity.Role.WRITE));
+            owner = simulation.remoteClient(new Identity(Certificates.CURSOR_OWNER, Identity.Role.WRITE));
+            stranger = simulation.remoteClient(new Identity(Certificates.CURSOR_STRANGER, Identity.Role.WRITE));
             tick();
             return true;
         }

@@ -480,14 +480,7 @@ final class Replica implements StateMachine {
             requireNoPause("an install");
             ofFirst.run();
             ofSecond.run();
-            symptom = symptomOf(faultAndIndex >>> FAULT_SHIFT);
-            isFaultInstalled = symptom != null && node.host().isUp();
-            if (symptom != null) {
-                node.host().wasMadeToDiverge = true;
-            }
-            if (node.host().isUp()) {
-                node.host().rule.onInstalled();
-            }
+            takeFaultOfSnapshot(faultAndIndex >>> FAULT_SHIFT);
             isDiscarded = false;
             transcript.restartAfter(index);
             isSecondRestored = isUnderTest;
@@ -503,6 +496,18 @@ final class Replica implements StateMachine {
             coverage.exercised(node.host().isUp() ? Coverage.Feature.INSTALL : Coverage.Feature.RESTORE);
             simulation.observers().onRestore(node, index);
         };
+    }
+
+    /** The restored state has the fault of its writer, if any, and none of this replica. */
+    private void takeFaultOfSnapshot(long fault) {
+        symptom = symptomOf(fault);
+        isFaultInstalled = symptom != null && node.host().isUp();
+        if (symptom != null) {
+            node.host().wasMadeToDiverge = true;
+        }
+        if (node.host().isUp()) {
+            node.host().rule.onInstalled();
+        }
     }
 
     /** A node would name the change of types that is the cause, but the test fails before it reads the snapshot's schema. */

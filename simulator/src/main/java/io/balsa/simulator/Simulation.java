@@ -95,13 +95,6 @@ public final class Simulation implements AutoCloseable {
     public final Divergences divergences = new Divergences(this);
 
     /**
-     * A cursor that another name tries to use.
-     *
-     * @hidden Internal, not part of the API.
-     */
-    public final NamedCursor namedCursor = new NamedCursor(this);
-
-    /**
      * What its checkers have judged. The groups of hosts share it.
      *
      * @hidden Internal, not part of the API.

@@ -154,7 +154,7 @@ final class Standalone extends Host {
                 this::allStoreBatches,
                 maxSyncDelayNs,
                 simulation.divergences.config(),
-                new FeedAccessConfig(NamedCursor.READERS));
+                new FeedAccessConfig(Certificates.FEED_READERS));
     }
 
     /** Unasked, only for a state machine under test that has snapshots: a node whose machine has none would log that at every start. */

@@ -18,6 +18,9 @@ final class Checks {
     /** About a minute of load: a member that is further behind is compared once it has caught up. */
     static final int MAX_COUNT = 64;
 
+    /** The position of no check. */
+    static final int NONE = -1;
+
     private static final int KEPT_ASLEEP = 2;
     private static final int INDEX = 0;
     private static final int FROM = 8;
@@ -63,13 +66,13 @@ final class Checks {
         return count == 0 ? 0 : index(bytes, 0);
     }
 
-    /** The position of the check at that index, or -1. */
+    /** The position of the check at that index, or {@link #NONE}. */
     int find(long index) {
         int position = count - 1;
         while (position >= 0 && index(bytes, position * LENGTH) > index) {
             position--;
         }
-        return position >= 0 && index(bytes, position * LENGTH) == index ? position : -1;
+        return position >= 0 && index(bytes, position * LENGTH) == index ? position : NONE;
     }
 
     boolean coversCommands(int position) {

@@ -1,5 +1,7 @@
 package io.balsa.internal.divergence;
 
+import static io.balsa.internal.divergence.Checks.NONE;
+
 import io.balsa.codec.CheckReportDecoder;
 import io.balsa.internal.divergence.Votes.Dissent;
 import io.balsa.internal.divergence.Votes.Peer;
@@ -8,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares the checks in a report with those of this replica, and records agreements and dissents in the {@link Votes}. */
 final class Comparison {
-    static final int NONE = -1;
-
     /** Of the last report: the position of the first own check that differs. */
     int firstDiffering;
     /** Of the last report: the position of the last own check that agrees, and has no state hash that the member may yet take. */

@@ -455,7 +455,7 @@ public final class DivergenceMonitor implements LoopPart {
     }
 
     private void countWitness(Parts on, Peer peer, long restoredIndex) {
-        boolean agrees = on.comparison.hasEqual && on.comparison.firstDiffering == Comparison.NONE;
+        boolean agrees = on.comparison.hasEqual && on.comparison.firstDiffering == Checks.NONE;
         if (agrees && !isUndecided() && !peer.isDisputed && on.witnesses.isWitness(peer, restoredIndex)) {
             on.witnesses.onAgreement(on.comparison.equalStateAt);
         }
@@ -464,7 +464,7 @@ public final class DivergenceMonitor implements LoopPart {
     private void reply(Parts on, Peer peer) {
         boolean needsChecks = peer.source != peer.id || peer.isDisputed || Reports.awaitsWitness(report);
         owesChecks |= needsChecks && !isAsleep;
-        if (on.comparison.firstDiffering != Comparison.NONE) {
+        if (on.comparison.firstDiffering != Checks.NONE) {
             on.reports.send(peer.id, checks.count() - on.comparison.firstDiffering, true);
         } else if ((needsChecks || on.reports.isDisputed) && isAsleep) {
             // A sleeping replica repeats no report, and a member that it has no check in common with may not know of

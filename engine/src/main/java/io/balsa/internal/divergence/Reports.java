@@ -87,7 +87,7 @@ final class Reports {
 
     /** Replies with the one check at that position, if there is one. */
     void replyWith(int member, int position) {
-        if (position != Comparison.NONE) {
+        if (position != Checks.NONE) {
             sendRange(member, position, 1, true);
         }
     }

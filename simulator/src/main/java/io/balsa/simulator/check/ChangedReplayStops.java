@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.simulator.ChangedRule;
+import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 
 /** 75: a replica whose replay differs from its previous run stops before it gets further than that run. No other replica stops for its replay. */
@@ -11,8 +12,8 @@ final class ChangedReplayStops extends Checker {
 
     @Override
     void onTurnEnd(NodeView view) {
-        if (view.node() instanceof Node node && ChangedRule.of(node).hasDiffered()) {
-            long end = ChangedRule.of(node).previousEnd();
+        if (view.node() instanceof Node node && Divergences.ruleOf(node).hasDiffered()) {
+            long end = Divergences.ruleOf(node).previousEnd();
             require(
                     node.appliedIndex() < end,
                     view,
@@ -28,7 +29,10 @@ final class ChangedReplayStops extends Checker {
                 && node.failure() instanceof RuntimeException failure
                 && ChangedRule.isRefusal(failure)) {
             count.judge();
-            require(ChangedRule.of(node).hasDiffered(), view, "stops without a changed rule: " + failure.getMessage());
+            require(
+                    Divergences.ruleOf(node).hasDiffered(),
+                    view,
+                    "stops without a changed rule: " + failure.getMessage());
             cluster.judgements.reach("a changed rule stops a replica");
         }
     }

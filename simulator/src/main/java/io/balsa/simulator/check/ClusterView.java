@@ -3,6 +3,7 @@ package io.balsa.simulator.check;
 import io.balsa.api.Membership;
 import io.balsa.internal.wire.Features;
 import io.balsa.simulator.Certificates;
+import io.balsa.simulator.NamedCursor;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.simulator.frame.WireVersions;
@@ -45,6 +46,10 @@ final class ClusterView {
     /** Null without a simulation. */
     @Nullable
     Certificates certificates;
+
+    /** Null without a simulation. */
+    @Nullable
+    NamedCursor namedCursor;
 
     /** {@code where}: seed, step and time, for messages. */
     ClusterView(Supplier<String> where) {

@@ -14,7 +14,8 @@ final class CursorsKept extends Checker {
     @Override
     void onTurnEnd(NodeView view) {
         if (!(view.node() instanceof Node node)
-                || node.appliedIndex() < NamedCursor.of(node).openedBy()
+                || !(cluster.namedCursor instanceof NamedCursor cursor)
+                || node.appliedIndex() < cursor.openedBy()
                 || node.isMissingState()) {
             return;
         }

@@ -1,6 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.simulator.Hearer;
+import io.balsa.simulator.NamedCursor;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Provisioning;
 import io.balsa.simulator.Simulation;
@@ -19,15 +20,23 @@ import java.util.List;
 public final class OperatorRecord {
     private final Simulation simulation;
     private final ClusterView cluster;
+    private final NamedCursor namedCursor;
     private final List<Runnable> replacementListeners = new ArrayList<>();
 
     OperatorRecord(Simulation simulation, ClusterView cluster) {
         this.simulation = simulation;
         this.cluster = cluster;
+        this.namedCursor = new NamedCursor(simulation);
+        cluster.namedCursor = namedCursor;
     }
 
     public Simulation simulation() {
         return simulation;
+    }
+
+    /** The cursor that the checkers expect to stay with its reader. */
+    public NamedCursor namedCursor() {
+        return namedCursor;
     }
 
     public HistoryRecords histories() {

@@ -75,7 +75,7 @@ public final class Generators {
             of("empty-majority", 0.08, FeatureChoice::withEmptyMajority),
             exclusive("spreading-state", 0.03, SpreadTrouble::withNewMembers),
             exclusive("open-dispute", 0.02, SpreadTrouble::withOpenDispute),
-            exclusive("foreign-cursor", 0.04, GuardTrouble::withCursorOfAnotherName),
+            exclusive("foreign-cursor", 0.04, Generators::withForeignCursor),
             of("changed-rule", 0.15, GuardTrouble::withChangedRules),
             of("dropped-results", 0.12, FeatureChoice::withDroppedResults),
             exclusive("absent-witness", 0.02, SpreadTrouble::withAbsentWitness),
@@ -136,7 +136,13 @@ public final class Generators {
         return drawWithIdentities(seed, Calamities.drawNodes(seed));
     }
 
-    static Plan drawWithIdentities(long seed, int nodes) {
+    /** Replaces the plan, because only one with TLS has names. */
+    private static Plan withForeignCursor(Chance chance, Plan drawn) {
+        return GuardTrouble.withCursorOfAnotherName(
+                chance, drawWithIdentities(drawn.seed(), drawn.parameters().get(Parameter.NODES)));
+    }
+
+    private static Plan drawWithIdentities(long seed, int nodes) {
         Plan plan = drawUpTo(ONE_HISTORY, seed, nodes);
         int remotePercent =
                 Math.max(FeatureChoice.LEAST_REMOTE_PERCENT, plan.parameters().get(Parameter.REMOTE_PERCENT));

@@ -37,10 +37,8 @@ final class GuardTrouble {
         return plan.and(changes);
     }
 
-    /** Replaces the plan by one with TLS from the start. */
-    static Plan withCursorOfAnotherName(Chance chance, Plan drawn) {
-        Plan plan =
-                Generators.drawWithIdentities(drawn.seed(), drawn.parameters().get(Parameter.NODES));
+    /** For a plan with identities. It gets TLS from the start. */
+    static Plan withCursorOfAnotherName(Chance chance, Plan plan) {
         Parameters parameters = plan.parameters();
         List<Plan.Timed> touches = new ArrayList<>();
         for (int i = 0; i < TOUCHES; i++) {

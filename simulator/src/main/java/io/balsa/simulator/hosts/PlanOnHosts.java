@@ -8,7 +8,7 @@ import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.restore.HostRecovery;
 import io.balsa.internal.host.restore.SurvivorReport;
 import io.balsa.internal.runtime.LoopView;
-import io.balsa.simulator.NamedCursor;
+import io.balsa.simulator.Certificates;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.Provisioning;
@@ -54,7 +54,7 @@ public final class PlanOnHosts implements Run.Hosts {
         boolean hasDefaultLimits = plan.parameters().hasDefaultLimits();
         String settings = (hasDefaultLimits ? "" : HostSettings.ofHosts(chance))
                 + "balsa.divergence { check-interval = " + checkMs + "ms, repair-backoff = " + checkMs + "ms }";
-        settings += "\nbalsa.security.feed-readers = " + new TreeSet<>(NamedCursor.READERS);
+        settings += "\nbalsa.security.feed-readers = " + new TreeSet<>(Certificates.FEED_READERS);
         // Such a plan is about one group's leader, and a snapshot would spare its replay.
         boolean isAboutLeaders = plan.parameters().get(Parameter.PRIORITY_DELAY_MS) != 0;
         settings += isAboutLeaders ? "\nbalsa.host { retained-bytes = 64MiB, snapshot-bytes = 64MiB }" : "";

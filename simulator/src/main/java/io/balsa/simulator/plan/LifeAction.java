@@ -1,6 +1,5 @@
 package io.balsa.simulator.plan;
 
-import io.balsa.simulator.ChangedRule;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
@@ -193,8 +192,7 @@ public sealed interface LifeAction extends Action {
     record ChangeRule(int node) implements LifeAction {
         @Override
         public boolean perform(Stage stage) {
-            return stage.find(node) instanceof Node changed
-                    && ChangedRule.of(changed).install();
+            return stage.find(node) instanceof Node changed && Divergences.changeRule(changed);
         }
     }
 

@@ -22,7 +22,7 @@ public sealed interface LoadAction extends Action {
     record TouchCursor(NamedCursor.Touch how) implements LoadAction {
         @Override
         public boolean perform(Stage stage) {
-            return stage.simulation().namedCursor.touch(how);
+            return stage.record().namedCursor().touch(how);
         }
     }
 

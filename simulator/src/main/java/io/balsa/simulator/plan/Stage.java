@@ -1,6 +1,5 @@
 package io.balsa.simulator.plan;
 
-import io.balsa.simulator.ChangedRule;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Network;
 import io.balsa.simulator.Node;
@@ -513,10 +512,10 @@ public final class Stage implements Machines {
         sites.lost.end();
         sites.slowApplying.heal();
         sites.shortRecords.started().forEach(id -> ifUp(id, Node::crash));
-        simulation.namedCursor.end();
+        record.namedCursor().end();
         healNetwork();
         for (Node node : simulation.nodes()) {
-            ChangedRule.of(node).heal();
+            Divergences.healRule(node);
             node.storage().heal();
             node.storage().syncDelay(usual().sync());
             node.storage().readDelay(usual().read());
