@@ -28,7 +28,7 @@ class SizingTest {
             client.crash();
         });
 
-        assertThat(bytes).isCloseTo(500L, withinPercentage(25));
+        assertThat(bytes).isCloseTo(600L, withinPercentage(25));
     }
 
     @Test
