@@ -3,6 +3,7 @@ package io.balsa.simulator.check;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.spi.Recovered;
+import org.agrona.collections.IntHashSet;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -19,6 +20,9 @@ final class OwnStateKept extends Checker {
     /** By node: the last state of which it had a snapshot. */
     private final Long2LongHashMap saved = new Long2LongHashMap(NONE);
 
+    /** Nodes that have had a turn since their start, so that a snapshot which they restore is a fetched one. */
+    private final IntHashSet running = new IntHashSet();
+
     OwnStateKept(ClusterView cluster) {
         super(cluster);
     }
@@ -26,6 +30,12 @@ final class OwnStateKept extends Checker {
     @Override
     void onStart(NodeView view, Recovered recovered) {
         own.remove(view.id());
+        running.remove(view.id());
+    }
+
+    @Override
+    void onEnd(NodeView view) {
+        running.remove(view.id());
     }
 
     @Override
@@ -33,6 +43,7 @@ final class OwnStateKept extends Checker {
         if (!(view.node() instanceof Node node) || !Divergences.areChecked(node)) {
             return;
         }
+        running.add(view.id());
         long applied = view.now().applied();
         if (Divergences.wasMadeToDiverge(node) || Divergences.isFenced(node) || node.isMissingState()) {
             own.remove(view.id());
@@ -50,7 +61,7 @@ final class OwnStateKept extends Checker {
             return;
         }
         long applied = own.remove(view.id());
-        if (!node.isUp()) {
+        if (!running.contains(view.id())) {
             // Its own snapshot is its own state.
             restored.put(view.id(), Math.clamp(restored.get(view.id()), 0, index));
             return;
