@@ -118,6 +118,7 @@
             <validValue name="UNKNOWN">3</validValue>
             <validValue name="RESULTS" sinceVersion="6" description="APPLIED for consecutive commands of a batch: the payload is an int32 length and the bytes of each result">4</validValue>
             <validValue name="RUNNING" sinceVersion="19" description="No outcome yet: the read whose correlation id is the payload takes much time or memory. The reply's own id is -1, which no request has, so earlier releases ignore it">5</validValue>
+            <validValue name="SLOW_START" sinceVersion="19" description="NOT_APPENDED with the reason BUSY, where the node has room but does not know yet what so many calls of this sender cost. Only in answer to a request of version 19 or later">6</validValue>
         </enum>
         <enum name="RecordType" encodingType="uint8">
             <validValue name="SEGMENT" description="First of every segment: what all segments before it add up to">1</validValue>
@@ -348,7 +349,7 @@
         <field name="lastTerm" id="50" type="int64" sinceVersion="18" description="Of the newest entry that these results reflect, whereas the term of a query is its node's; 0: not known. Absent if the frame would be too long with it"/>
         <group name="reply" id="2" dimensionType="groupSizeEncoding">
             <field name="correlationId" id="3" type="int64"/>
-            <field name="index" id="4" type="int64" description="Log index of the first command that this answers; of a query the index it saw. With the reason OUT_OF_ORDER the number that the leader expects, or 0. With BUSY, 1 if only the slow start of the sender holds the request back"/>
+            <field name="index" id="4" type="int64" description="Log index of the first command that this answers; of a query the index it saw. With the reason OUT_OF_ORDER the number that the leader expects, or 0"/>
             <field name="term" id="5" type="int64"/>
             <field name="status" id="6" type="ReplyStatus"/>
             <field name="reason" id="7" type="uint8" description="Code of io.balsa.api.Reason. When applied: 0, or 1 where these results continue those of an earlier reply"/>

@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * have been lost. Loop thread.
  */
 public final class Sender {
-    /** The index of a refusal as {@code BUSY} that only ends a round of the sender's slow start (Rule 89). */
-    public static final long SLOW_START = 1;
-
     /** The lower half of a token is never negative, so no request has the correlation id of a probe. */
     private static final long PROBE_MARK = 0xFFFF_FFFFL;
 
@@ -514,8 +511,9 @@ public final class Sender {
             Reason reason = reply.reason() >= 1 && reply.reason() <= LAST_REASON
                     ? Reason.of(reply.reason())
                     : Reason.LEADER_LOST;
-            if (status == ReplyStatus.NOT_APPENDED.value()) {
-                onNotAppended(request, reason, reply.index(), listener);
+            boolean isSlowStart = status == ReplyStatus.SLOW_START.value();
+            if (status == ReplyStatus.NOT_APPENDED.value() || isSlowStart) {
+                onNotAppended(request, reason, reply.index(), isSlowStart, listener);
             } else {
                 onUnknown(request, reason, listener);
             }
@@ -542,15 +540,15 @@ public final class Sender {
         } else if (request != null && request.state() == State.LOCAL_READ) {
             calls.notAppended(request, reason);
         } else if (request != null) {
-            onNotAppended(request, reason, 0, NO_LISTENER);
+            onNotAppended(request, reason, 0, false, NO_LISTENER);
         }
     }
 
-    /** As {@link #onNotAppended(long, Reason)}, with {@link #SLOW_START}. */
+    /** As {@link #onNotAppended(long, Reason)}, where only the slow start holds the request back (Rule 89). */
     public void onSlowStart(long token) {
         Request request = calls.find(token);
         if (request != null) {
-            onNotAppended(request, Reason.BUSY, SLOW_START, NO_LISTENER);
+            onNotAppended(request, Reason.BUSY, 0, true, NO_LISTENER);
         }
     }
 
@@ -564,8 +562,8 @@ public final class Sender {
         }
     }
 
-    /** Handles the refusals that concern the order, and passes the others on. {@code expected}: as for {@link Sequencer#onGap}, or {@link #SLOW_START}. */
-    private void onNotAppended(Request request, Reason reason, long expected, Listener listener) {
+    /** Handles the refusals that concern the order, and passes the others on. {@code expected}: as for {@link Sequencer#onGap}. */
+    private void onNotAppended(Request request, Reason reason, long expected, boolean isSlowStart, Listener listener) {
         boolean isAdmitted = request.stage() == Stage.ADMITTED;
         if (reason == Reason.BUSY && request.number() != 0) {
             session.onBusy();
@@ -575,7 +573,7 @@ public final class Sender {
         if (request.isVoid() && reason != Reason.DISK_FULL && !OwnSession.isDenial(reason)) {
             sendAgain(request);
         } else if (!request.isChained() && reason == Reason.BUSY && request.throttle != null) {
-            holdBack(request, request.throttle, expected == SLOW_START);
+            holdBack(request, request.throttle, isSlowStart);
         } else if (!request.isChained()) {
             onRefused(request, reason, listener);
         } else if (reason == Reason.OUT_OF_ORDER) {
@@ -588,7 +586,7 @@ public final class Sender {
         } else if (reason == Reason.BUSY) {
             calls.onSignOfLife();
             if (isAdmitted) {
-                sequencer.onBusy(request, expected == SLOW_START);
+                sequencer.onBusy(request, isSlowStart);
             }
             sendAgain(request);
             calls.onDeferred(request);

@@ -64,7 +64,7 @@ public final class Answers implements LoopPart {
 
     /** As {@link #putOff(Requester, Reason)}, for a request that was not admitted (Rule 89). */
     void putOff(Requester requester, QueueLimit.Verdict verdict) {
-        if (verdict != QueueLimit.Verdict.SLOW_START) {
+        if (verdict != QueueLimit.Verdict.SLOW_START || requester.ignoresSlowStart) {
             putOff(requester, verdict == QueueLimit.Verdict.SPLIT ? Reason.TOO_LARGE : Reason.BUSY);
         } else if (requester.kind == Requester.LOCAL) {
             sender.onSlowStart(requester.correlationId);

@@ -148,7 +148,8 @@ public final class LoadLimit implements LoopPart {
             return Verdict.SPLIT;
         }
         long roundNs = Math.min(commits.queue.baseNs(), commits.queue.roundNs());
-        Verdict verdict = admitted.limit.judgeShare(sender, count, roundNs + from.roundTripNs, replies);
+        Verdict verdict =
+                admitted.limit.judgeShare(sender, count, roundNs + from.roundTripNs, from.ignoresSlowStart, replies);
         if (verdict == Verdict.ADMITTED
                 && (timers.holdsBack(from) || !hasTimeFor(admitted, sender, from.roundTripNs, count, length))) {
             verdict = Verdict.BUSY;
@@ -226,7 +227,7 @@ public final class LoadLimit implements LoopPart {
         long roundNs = readRounds == null
                 ? 0
                 : Math.min(readRounds.get(), context.raftConfig().electionTimeoutNs());
-        Verdict verdict = reads.judgeShare(sender, 1, roundNs + from.roundTripNs, replies);
+        Verdict verdict = reads.judgeShare(sender, 1, roundNs + from.roundTripNs, from.ignoresSlowStart, replies);
         if (verdict != Verdict.ADMITTED) {
             return verdict;
         }

@@ -136,6 +136,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             request.next();
             from.set(kind, source, request.correlationId());
             from.roundTripNs = roundTripNs;
+            from.ignoresSlowStart = version < Features.SLOW_START;
             from.timeoutNs = TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
             int offset = frame.limit() + RequestDecoder.payloadHeaderLength();
             onRemote(request, seen, frame.buffer(), offset, request.payloadLength());

@@ -7,7 +7,6 @@ import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.RepliesEncoder.ReplyEncoder;
 import io.balsa.codec.ReplyStatus;
-import io.balsa.internal.client.Sender;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.node.Counter;
@@ -104,8 +103,7 @@ public final class ReplyBatch {
     }
 
     void slowStart(long correlationId) {
-        refuse(correlationId, ReplyStatus.NOT_APPENDED, Reason.BUSY);
-        reply.index(Sender.SLOW_START);
+        refuse(correlationId, ReplyStatus.SLOW_START, Reason.BUSY);
     }
 
     void unknown(long correlationId, Reason reason) {

@@ -136,5 +136,8 @@ public final class Features {
     /** The state records where the last terms of its log begin. */
     public static final int APPLIED_TERMS = 19;
 
+    /** A sender is told when only its slow start holds a request back. */
+    public static final int SLOW_START = 19;
+
     private Features() {}
 }

@@ -84,8 +84,8 @@ class QueueLimitTest {
 
     @Test
     void aBatchBeyondTheWindowIsSplit() {
-        assertThat(limit.judgeShare(client(1), 8, 0, null)).isEqualTo(Verdict.ADMITTED);
-        assertThat(limit.judgeShare(client(1), 9, 0, null)).isEqualTo(Verdict.SPLIT);
+        assertThat(limit.judgeShare(client(1), 8, 0, false, null)).isEqualTo(Verdict.ADMITTED);
+        assertThat(limit.judgeShare(client(1), 9, 0, false, null)).isEqualTo(Verdict.SPLIT);
     }
 
     @Test
@@ -132,8 +132,8 @@ class QueueLimitTest {
         client(1).charge(8, US, 4_000_000);
 
         assertThat(fill(client(1))).isEqualTo(4);
-        assertThat(limit.judgeShare(client(1), 1, 0, null)).isEqualTo(Verdict.BUSY);
-        assertThat(limit.judgeShare(client(1), 5, 0, null)).isEqualTo(Verdict.SPLIT);
+        assertThat(limit.judgeShare(client(1), 1, 0, false, null)).isEqualTo(Verdict.BUSY);
+        assertThat(limit.judgeShare(client(1), 5, 0, false, null)).isEqualTo(Verdict.SPLIT);
     }
 
     @Test
@@ -164,7 +164,7 @@ class QueueLimitTest {
 
     private int fill(Account sender) {
         int calls = 0;
-        for (; limit.judgeShare(sender, 1, 0, null) == Verdict.ADMITTED; calls++) {
+        for (; limit.judgeShare(sender, 1, 0, false, null) == Verdict.ADMITTED; calls++) {
             sender.onQueued(1);
         }
         return calls;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.simulator.check.AnswersInTime;
 import io.balsa.simulator.check.ServesAtCapacity;
+import io.balsa.simulator.frame.WireVersions;
 import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
@@ -84,24 +85,57 @@ class SenderCostsTest {
         "0, remote, 1, reads"
     })
     void othersAreServedWithinOneTimeoutOfACostlyBurst(int team, String place, int callers, String calls) {
-        assertServed(Run.of(plan(
+        assertServed(Run.of(costlyBurst(team, place, callers, calls)));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"1, 1, commands", "1, 1, reads", "1, 50, plain", "0, 1, commands"})
+    void thatHoldsForClientsThatKnowNoSlowStart(int team, int callers, String calls) {
+        assertServed(withEarlierClients(costlyBurst(team, "remote", callers, calls)));
+    }
+
+    private static Plan costlyBurst(int team, String place, int callers, String calls) {
+        return plan(
                 "submit-ms=3000 safety-ms=11000",
                 "2s offer-load at=remote callers=1 calls=" + calls + " bytes=32 perSecond=2000 ms=5500",
                 "3s offer-work-burst team=" + team + " at=" + place + " callers=" + callers + " calls=" + calls
                         + " costUs=20000 resultBytes=0 count=2000",
-                "6s serve-light-callers roundMs=0 percent=0 ms=1500")));
+                "6s serve-light-callers roundMs=0 percent=0 ms=1500");
     }
 
     @ParameterizedTest
-    @CsvSource({"commands, 0", "plain, 100", "reads, 100"})
+    @CsvSource({"commands, 0", "commands, 100", "plain, 100", "reads, 100"})
     void theFirstBurstOfACheapClientLosesNoCall(String calls, int distanceMs) {
-        assertPasses(
-                AnswersInTime.NAME,
-                Run.of(plan(
-                        "submit-ms=2000 safety-ms=6500",
-                        "0s distant-clients ms=" + distanceMs,
-                        "2s answer-all ms=2000",
-                        "2s offer-burst at=remote callers=1 calls=" + calls + " count=2000 refillMs=0")));
+        assertPasses(AnswersInTime.NAME, Run.of(cheapBurst(calls, distanceMs)));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"commands, 0", "commands, 100", "plain, 100", "reads, 100"})
+    void neitherDoesThatOfAClientThatKnowsNoSlowStart(String calls, int distanceMs) {
+        assertPasses(AnswersInTime.NAME, withEarlierClients(cheapBurst(calls, distanceMs)));
+    }
+
+    /** Their frames name the wire version of 0.9.0. */
+    private static Result withEarlierClients(Plan plan) {
+        return Run.told(
+                plan,
+                false,
+                _ -> {},
+                simulation -> simulation.network().rewriteWith(message -> {
+                    if (message.from() < 0) {
+                        WireVersions.rewrite(message.frame(), 18);
+                    }
+                }));
+    }
+
+    private static Plan cheapBurst(String calls, int distanceMs) {
+        return plan(
+                "submit-ms=2000 safety-ms=6500",
+                "0s distant-clients ms=" + distanceMs,
+                "2s answer-all ms=2000",
+                "2s offer-burst at=remote callers=1 calls=" + calls + " count=2000 refillMs=0");
     }
 
     private static Plan plan(String parameters, String... actions) {

@@ -36,7 +36,8 @@ final class BusyCountingTransport implements ClientTransport {
         }
         for (RepliesDecoder.ReplyDecoder reply :
                 replies.wrapAndApplyHeader(frame, offset, header).reply()) {
-            if (reply.status() == ReplyStatus.NOT_APPENDED && reply.reason() == Reason.BUSY.code()) {
+            boolean isRefusal = reply.status() == ReplyStatus.NOT_APPENDED || reply.status() == ReplyStatus.SLOW_START;
+            if (isRefusal && reply.reason() == Reason.BUSY.code()) {
                 busyReplies.incrementAndGet();
             }
             reply.skipPayload();
