@@ -59,6 +59,10 @@ final class OneNode implements Replicated, AutoCloseable {
     volatile List<Member> members = List.of(new Member(1, "localhost:1", 1));
     volatile boolean paused;
     volatile boolean full;
+
+    /** Results of commands beyond this length are missing, as after a retry at a leader that has dropped them. */
+    volatile int longestResult = Integer.MAX_VALUE;
+
     private volatile boolean closed;
     private final AtomicLong rounds = new AtomicLong();
 
@@ -193,7 +197,11 @@ final class OneNode implements Replicated, AutoCloseable {
             Entry entry = new Entry(++index, timeMs, new UnsafeBuffer(command.request));
             service.reach(index, entry.clusterTimeMs);
             service.apply(entry, result);
-            command.handler.onApplied(command.correlationId, index, result.bytes(), 0, result.length());
+            if (result.length() > longestResult) {
+                command.handler.onResultTooLong(command.correlationId, index, result.length());
+            } else {
+                command.handler.onApplied(command.correlationId, index, result.bytes(), 0, result.length());
+            }
         } else if (instead.unknown) {
             command.handler.onUnknown(command.correlationId, instead.reason);
         } else {
