@@ -120,6 +120,31 @@ class RedisRepliesTest {
         assertAllServe();
     }
 
+    @Test
+    void aFullStoreUnderLongReplies() throws Exception {
+        NodeProcess node = start(1);
+        grow(node);
+        try (RedisClient client = node.connect(PATIENCE)) {
+            Object reply = "OK";
+            for (int i = 0; "OK".equals(reply); i++) {
+                reply = client.call("SET", "filler" + i, VALUE);
+            }
+            assertThat(reply).isInstanceOf(ErrorReply.class).asString().contains("OOM");
+            assertThat(client.call("DEL", "filler0", "filler1")).isEqualTo(2L);
+        }
+        for (int i = 0; i < 4; i++) {
+            for (String request : LONG_REPLIES) {
+                send(connect(node), request.repeat(PIPELINE));
+            }
+        }
+        try (Socket socket = connect(node)) {
+            send(socket, "GETEX k PERSIST\r\n".repeat(4 * PIPELINE) + "QUIT\r\n");
+            drain(socket);
+        }
+
+        assertAllServe();
+    }
+
     private NodeProcess followerOf(NodeProcess leader) {
         return cluster.node(leader.id() % 3 + 1);
     }

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 /** A node with its store and its Redis server. Any thread. */
 public final class RunningNode implements AutoCloseable {
     private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
+
+    /** Percent of the heap. Keys have 60, clients 25 and scripts 10. */
+    private static final int FOR_RESULTS = 4;
+
     /** Steps that closing a node may take, each at most {@code balsa.limits.close-timeout}, and some seconds for the rest. */
     private static final int CLOSE_STEPS = 4;
 
@@ -75,7 +79,7 @@ public final class RunningNode implements AutoCloseable {
         ServerConfig serverConfig = config.section(ServerConfig.class);
         KeyValueStore store = new KeyValueStore(limits.maxResultLength(), serverConfig.maxScan());
         NodeNews news = new NodeNews(config.cluster().nodeId());
-        RaftNode node = RaftNode.builder(config)
+        RaftNode node = RaftNode.builder(withResultShare(config))
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
                 .stateMachine(store)
@@ -129,6 +133,14 @@ public final class RunningNode implements AutoCloseable {
                 ? "it will elect itself"
                 : "at least " + (voters / 2 + 1) + " of " + voters + " nodes must run and reach each other"
                         + (node.status().lastIndex() == 0 ? ", and all of them at the cluster's first start" : "");
+    }
+
+    /** The engine's default for retained results, a quarter of the heap, does not fit beside keys, clients and scripts. */
+    static BalsaConfig withResultShare(BalsaConfig config) {
+        return config.sessions().maxTotalResultBytes() > 0
+                ? config
+                : config.with(
+                        "balsa.sessions.max-total-result-bytes = " + heapBytes(config.limits()) / 100 * FOR_RESULTS);
     }
 
     /** What the node's own queues may take is not the server's. */
