@@ -62,7 +62,7 @@ public enum Counter {
     DISK_FULL,
     /** Gauge: 1 while this node leads and refuses commands, because no majority has room on its disk. */
     READ_ONLY,
-    /** Queries that this node passed to the leader, because its disk is full and its log is behind, or its state is not the leader's. */
+    /** Queries that this node passed to the leader, because its disk is full and its log is behind, its state is not the leader's, or it is overloaded. */
     QUERIES_FORWARDED,
     /** Gauge: the last index that the state machine reflects. Unlike the status, it can be read on the event loop. */
     APPLIED_INDEX,
@@ -83,5 +83,7 @@ public enum Counter {
     /** Gauge: entries of the log that could be purged if no member were catching up from a snapshot. */
     MEMBER_HELD_ENTRIES,
     /** Gauge: the id of the member that needs all of those entries; 0 for none. */
-    HOLDING_MEMBER
+    HOLDING_MEMBER,
+    /** Those of {@link #QUERIES_FORWARDED} for which commands left this node no time. */
+    QUERIES_OFFLOADED
 }

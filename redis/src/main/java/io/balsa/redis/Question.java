@@ -23,15 +23,18 @@ final class Question implements OutcomeHandler {
     private final Consumer<@Nullable Reason> then;
     private final Replicated replicated;
     private final long forwardedBefore;
+    private final long offloadedBefore;
     /** Whether only the node's own store may answer. */
     private boolean needsOwnStore;
 
     private boolean wasForwarded;
+    private boolean isStoreUnusable;
     private volatile boolean done;
 
     private Question(Replicated replicated, Consumer<@Nullable Reason> then) {
         this.replicated = replicated;
         this.forwardedBefore = replicated.forwardedQueries();
+        this.offloadedBefore = replicated.offloadedQueries();
         this.then = then;
     }
 
@@ -82,9 +85,9 @@ final class Question implements OutcomeHandler {
         return wasForwarded;
     }
 
-    /** Whether it failed for that reason. */
+    /** Whether it failed because of a full disk or a dispute. */
     boolean lacksOwnStore() {
-        return needsOwnStore && wasForwarded;
+        return needsOwnStore && isStoreUnusable;
     }
 
     /** At which it was applied. */
@@ -95,9 +98,16 @@ final class Question implements OutcomeHandler {
     @Override
     public void onApplied(long correlationId, long at, DirectBuffer result, int offset, int length) {
         index = at;
-        wasForwarded = replicated.forwardedQueries() != forwardedBefore;
+        long forwarded = replicated.forwardedQueries() - forwardedBefore;
+        wasForwarded = forwarded != 0;
+        isStoreUnusable = forwarded > replicated.offloadedQueries() - offloadedBefore;
         if (lacksOwnStore()) {
             onNotAppended(correlationId, Reason.DISK_FULL);
+            return;
+        }
+        if (needsOwnStore && wasForwarded && at != replicated.appliedIndex()) {
+            // The leader has answered for an overloaded node, from another state than that has.
+            onNotAppended(correlationId, Reason.BUSY);
             return;
         }
         byte[] copy = new byte[length];

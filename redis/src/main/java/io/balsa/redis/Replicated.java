@@ -32,10 +32,20 @@ public interface Replicated {
     boolean query(DirectBuffer request, int offset, int length, long correlationId, OutcomeHandler handler);
 
     /**
-     * How many queries the node has passed to the leader, because it is behind a full disk, or on the other side of a dispute. If this has not changed
+     * How many queries the node has passed to the leader, because it is behind a full disk, overloaded, or on the other side of a dispute. If this has not changed
      * during a query, the node's own store has answered it.
      */
     default long forwardedQueries() {
+        return 0;
+    }
+
+    /** For how many of those the cause was an overload. Read it after {@link #forwardedQueries}. */
+    default long offloadedQueries() {
+        return 0;
+    }
+
+    /** The last index that the node's store reflects. Needed only once a query was offloaded. */
+    default long appliedIndex() {
         return 0;
     }
 

@@ -49,7 +49,7 @@ final class UsersLease {
         return durationNs / 3;
     }
 
-    /** A node that is behind a full disk, or on the other side of a dispute, has the leader answer its reads. Its users are then as good if they are the leader's. */
+    /** A node that is behind a full disk, overloaded, or on the other side of a dispute, has the leader answer its reads. Its users are then as good if they are the leader's. */
     private @Nullable Reason check(Question read) {
         if (read.reason() != null || !read.wasForwarded()) {
             return read.reason();

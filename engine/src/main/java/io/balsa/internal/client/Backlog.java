@@ -19,6 +19,9 @@ final class Backlog {
     /** Whether calls have been waiting ever since a node or a link had no room. */
     private boolean exists;
 
+    /** When that was last so. */
+    private long waitedUntilNs;
+
     // Of the results that have arrived meanwhile.
     private long servedNs;
     private long servedAtNs;
@@ -45,6 +48,11 @@ final class Backlog {
 
     boolean hasBeenServed() {
         return servedNs != 0;
+    }
+
+    /** Whether calls have had to wait for the results of others since that time. */
+    boolean hasHeldBackSince(long sinceNs) {
+        return hasBeenServed() && waitedUntilNs - sinceNs > 0;
     }
 
     /** Calls have to wait. */
@@ -134,6 +142,7 @@ final class Backlog {
 
     /** At the end of a turn. @return the timeout below which new calls are to be refused at once; 0 for none */
     long afterSending(long openCalls, boolean areAllInFlight, long nowNs) {
+        waitedUntilNs = exists ? nowNs : waitedUntilNs;
         exists &= !areAllInFlight;
         if (!isLasting()) {
             return 0;

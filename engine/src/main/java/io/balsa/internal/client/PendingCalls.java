@@ -147,10 +147,19 @@ public final class PendingCalls {
         if (!(request.throttle instanceof Throttle throttle && throttle.refusesAsLate(request))) {
             return false;
         }
+        refuseAsLate(request, throttle);
+        return true;
+    }
+
+    private void refuseAsLate(Request request, Throttle throttle) {
         // BUSY tells a caller to slow down, which is no remedy if an outage has taken most of its time.
         boolean isOutage = silence != null && silence.hasMadeLate(request.calledAtNs(), request.timeoutNs());
         notAppended(request, isOutage && !throttle.isOverloadLasting() ? Reason.DEADLINE : Reason.BUSY);
-        return true;
+    }
+
+    /** As {@link Throttle#hasDelayed}. */
+    public boolean isDelayed(Request request) {
+        return request.throttle != null && request.throttle.hasDelayed(request);
     }
 
     /** A node has sent a result, or is busy. Either shows that there is no outage. */
@@ -553,7 +562,10 @@ public final class PendingCalls {
 
     /** Its deadline has passed although there is a leader. */
     void expire(Request request) {
-        if (!refuseIfLate(request)) {
+        if (!request.mayApply() && request.throttle instanceof Throttle throttle && throttle.hasDelayed(request)) {
+            // Also the last reads of a burst, which have left by now.
+            refuseAsLate(request, throttle);
+        } else if (!refuseIfLate(request)) {
             giveUp(request, Reason.DEADLINE, Reason.DEADLINE);
         }
     }

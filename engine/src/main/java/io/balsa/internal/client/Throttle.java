@@ -204,6 +204,11 @@ final class Throttle {
         return backlog.isLasting();
     }
 
+    /** Whether a quarter of a request's timeout has passed while calls of its kind waited here for the results of others. */
+    boolean hasDelayed(Request request) {
+        return backlog.hasHeldBackSince(request.calledAtNs() + request.timeoutNs() / 4);
+    }
+
     boolean hasWindow() {
         return window < UNLIMITED;
     }

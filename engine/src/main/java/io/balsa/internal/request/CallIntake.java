@@ -123,12 +123,15 @@ public final class CallIntake implements LoopPart {
 
     /** @return false if the read has to wait. At the limits of memory only a blocking one does */
     private boolean offer(Request request) {
-        if (forwardsReads) {
+        verdict = forwardsReads ? verdict : queries.judge(requester.local(request.token()));
+        if (forwardsReads || isStarved(request)) {
+            if (!forwardsReads) {
+                queries.onOffloaded();
+            }
             request.onReadLocally();
             forward(request.token());
             return true;
         }
-        verdict = queries.judge(requester.local(request.token()));
         if (verdict != Verdict.ADMITTED) {
             return false;
         }
@@ -146,5 +149,10 @@ public final class CallIntake implements LoopPart {
             return true;
         }
         return isAdded;
+    }
+
+    /** A follower must apply all that the leader admits, and has only the rest of its time for reads. The leader divides its time between both. */
+    private boolean isStarved(Request read) {
+        return verdict == Verdict.BUSY && calls.isDelayed(read) && queries.load.excessLagNs() > 0;
     }
 }

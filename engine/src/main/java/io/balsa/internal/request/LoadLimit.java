@@ -231,17 +231,22 @@ public final class LoadLimit implements LoopPart {
         if (verdict != Verdict.ADMITTED) {
             return verdict;
         }
-        // A member that is behind must apply before it can answer, and the reads that wait will add to its lag.
-        long behindNs = commandCost.predictNs(raft.commitIndex() - appliedIndex.getAsLong()) + reads.senders.queuedNs();
         long excessNs = Math.max(
                 Math.max(
                         readCost.withGapsNs(reads.senders.queuedNs()) - roundNs,
                         replies == null ? 0 : replies.waitNs()),
-                context.isLeader() ? 0 : behindNs - context.raftConfig().maxApplyLagNs() / 4);
+                excessLagNs());
         long workNs = readCost.withGapsNs(sender.callNs());
         return !isHostOverloaded() && reads.admits(sender, from.roundTripNs, excessNs, workNs, nowNs)
                 ? Verdict.ADMITTED
                 : Verdict.BUSY;
+    }
+
+    /** A follower that is behind must apply before it can answer, and the reads that wait will add to its lag. Positive if that holds back reads. */
+    long excessLagNs() {
+        long behindNs = commandCost.predictNs(raft.commitIndex() - appliedIndex.getAsLong())
+                + (reads == null ? 0 : reads.senders.queuedNs());
+        return context.isLeader() ? 0 : behindNs - context.raftConfig().maxApplyLagNs() / 4;
     }
 
     void onReadRound(long ns) {

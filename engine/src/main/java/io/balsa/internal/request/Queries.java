@@ -222,6 +222,11 @@ public final class Queries implements LoopPart {
         return forwards;
     }
 
+    /** Before {@link #onForwarded}, so that another thread never takes such a read for one with a different cause. */
+    void onOffloaded() {
+        context.counters().add(Counter.QUERIES_OFFLOADED, 1);
+    }
+
     void onForwarded() {
         context.counters().add(Counter.QUERIES_FORWARDED, 1);
     }

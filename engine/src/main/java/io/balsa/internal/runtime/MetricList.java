@@ -228,7 +228,7 @@ final class MetricList {
         values.addAll(StorageMetrics.of(counters));
         count(
                 "balsa.queries.forwarded",
-                "Queries passed to the leader because the disk is full, or in a dispute.",
+                "Queries passed to the leader because of a full disk, a dispute or an overload.",
                 Counter.QUERIES_FORWARDED);
     }
 

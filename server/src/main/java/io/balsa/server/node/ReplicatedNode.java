@@ -59,6 +59,16 @@ final class ReplicatedNode implements Replicated {
     }
 
     @Override
+    public long offloadedQueries() {
+        return node.counters().get(Counter.QUERIES_OFFLOADED);
+    }
+
+    @Override
+    public long appliedIndex() {
+        return node.counters().get(Counter.APPLIED_INDEX);
+    }
+
+    @Override
     public NodeStatus status() {
         return node.status();
     }

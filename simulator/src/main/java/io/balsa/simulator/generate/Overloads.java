@@ -191,8 +191,7 @@ final class Overloads {
             callers = 1;
             times = 2;
         }
-        // Of a burst of long results on a narrow link, some calls can end with DEADLINE instead of BUSY.
-        if (chance.happens(0.3) && resultBytes == 0) {
+        if (chance.happens(0.3)) {
             int count = times * capacity * timeoutMs / 1_000;
             Action burst = new LoadAction.OfferWorkBurst(NEIGHBOUR, place, 1, calls, costUs, resultBytes, count);
             at(chance.between(500, 2_000), burst);
