@@ -4,7 +4,6 @@ import io.balsa.api.Command;
 import io.balsa.api.ResultWriter;
 import io.balsa.simulator.Registers;
 import java.nio.ByteOrder;
-import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
 /**
@@ -33,7 +32,7 @@ public record Work(long costUs, int resultBytes) {
     }
 
     public long costNs() {
-        return TimeUnit.MICROSECONDS.toNanos(costUs);
+        return costUs * 1_000;
     }
 
     private long key() {

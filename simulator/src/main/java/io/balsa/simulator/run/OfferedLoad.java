@@ -21,8 +21,8 @@ import io.balsa.simulator.plan.Stage;
 import io.balsa.simulator.plan.Work;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,8 +51,8 @@ final class OfferedLoad {
     /** The other groups of hosts have only their bystanders. */
     private final boolean isLoaded;
 
-    private final Map<Team, List<SimClient>> callers = new HashMap<>();
-    private final Set<Team> placed = new HashSet<>();
+    private final Map<Team, List<SimClient>> callers = new LinkedHashMap<>();
+    private final Set<Team> placed = new LinkedHashSet<>();
     private @Nullable SimClient bystander;
     /** Of the demand whose calls are being made. */
     private @Nullable LoadRecord record;
