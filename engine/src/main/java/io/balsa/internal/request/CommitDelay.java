@@ -16,6 +16,10 @@ final class CommitDelay {
 
     private final Raft raft;
     private long timedIndex;
+    private long timedAtNs;
+
+    /** No uncommitted entry of this term is older. */
+    private long uncommittedSinceNs;
 
     // As of the last turn.
     private long term;
@@ -34,12 +38,15 @@ final class CommitDelay {
             queue.cancel();
         } else if (queue.isTiming() && raft.commitIndex() >= timedIndex) {
             queue.end(nowNs);
+            uncommittedSinceNs = timedAtNs;
         }
+        uncommittedSinceNs = isFirst || commitIndex == lastIndex ? nowNs : uncommittedSinceNs;
         if (isFirst || commitIndex != raft.commitIndex() || commitIndex == lastIndex) {
             queue.onProgress(nowNs);
         }
         if (!queue.isTiming() && (isFirst || lastIndex != raft.lastIndex()) && raft.commitIndex() < raft.lastIndex()) {
             timedIndex = raft.lastIndex();
+            timedAtNs = nowNs;
             // The followers may already have what an earlier leader has left uncommitted.
             long bytes = isFirst ? Math.min(FEW_BYTES, uncommittedBytes()) : uncommittedBytes();
             queue.begin(nowNs, bytes, areFew(bytes, 2));
@@ -57,6 +64,11 @@ final class CommitDelay {
     long excessNs(long nowNs) {
         long bytes = uncommittedBytes();
         return areFew(bytes, 1) ? 0 : queue.excessNs(bytes, nowNs);
+    }
+
+    /** For how long at most the oldest uncommitted entry has waited. */
+    long waitedNs(long nowNs) {
+        return term != raft.term() || commitIndex == lastIndex ? 0 : nowNs - uncommittedSinceNs;
     }
 
     /** What so many bytes add to the queue; 0 unless a round has shown one. */

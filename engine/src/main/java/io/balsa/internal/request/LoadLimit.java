@@ -147,6 +147,7 @@ public final class LoadLimit implements LoopPart {
             // Other callers would wait behind this batch for too long.
             return Verdict.SPLIT;
         }
+        sender.allowForRound(commits.waitedNs(nowNs));
         long roundNs = Math.min(commits.queue.baseNs(), commits.queue.roundNs());
         Verdict verdict =
                 admitted.limit.judgeShare(sender, count, roundNs + from.roundTripNs, from.ignoresSlowStart, replies);

@@ -119,6 +119,12 @@ final class SenderQueue {
         /** The window grows no further: twice the most calls that it has lately had in the queue, or those of one delay. */
         private long mostWindow;
 
+        /** How many of its calls entered in the last period in which they did not all wait. */
+        private long callsPerPeriod;
+
+        private long presentCalls;
+        private boolean hasPresentResult;
+
         private long recentCalls;
         private long recentSinceNs;
         private long presentUseNs;
@@ -165,6 +171,15 @@ final class SenderQueue {
         void onQueued(long calls) {
             set(queued + calls, window);
             mostWindow = Math.max(mostWindow, 2 * queued);
+            presentCalls += calls;
+        }
+
+        /** No call of that last time can be done yet. A sender that only keeps its rate meanwhile must not lose a round by waiting for its window. */
+        void allowForRound(long roundNs) {
+            long calls = (long) ((double) callsPerPeriod * roundNs / PERIOD_NS);
+            if (calls > window) {
+                set(queued, calls);
+            }
         }
 
         /** The calls have left the queue. A window that is used doubles in each round. */
@@ -174,6 +189,7 @@ final class SenderQueue {
                 recentCalls = 0;
             }
             recentCalls += calls;
+            hasPresentResult = true;
             // A steady stream has few calls in the queue, and yet a short pause must not hold it up.
             mostWindow = Math.max(mostWindow, recentCalls);
             set(queued - calls, Math.max(window, Math.min(window + 2 * calls, mostWindow)));
@@ -195,6 +211,9 @@ final class SenderQueue {
         private void fade(long periods, int halvings) {
             previousUseNs = periods == 1 ? presentUseNs : 0;
             presentUseNs = 0;
+            callsPerPeriod = hasPresentResult || queued == 0 ? presentCalls / periods : callsPerPeriod;
+            presentCalls = 0;
+            hasPresentResult = false;
             mostWindow >>= halvings;
             set(queued, Math.min(window, Math.max(1, mostWindow)));
         }
