@@ -83,7 +83,5 @@ public enum Counter {
     /** Gauge: entries of the log that could be purged if no member were catching up from a snapshot. */
     MEMBER_HELD_ENTRIES,
     /** Gauge: the id of the member that needs all of those entries; 0 for none. */
-    HOLDING_MEMBER,
-    /** Those of {@link #QUERIES_FORWARDED} for which commands left this node no time. */
-    QUERIES_OFFLOADED
+    HOLDING_MEMBER
 }

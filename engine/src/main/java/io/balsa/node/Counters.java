@@ -25,6 +25,7 @@ public class Counters {
 
     private volatile String diskShortage = "";
     private volatile String holdingCursor = "";
+    private volatile long offloadedQueries;
 
     /** @hidden Internal, not part of the API. */
     public Counters() {}
@@ -66,6 +67,20 @@ public class Counters {
      */
     public String holdingCursor() {
         return holdingCursor;
+    }
+
+    /**
+     * Those of {@link Counter#QUERIES_FORWARDED} for which commands left this node no time. Any thread.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public long offloadedQueries() {
+        return offloadedQueries;
+    }
+
+    /** Loop thread. */
+    void setOffloadedQueries(long count) {
+        offloadedQueries = count;
     }
 
     /** Loop thread, every turn, so it avoids the volatile stores. */

@@ -24,6 +24,10 @@ public final class LoopCounters extends Counters {
         super.setDiskCauses(shortage, cursor);
     }
 
+    public void queryOffloaded() {
+        setOffloadedQueries(offloadedQueries() + 1);
+    }
+
     @Override
     public void raise(Counter counter, long value) {
         super.raise(counter, value);

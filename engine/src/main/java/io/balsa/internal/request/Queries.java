@@ -224,7 +224,7 @@ public final class Queries implements LoopPart {
 
     /** Before {@link #onForwarded}, so that another thread never takes such a read for one with a different cause. */
     void onOffloaded() {
-        context.counters().add(Counter.QUERIES_OFFLOADED, 1);
+        context.counters().queryOffloaded();
     }
 
     void onForwarded() {

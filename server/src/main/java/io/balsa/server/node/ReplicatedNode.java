@@ -60,7 +60,7 @@ final class ReplicatedNode implements Replicated {
 
     @Override
     public long offloadedQueries() {
-        return node.counters().get(Counter.QUERIES_OFFLOADED);
+        return node.counters().offloadedQueries();
     }
 
     @Override
