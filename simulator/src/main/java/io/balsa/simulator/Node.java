@@ -170,6 +170,15 @@ public final class Node {
     }
 
     /**
+     * Within a query: the watchdog looks at it.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void watchQuery() {
+        new HostedLoop(Objects.requireNonNull(loop())).queryWatch().check(monotonicNs());
+    }
+
+    /**
      * Begins to shut down as a real node does: a leader hands over. {@link #stop} ends it.
      *
      * @hidden Internal, not part of the API.

@@ -46,6 +46,10 @@ public final class CostlyService implements StateMachine {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final long SLOW_STAGE_NS = 10_000_000;
     private static final byte[] ZEROS = new byte[4096];
+    /** In the arrays that a query collects. */
+    private static final long QUARTER_OF_HEAP = Runtime.getRuntime().maxMemory() / 4 / (1024 * Long.BYTES);
+
+    private static volatile boolean mayFill;
 
     private @Nullable Effects effects;
     private long commands;
@@ -70,6 +74,11 @@ public final class CostlyService implements StateMachine {
     /** A query that collects more than any heap holds. */
     public static byte[] fillHeap() {
         return encode(FILL_HEAP, 0, 0, 0, 0);
+    }
+
+    /** The same, but it waits at a quarter of the heap until its process is told to {@code fill}. */
+    public static byte[] fillHeapWhenTold() {
+        return encode(FILL_HEAP, 0, 0, 1, 0);
     }
 
     private static byte[] encode(long... fields) {
@@ -119,6 +128,10 @@ public final class CostlyService implements StateMachine {
         List<long[]> collected = new ArrayList<>();
         while (query.getLong(offset) == FILL_HEAP && collected.size() < Integer.MAX_VALUE) {
             collected.add(new long[1024]);
+            // It does not park, because a host has another way to report a query that blocks.
+            while (collected.size() == QUARTER_OF_HEAP && query.getLong(offset + 24) != 0 && !mayFill) {
+                Thread.onSpinWait();
+            }
         }
         spend(query.getLong(offset + 8));
         result.putLong(commands);
@@ -173,6 +186,7 @@ public final class CostlyService implements StateMachine {
     private static Object answer(RaftNode node, String[] words) {
         return switch (words[1]) {
             case "stopped" -> node.isStopped();
+            case "fill" -> mayFill = true;
             case "leader" -> node.status().leaderId();
             case "term" -> node.status().term();
             case "applied" -> node.status().appliedIndex();

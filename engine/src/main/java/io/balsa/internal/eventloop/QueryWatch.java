@@ -96,8 +96,8 @@ public final class QueryWatch {
         return isAwake ? CHECK_NS : Long.MAX_VALUE;
     }
 
-    /** Helper thread. */
-    void check(long nowNs) {
+    /** Helper thread, or the simulator in its place. */
+    public void check(long nowNs) {
         long number = begun.getOpaque();
         if (number != seen) {
             seen = number;

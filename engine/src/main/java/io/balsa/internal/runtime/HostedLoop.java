@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.core.Quiescence;
 import io.balsa.core.Raft;
+import io.balsa.internal.eventloop.QueryWatch;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.ClusterVersion;
 import java.util.function.IntPredicate;
@@ -12,6 +13,10 @@ public record HostedLoop(NodeLoop loop) {
     /** Decides what clients may do. Loop thread, or before the first turn. */
     public Authorizer authorizer() {
         return loop.parts.context.authorizer();
+    }
+
+    public QueryWatch queryWatch() {
+        return loop.parts.clock.queryWatch();
     }
 
     /** A reply to a member whose host is down then does not keep the loop awake. Before the first turn. */

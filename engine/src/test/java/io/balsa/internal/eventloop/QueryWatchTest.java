@@ -2,11 +2,14 @@ package io.balsa.internal.eventloop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The test plays both the loop and the watchdog. */
 class QueryWatchTest {
     private static final long SECOND_NS = 1_000_000_000;
+    private static final int CHUNK_LENGTH = 64 * 1024;
 
     private final QueryWatch watch = new QueryWatch(() -> {});
     private int reports;
@@ -19,6 +22,19 @@ class QueryWatchTest {
         }
 
         assertThat(reports).isEqualTo(3);
+    }
+
+    @Test
+    void aQueryThatFillsTheHeapIsReportedBeforeAnyTimeHasPassed() {
+        List<byte[]> collected = new ArrayList<>();
+        watch.begin(() -> reports++);
+        watch.check(0);
+        while (reports == 0 && collected.size() < Runtime.getRuntime().maxMemory() / 4 / CHUNK_LENGTH) {
+            collected.add(new byte[CHUNK_LENGTH]);
+            watch.check(0);
+        }
+
+        assertThat(reports).isOne();
     }
 
     @Test

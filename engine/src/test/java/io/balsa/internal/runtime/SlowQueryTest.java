@@ -29,6 +29,7 @@ class SlowQueryTest {
 
     private boolean isStalling;
     private Consumer<Node> onQuery = _ -> {};
+    private boolean readsFromFollower;
 
     @Test
     void aQueryThatStallsTwoLeadersIsNotSentToAThird() {
@@ -43,6 +44,18 @@ class SlowQueryTest {
     void aQueryThatWasReportedAsRunningIsNotSentToASecond() {
         // As a host does when a query blocks.
         onQuery = node -> node.loop.parts.context.clock().queryWatch().onBlocked();
+
+        assertThat(readThatStalls(Integer.MAX_VALUE)).isEqualTo(new Outcome.NotAppended(Reason.NODES_STALLED));
+        assertThat(stalled).hasSize(1);
+    }
+
+    @Test
+    void aQueryThatAFollowerReportedAsRunningIsNotSentToASecond() {
+        onQuery = node -> {
+            assertThat(node).isNotSameAs(nodes.leader());
+            node.loop.parts.context.clock().queryWatch().onBlocked();
+        };
+        readsFromFollower = true;
 
         assertThat(readThatStalls(Integer.MAX_VALUE)).isEqualTo(new Outcome.NotAppended(Reason.NODES_STALLED));
         assertThat(stalled).hasSize(1);
@@ -85,8 +98,9 @@ class SlowQueryTest {
             }
         };
         cluster.restartAll();
-        Remote client = cluster.client();
-        client.submit(Adder.add(7));
+        Remote writer = cluster.client();
+        writer.submit(Adder.add(7));
+        Remote client = readsFromFollower ? cluster.reader(nodes.follower()) : writer;
         cluster.pass(100);
         for (Node node : nodes.nodes.values()) {
             node.adder.labour = () -> {

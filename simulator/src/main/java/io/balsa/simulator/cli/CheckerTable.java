@@ -22,6 +22,8 @@ final class CheckerTable {
     private static final Map<String, String> NEVER_REACHED = Map.of(
             "TrueCallers",
             "no seed draws identities; IdentitySeedsTest adds them",
+            Demand.A_QUERY_ENDS_ONE_MEMBER.word(),
+            "no seed draws fatal-query; RareCheckersTest and PlanOnHostsTest play it",
             Jury.DETERMINISM,
             "each seed runs once; SeedsTest runs some twice");
 

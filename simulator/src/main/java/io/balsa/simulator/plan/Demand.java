@@ -39,6 +39,8 @@ public enum Demand {
     A_CURRENT_LEARNER,
     /** Of written plans: {@link DemandAction.ElectWithin}. */
     A_LEADER_ELECTED,
+    /** Of written plans: {@link LoadAction.FatalQuery}. */
+    A_QUERY_ENDS_ONE_MEMBER,
     /** On sound links no follower gives up a leader that still leads, whatever their timeouts: {@link DemandAction.KeepFollowers}. */
     FOLLOWERS_STAY,
     /** While a minority has full disks, another node leads, and writes and reads through every node succeed. */

@@ -26,6 +26,17 @@ public sealed interface LoadAction extends Action {
         }
     }
 
+    /**
+     * A remote client sends a query that ends the process of any node that has run it for so long, as one that fills the heap does. Needs sound
+     * links to that client, because a lost warning lets it end a second node. On hosts only the first group gets it.
+     */
+    record FatalQuery(long ms) implements LoadAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.clients.test(this);
+        }
+    }
+
     /** Where the callers of an offered load run. Those in nodes move when their node ends. */
     enum Place {
         /** Each in a process of its own. */

@@ -57,9 +57,11 @@ final class Workload {
         churn = new ClientChurn(record, plan, new Chance(seed).branch(CHURN));
         steady = new SteadyLoad(simulation, judge, plan, jury);
         offered = new OfferedLoad(simulation, judge, plan, jury, number);
+        FatalQueries fatal = new FatalQueries(simulation, plan, number);
         stage = new Stage(record, parameters, sites);
         stage.onClientAction(action -> switch (action) {
             case LoadAction.Burst burst -> bursts.perform(burst, stage);
+            case LoadAction.FatalQuery query -> fatal.send(query);
             case DemandAction.KeepServing demand -> steady.keepServing(stage, demand);
             case DemandAction.KeepConditions demand -> steady.keepConditions(stage, demand);
             case LoadAction.OfferLoad offer -> offered.offer(offer);
@@ -72,6 +74,10 @@ final class Workload {
             case DemandAction.AnswerAll demand -> offered.answerAll(demand);
             default -> false;
         });
+        prepareNodes();
+    }
+
+    private void prepareNodes() {
         stage.restartNodes();
         stage.slowSnapshots();
         stage.addLearners();

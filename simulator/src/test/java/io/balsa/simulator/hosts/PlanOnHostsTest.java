@@ -38,6 +38,13 @@ class PlanOnHostsTest {
     }
 
     @Test
+    void aFatalQueryEndsOneHost() {
+        Result result = play(Plan.parse(QUIET + "safety-ms=6000 election-ms=500; 3s fatal-query ms=300"));
+        assertThat(result.tally().judgements().of("a-query-ends-one-member").judged())
+                .isEqualTo(1);
+    }
+
+    @Test
     void aSmallLimitOnResultsDoesNotStopTheCatalogue() {
         play(Plan.parse(QUIET + "safety-ms=2000 nodes=7 command-bytes=64"));
     }

@@ -35,7 +35,7 @@ class PlanTest {
         }
         for (Class<?> family : Action.class.getPermittedSubclasses()) {
             Arrays.stream(family.getPermittedSubclasses())
-                    .filter(action -> action != DemandAction.ElectWithin.class)
+                    .filter(action -> action != DemandAction.ElectWithin.class && action != LoadAction.FatalQuery.class)
                     .forEach(action -> assertThat(drawn).contains(action));
         }
     }

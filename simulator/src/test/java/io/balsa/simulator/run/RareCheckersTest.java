@@ -40,6 +40,11 @@ class RareCheckersTest {
     }
 
     @Test
+    void aFatalQuery() {
+        assertJudged(QUIET + " election-ms=500; 1.5s fatal-query ms=300", "a-query-ends-one-member");
+    }
+
+    @Test
     void mixedLimits() {
         assertJudged(QUIET + " mixed-limits=4 lengths-percent=50; 1s crash-leader ms=200", "CommandsInLimit");
     }
