@@ -376,11 +376,20 @@ final class Throttle {
 
     /** Whether a request that could leave now is to be refused instead, because its answer might come too late. The caller then ends it. */
     boolean refusesAsLate(Request request) {
+        boolean hasLongResults = resultBytes > FEW_BYTES;
+        // A node returns a batch of long results to be split, when the backlog that delayed it may have ended.
+        boolean hasWaited = backlog.exists() || (hasLongResults && hasDelayed(request));
         // A link that takes nothing and brings nothing is no sign of load.
-        if (last == null || !backlog.exists() || request.mayApply() || !(hasWindow() || backlog.hasBeenServed())) {
+        if (last == null || !hasWaited || request.mayApply() || !(hasWindow() || backlog.hasBeenServed())) {
             return false;
         }
         long roundNs = Math.max(path.roundNs(), path.hasQueue() ? path.predictNs(bytesOf(inFlight), nowNs) : 0);
+        long ahead = hasLongResults ? callsBefore(request) : inFlight;
+        if (hasLongResults) {
+            // Long results come one after another, and so short a queue of them does not show as one.
+            long unseenNs = 2 * path.roundNs() + LINK_DELAY_NS;
+            roundNs = Math.max(roundNs, Math.min(unseenNs, backlog.waitNs(ahead + request.count())));
+        }
         // Refusals time no round. The longer they go on, the longer the queue that an admitted call would find.
         roundNs = Math.max(roundNs, 2 * pauseNs);
         long timeoutNs = request.timeoutNs();
@@ -388,7 +397,7 @@ final class Throttle {
         // A newer call with a shorter timeout says nothing about the time for all.
         long newestLeftNs = last.deadlineNs() - nowNs >= leftNs ? last.deadlineNs() - nowNs : timeoutNs;
         long spareNs = newestLeftNs - backlog.waitNs(open);
-        long responseNs = backlog.responseNs(timeoutNs, roundNs, inFlight);
+        long responseNs = backlog.responseNs(timeoutNs, roundNs, ahead);
         long marginNs = backlog.marginNs(timeoutNs, request.isChained(), spareNs, newestLeftNs - leftNs, responseNs);
         // Dropping a numbered batch ends its chain, which costs a round trip.
         boolean isShed = !request.isChained() && backlog.isTooLong(timeoutNs, open);
@@ -397,6 +406,13 @@ final class Throttle {
             backlog.onMissed(timeoutNs, nowNs);
         }
         return isLate;
+    }
+
+    /** Those in flight. In a chain, also those that leave in the same frame. */
+    private long callsBefore(Request request) {
+        return request.isChained() && first != null && first.isChained()
+                ? Math.max(inFlight, request.number() - first.number())
+                : inFlight;
     }
 
     /** At the end of a turn. @return the timeout below which new calls are to be refused at once; 0 for none */

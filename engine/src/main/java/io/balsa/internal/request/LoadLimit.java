@@ -149,8 +149,7 @@ public final class LoadLimit implements LoopPart {
         }
         sender.allowForRound(commits.waitedNs(nowNs));
         long roundNs = Math.min(commits.queue.baseNs(), commits.queue.roundNs());
-        Verdict verdict =
-                admitted.limit.judgeShare(sender, count, roundNs + from.roundTripNs, from.ignoresSlowStart, replies);
+        Verdict verdict = admitted.limit.judgeShare(from, sender, count, roundNs + from.roundTripNs, replies);
         if (verdict == Verdict.ADMITTED
                 && (timers.holdsBack(from) || !hasTimeFor(admitted, sender, from.roundTripNs, count, length))) {
             verdict = Verdict.BUSY;
@@ -228,7 +227,7 @@ public final class LoadLimit implements LoopPart {
         long roundNs = readRounds == null
                 ? 0
                 : Math.min(readRounds.get(), context.raftConfig().electionTimeoutNs());
-        Verdict verdict = reads.judgeShare(sender, 1, roundNs + from.roundTripNs, from.ignoresSlowStart, replies);
+        Verdict verdict = reads.judgeShare(from, sender, 1, roundNs + from.roundTripNs, replies);
         if (verdict != Verdict.ADMITTED) {
             return verdict;
         }

@@ -87,15 +87,19 @@ final class QueueLimit {
      * Judges so many more calls by what their sender has shown.
      *
      * @param roundNs how long it takes to learn what they cost, and to tell the sender
-     * @param ignoresSlowStart such a sender raises its own window only slowly after a refusal, so it begins with what all senders together get
      * @param replies of that sender; null for this process
      */
-    Verdict judgeShare(
-            Account sender, int count, long roundNs, boolean ignoresSlowStart, @Nullable ReplyChannel replies) {
+    Verdict judgeShare(Requester from, Account sender, int count, long roundNs, @Nullable ReplyChannel replies) {
         long allTrusted = Math.ceilDiv(MOST_TRUSTED * delayNs, TRUSTED_CALL_NS);
         long trusted = Math.min(allTrusted, Math.ceilDiv(delayNs + roundNs, TRUSTED_CALL_NS));
-        long most = sender.window() == 0 ? Math.ceilDiv(trusted, FIRST_DIVISOR) : sender.window() + trusted;
-        most = ignoresSlowStart ? Math.max(most, allTrusted) : most;
+        // A few single calls say as little about a burst as none. But another round would cost a distant sender too
+        // much, and a client reports its distance only after a refusal.
+        boolean isNear = from.kind == Requester.MEMBER && roundNs < delayNs;
+        long fewCalls = isNear ? Math.ceilDiv(delayNs, FIRST_DIVISOR * TRUSTED_CALL_NS) : 1;
+        boolean isNew = sender.window() < fewCalls;
+        long most = isNew ? Math.ceilDiv(trusted, FIRST_DIVISOR) : sender.window() + trusted;
+        // Such a sender raises its own window only slowly after a refusal, so it begins with what all senders get.
+        most = from.ignoresSlowStart ? Math.max(most, allTrusted) : most;
         long resultBytes = sender.resultBytes() > REFUSAL_BYTES ? sender.resultBytes() : 0;
         if (count > 1 && (count > most || count * resultBytes > replyBytes)) {
             return Verdict.SPLIT;
@@ -107,7 +111,7 @@ final class QueueLimit {
             return Verdict.BUSY;
         }
         long onTrust = Math.clamp(calls - sender.window(), 0, count);
-        long mostOnTrust = sender.window() == 0 && !ignoresSlowStart ? trusted : allTrusted;
+        long mostOnTrust = sender.window() == 0 && !from.ignoresSlowStart ? trusted : allTrusted;
         return calls > most || (onTrust > 0 && senders.onTrust() + onTrust > mostOnTrust)
                 ? Verdict.SLOW_START
                 : Verdict.ADMITTED;

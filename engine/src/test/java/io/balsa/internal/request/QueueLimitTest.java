@@ -16,6 +16,7 @@ class QueueLimitTest {
     private static final long MS = 1_000 * US;
     private static final int REPLY_BYTES = 2 << 20;
 
+    private final Requester from = new Requester().set(Requester.CLIENT, 1, 0);
     private long nowNs = -700 * MS;
     private final QueueLimit limit = new QueueLimit(30 * MS, REPLY_BYTES, nowNs);
 
@@ -84,8 +85,18 @@ class QueueLimitTest {
 
     @Test
     void aBatchBeyondTheWindowIsSplit() {
-        assertThat(limit.judgeShare(client(1), 8, 0, false, null)).isEqualTo(Verdict.ADMITTED);
-        assertThat(limit.judgeShare(client(1), 9, 0, false, null)).isEqualTo(Verdict.SPLIT);
+        assertThat(limit.judgeShare(from, client(1), 8, 0, null)).isEqualTo(Verdict.ADMITTED);
+        assertThat(limit.judgeShare(from, client(1), 9, 0, null)).isEqualTo(Verdict.SPLIT);
+    }
+
+    @Test
+    void oneCallEarnsANearMemberNoTrustForABurst() {
+        Account member = limit.senders.accountOf(from.set(Requester.MEMBER, 2, 0));
+        member.onQueued(1);
+        member.onDone(1, nowNs);
+
+        assertThat(limit.judgeShare(from, member, 30, 50 * MS, null)).isEqualTo(Verdict.ADMITTED);
+        assertThat(fill(member)).isEqualTo(8);
     }
 
     @Test
@@ -132,8 +143,8 @@ class QueueLimitTest {
         client(1).charge(8, US, 4_000_000);
 
         assertThat(fill(client(1))).isEqualTo(4);
-        assertThat(limit.judgeShare(client(1), 1, 0, false, null)).isEqualTo(Verdict.BUSY);
-        assertThat(limit.judgeShare(client(1), 5, 0, false, null)).isEqualTo(Verdict.SPLIT);
+        assertThat(limit.judgeShare(from, client(1), 1, 0, null)).isEqualTo(Verdict.BUSY);
+        assertThat(limit.judgeShare(from, client(1), 5, 0, null)).isEqualTo(Verdict.SPLIT);
     }
 
     @Test
@@ -164,7 +175,7 @@ class QueueLimitTest {
 
     private int fill(Account sender) {
         int calls = 0;
-        for (; limit.judgeShare(sender, 1, 0, false, null) == Verdict.ADMITTED; calls++) {
+        for (; limit.judgeShare(from, sender, 1, 0, null) == Verdict.ADMITTED; calls++) {
             sender.onQueued(1);
         }
         return calls;
