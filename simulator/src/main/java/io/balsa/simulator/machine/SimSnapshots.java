@@ -135,6 +135,7 @@ public final class SimSnapshots implements SnapshotStore {
         written = null;
         received = null;
         isDamaged = false;
+        rejected.clear();
     }
 
     /** Changes a bit of the newest snapshot. @return false when there is none */
@@ -325,9 +326,18 @@ public final class SimSnapshots implements SnapshotStore {
 
     @Override
     public void reject(SnapshotHead head) throws IOException {
-        StoredSnapshot damaged = find(head);
-        keep(newestFirst.stream().filter(stored -> stored != damaged).toList());
+        remove(head);
         rejected.add(head.index());
+    }
+
+    @Override
+    public void keepAsEvidence(SnapshotHead head) throws IOException {
+        remove(head);
+    }
+
+    private void remove(SnapshotHead head) throws IOException {
+        StoredSnapshot removed = find(head);
+        keep(newestFirst.stream().filter(stored -> stored != removed).toList());
     }
 
     @Override
