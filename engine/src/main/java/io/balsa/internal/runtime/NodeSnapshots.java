@@ -399,10 +399,10 @@ final class NodeSnapshots
         }
     }
 
-    /** Takes a snapshot, or on a full disk as many as free the whole log. */
+    /** Makes a snapshot due, or on a full disk takes as many as free the whole log. */
     void compact() {
         if (!context.raft().diskSpace().isFull()) {
-            taker.want();
+            taker.makeDue();
         } else if (whileFull == null) {
             whileFull = new FullDiskSnapshots(store, taker);
         }

@@ -53,6 +53,7 @@ public final class SnapshotTaker {
 
     private boolean isStarted;
     private volatile boolean isWanted;
+    private boolean isMadeDue;
     private boolean mayRepeatIndex;
     private boolean isWriting;
     private boolean isWithout;
@@ -142,6 +143,11 @@ public final class SnapshotTaker {
         isWanted = true;
     }
 
+    /** A snapshot is due, however short the log is. Unlike a wanted one, it waits while the older snapshot is needed. */
+    public void makeDue() {
+        isMadeDue = true;
+    }
+
     /** As {@link #want}, also while snapshots are deferred for an upgrade. For a state that must be saved or sent before that can end. */
     public void wantNow() {
         isWanted = true;
@@ -194,13 +200,14 @@ public final class SnapshotTaker {
         awaitsRetry = false;
         if (awaitsPause() ? mayPause(nowNs) : isWanted || isDue(nowNs, logBytes * 100 / percent)) {
             isWanted = false;
+            isMadeDue = false;
             take(nowNs);
         }
     }
 
     /** A snapshot that is due just waits. One that was asked for fails at once, and is taken when the schema is in force. */
     private void defer(long nowNs) {
-        if (!isDeferring && (isWanted || config.isDue(logBytes, newestBytes, nowNs - newestAtNs))) {
+        if (!isDeferring && (isWanted || isMadeDue || config.isDue(logBytes, newestBytes, nowNs - newestAtNs))) {
             isDeferring = true;
             LOG.log(System.Logger.Level.WARNING, whyDeferred());
         }
@@ -218,7 +225,7 @@ public final class SnapshotTaker {
     }
 
     private boolean isDue(long nowNs, long bytes) {
-        return config.isDue(bytes, newestBytes, nowNs - newestAtNs) && !owner.needsOlderSnapshot()
+        return (isMadeDue || config.isDue(bytes, newestBytes, nowNs - newestAtNs)) && !owner.needsOlderSnapshot()
                 || config.isDueWhileShort(bytes, newestBytes) && room.isShort(nowNs, bytes, newestBytes);
     }
 

@@ -188,6 +188,22 @@ class WitnessedStateTest extends DisputeFixture {
     }
 
     @Test
+    void theCompactionOfAHostDoesNotDisplaceTheLastSnapshotWithAWitness() {
+        Node paused = leaveThirdBehind(true);
+        dropReports(2, 1);
+        for (int i = 0; i < 3; i++) {
+            write(1);
+            node(1).loop.compactLog();
+            cluster.turns(10);
+        }
+        cluster.kill(node(2));
+
+        resume(paused);
+
+        cluster.until("the state", () -> node(3).adder.sum() == rightSum);
+    }
+
+    @Test
     void aMemberThatHasInstalledAWitnessedSnapshotPassesItOn() {
         Node paused = leaveThirdBehind(true);
         cluster.kill(node(2));
