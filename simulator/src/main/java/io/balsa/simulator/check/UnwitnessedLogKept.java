@@ -92,7 +92,9 @@ final class UnwitnessedLogKept extends Checker {
             boolean isFenced = cluster.has(member.id())
                     && cluster.node(member.id()).node() instanceof Node other
                     && Divergences.isFenced(other);
-            lowest = member.id() == view.id() || isFenced
+            // It may have joined after the purge, in the same turn.
+            boolean isNew = view.membershipBefore().find(member.id()) == null;
+            lowest = member.id() == view.id() || isFenced || isNew
                     ? lowest
                     : Math.min(lowest, Math.max(0, mostApplied.get(member.id())));
         }
