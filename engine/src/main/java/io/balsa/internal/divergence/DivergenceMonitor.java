@@ -279,7 +279,7 @@ public final class DivergenceMonitor implements LoopPart {
             return;
         }
         boolean awaited = on.reports.awaitsWitness;
-        on.reports.awaitsWitness = !service.isFenced() && on.witnesses.poll(snapshots.stored());
+        on.reports.awaitsWitness = !service.isFenced() && on.witnesses.poll(snapshots.stored(), snapshots.isTaking());
         if (isAsleep && on.reports.awaitsWitness && !awaited) {
             on.reports.sendToAll(0);
         }

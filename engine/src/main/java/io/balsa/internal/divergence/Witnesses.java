@@ -104,11 +104,12 @@ final class Witnesses {
      * Once a turn.
      *
      * @param stored this replica's snapshots, the newest first
+     * @param isTaking whether another is being taken. The log must not be purged up to the snapshot that it displaces
      * @return whether the newest has no witness yet
      */
-    boolean poll(List<SnapshotHead> stored) {
+    boolean poll(List<SnapshotHead> stored, boolean isTaking) {
         for (int i = 0; i < stored.size() && stored.get(i).index() > snapshotIndex; i++) {
-            if (covers(stored.get(i))) {
+            if (covers(stored.get(i)) && !(isTaking && i > 0 && mayBeNeeded(stored.get(i)))) {
                 remember(stored.get(i));
             }
         }
@@ -161,10 +162,11 @@ final class Witnesses {
 
     /** Whether the next snapshot would displace the last one that has a witness, although a third member may need that. */
     boolean needsOlderOf(List<SnapshotHead> stored) {
-        return stored.size() > 1
-                && !covers(stored.getFirst())
-                && covers(stored.get(1))
-                && votes.lowestReportedIndex() < stored.get(1).index()
+        return stored.size() > 1 && !covers(stored.getFirst()) && covers(stored.get(1)) && mayBeNeeded(stored.get(1));
+    }
+
+    private boolean mayBeNeeded(SnapshotHead head) {
+        return votes.lowestReportedIndex() < head.index()
                 && context.raft().membership().all().size() > 2;
     }
 

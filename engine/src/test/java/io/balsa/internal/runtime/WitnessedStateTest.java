@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.CapturedLog;
 import io.balsa.api.NodeStatus.Divergence.State;
+import io.balsa.codec.CheckReportDecoder;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.Resolution;
@@ -11,7 +12,11 @@ import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -204,6 +209,43 @@ class WitnessedStateTest extends DisputeFixture {
     }
 
     @Test
+    void theLogIsKeptIfASnapshotGetsItsWitnessWhileItIsBeingDisplaced() {
+        List<Runnable> held = new ArrayList<>();
+        AtomicBoolean isSlow = new AtomicBoolean();
+        cluster.background = task -> {
+            if (isSlow.get()) {
+                held.add(task);
+            } else {
+                task.run();
+            }
+        };
+        begin(true);
+        Node paused = pause(3);
+        dropReports(2, 1);
+        write(1);
+        node(1).loop.wantSnapshot();
+        List<DirectBuffer> lateReports = delayReportsOfSecond();
+        add(1);
+        node(1).loop.wantSnapshot();
+        cluster.turns(10);
+        add(1);
+        isSlow.set(true);
+        node(1).loop.wantSnapshot();
+        cluster.turns(10);
+
+        Node witness = pause(2);
+        cluster.network.link(2, 1).heal();
+        lateReports.forEach(report -> witness.transport.send(1, report, 0, report.capacity()));
+        cluster.turns(10);
+        isSlow.set(false);
+        held.forEach(Runnable::run);
+        cluster.turns(10);
+        resume(paused);
+
+        cluster.until("the state", () -> node(3).adder.sum() == rightSum);
+    }
+
+    @Test
     void aMemberThatHasInstalledAWitnessedSnapshotPassesItOn() {
         Node paused = leaveThirdBehind(true);
         cluster.kill(node(2));
@@ -257,6 +299,18 @@ class WitnessedStateTest extends DisputeFixture {
         write(1);
 
         assertThat(node(1).loop.raft().firstIndex()).isGreaterThan(before + 1);
+    }
+
+    /** Returns what node 2 reports in the next two intervals. Node 1 gets neither those reports nor later ones. */
+    private List<DirectBuffer> delayReportsOfSecond() {
+        List<DirectBuffer> reports = new ArrayList<>();
+        cluster.network
+                .link(2, 1)
+                .dropWhere(frame -> is(frame, CheckReportDecoder.TEMPLATE_ID)
+                        && reports.add(new UnsafeBuffer(frame.byteArray().clone())));
+        cluster.turns(200);
+        dropReports(2, 1);
+        return reports;
     }
 
     /** Node 3 keeps its state, behind the log. Node 2 is down, and has compared neither of the snapshots of node 1. */
