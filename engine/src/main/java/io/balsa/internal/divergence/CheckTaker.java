@@ -33,6 +33,9 @@ final class CheckTaker {
     /** Null while checks are off. */
     private @Nullable StateHasher hasher;
 
+    /** The last check of an unverified state, which is kept apart from those that are compared. Null for none. */
+    private @Nullable Checks unverified;
+
     private long intervalNs;
     /** The index after which the present interval began. */
     private long from;
@@ -64,6 +67,7 @@ final class CheckTaker {
 
     void onRestored(SnapshotHead head) {
         isRestored = true;
+        unverified = null;
         stamp = head.clusterTimeMs();
         if (hasher != null) {
             hasher.cancel();
@@ -113,6 +117,25 @@ final class CheckTaker {
         return Long.highestOneBit(Math.clamp((long) ((index - from) / intervals), 1, MAX_INTERVAL_INDEXES / 2));
     }
 
+    /** The one check of an unverified state, which is between two entries at that index. A later call may add the state hash. */
+    Checks checkUnverified(long index) {
+        if (unverified == null || unverified.newestIndex() != index) {
+            unverified = new Checks();
+            unverified.add(from, index, machine.digest(), machine.digestCoversCommands());
+        }
+        Checks check = unverified;
+        if (Checks.stateHash(check.bytes(), 0) == 0 && hasher != null && hasher.isReady()) {
+            check.setStateHash(hasher.hash(index, tasks));
+        }
+        return check;
+    }
+
+    void onHashFinished(long index, long hash) {
+        if (unverified != null && unverified.newestIndex() == index) {
+            unverified.setStateHash(hash);
+        }
+    }
+
     /** The state machine is between two entries, at that index. A second call for the same index may add the state hash. */
     void check(long index, boolean mayHash) {
         if (!isRestored && !machine.hasApplied()) {
@@ -123,6 +146,7 @@ final class CheckTaker {
             // Two members with a changed rule would outvote the third before they stop.
             return;
         }
+        unverified = null;
         if (index > checks.newestIndex()) {
             checks.add(from, index, machine.digest(), machine.digestCoversCommands());
             votes.forgetBefore(checks.oldestIndex());

@@ -225,6 +225,7 @@ public final class DivergenceMonitor implements LoopPart {
 
     private void onHashFinished(long index, long hash) {
         replay.onStateHash(index, hash);
+        taker.onHashFinished(index, hash);
         int position = checks.find(index);
         if (parts != null && position >= 0) {
             checks.setStateHash(position, hash);
@@ -299,7 +300,7 @@ public final class DivergenceMonitor implements LoopPart {
             countVotes(on);
         }
         boolean isRepeatDue = context.clock().hasPassed(on.intervalNs, sentAtNs)
-                && (isAsleep ? resolution.isUnannounced() : checks.count() > 0);
+                && (isAsleep ? resolution.isUnannounced() || on.witnesses.isWithholding() : checks.count() > 0);
         if (hasNews || taker.unsent > 0 || isRepeatDue || service.isFenced() || decisions.isOverruled()) {
             on.reports.sendToAll(hasNews ? Checks.MAX_COUNT : taker.unsent);
             onSent();
@@ -447,6 +448,7 @@ public final class DivergenceMonitor implements LoopPart {
         }
         if (knowsSources) {
             reply(on, peer);
+            witnessIfUnverified(on, peer);
         } else if (!on.reports.isDisputed) {
             // That member would count copies as votes, so it sees a differing check only once a majority backs it.
             on.reports.replyWith(peer.id, on.comparison.firstDiffering);
@@ -470,6 +472,20 @@ public final class DivergenceMonitor implements LoopPart {
             // A sleeping replica repeats no report, and a member that it has no check in common with may not know of
             // its dispute.
             on.reports.send(peer.id, 0, true);
+        }
+    }
+
+    /**
+     * An unverified replica reports no checks, and stays unverified until more is committed. That may take a member which waits for a witness. So it
+     * tells a member that asks if it has the same state. A check that differs never leaves it.
+     */
+    private void witnessIfUnverified(Parts on, Peer peer) {
+        boolean isAsked = Reports.awaitsWitness(report) && !peer.isDisputed && peer.hasLastCheckAt(appliedIndex);
+        if (isAsked && service.isUnverified() && service.isBetweenEntries() && on.reports.hasSameFormats(report)) {
+            Checks check = taker.checkUnverified(appliedIndex);
+            if (peer.agreesWith(check.bytes())) {
+                on.reports.replyWith(peer.id, check);
+            }
         }
     }
 

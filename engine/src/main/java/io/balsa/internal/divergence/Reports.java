@@ -82,17 +82,26 @@ final class Reports {
     void send(int member, int newest, boolean isReply) {
         boolean knowsSources = versions.of(member, context.raft()) >= CheckReportEncoder.sourceSinceVersion();
         int count = divergedAt == 0 && knowsSources ? Math.min(checks.count(), newest + REPEATED_CHECKS) : 0;
-        sendRange(member, checks.count() - count, count, isReply);
+        sendRange(member, checks, checks.count() - count, count, isReply);
     }
 
     /** Replies with the one check at that position, if there is one. */
     void replyWith(int member, int position) {
         if (position != Checks.NONE) {
-            sendRange(member, position, 1, true);
+            sendRange(member, checks, position, 1, true);
         }
     }
 
-    private void sendRange(int member, int first, int count, boolean isReply) {
+    /** Replies with the check of an unverified state. */
+    void replyWith(int member, Checks unverified) {
+        sendRange(member, unverified, 0, 1, true);
+    }
+
+    boolean hasSameFormats(CheckReportDecoder received) {
+        return received.digestFormat() == digestFormat && received.stateHashFormat() == hasher.format;
+    }
+
+    private void sendRange(int member, Checks sent, int first, int count, boolean isReply) {
         if (member == context.raft().envelope().nodeId()
                 || decisions.isStoring()
                 || versions.of(member, context.raft()) < Features.DIVERGENCE_CHECKS) {
@@ -121,7 +130,7 @@ final class Reports {
                 .awaitsWitness(awaitsWitness ? BooleanType.TRUE : BooleanType.FALSE)
                 .isHashDisabled(hasher.isDisabled() ? BooleanType.TRUE : BooleanType.FALSE)
                 .limit(Envelope.LENGTH + blockLength);
-        report.putChecks(checks.bytes(), first * Checks.LENGTH, count * Checks.LENGTH);
+        report.putChecks(sent.bytes(), first * Checks.LENGTH, count * Checks.LENGTH);
         if (hasher.format != 0
                 && versions.of(member, context.raft()) < CheckReportEncoder.stateHashFormatSinceVersion()) {
             // That release would compare them with its stateHash().

@@ -96,6 +96,20 @@ final class Votes {
             reportedIndex = Math.max(reportedIndex, lastIndex);
         }
 
+        boolean hasLastCheckAt(long index) {
+            return lastIndex == index;
+        }
+
+        /** Whether its last check has the values of that one, of the same index and formats: in all that both have, and in one at least. */
+        boolean agreesWith(DirectBuffer check) {
+            long hash = Checks.stateHash(check, 0);
+            boolean haveHashes = hash != 0 && lastStateHash != 0;
+            boolean haveDigests = Checks.from(check, 0) == lastFrom;
+            return (haveHashes || haveDigests)
+                    && (!haveHashes || hash == lastStateHash)
+                    && (!haveDigests || Checks.digest(check, 0) == lastDigest);
+        }
+
         private boolean hasSameCheckAs(Peer other) {
             return lastIndex == other.lastIndex
                     && (lastStateHash != 0 && other.lastStateHash != 0

@@ -179,7 +179,7 @@ public final class Service {
 
     /**
      * Whether the state comes from a replay that may still turn out to differ from the previous run. No read, snapshot, message, event or check may
-     * show it.
+     * show it, except a check that equals another member's.
      */
     public boolean isUnverified() {
         return isUnverified;

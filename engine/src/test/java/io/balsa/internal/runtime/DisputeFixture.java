@@ -27,11 +27,15 @@ abstract class DisputeFixture {
 
     static final SnapshotConfig KEEPS_NO_LOG = new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1);
 
-    final TurnedCluster cluster = new TurnedCluster(3);
+    final TurnedCluster cluster = new TurnedCluster(size());
     final List<Integer> fenced = new ArrayList<>();
     SnapshotConfig snapshots = new SnapshotConfig(1 << 30, 0, 0, 1 << 30);
     boolean hasStateHash;
     long rightSum;
+
+    int size() {
+        return 3;
+    }
 
     void begin(boolean hashes) {
         hasStateHash = hashes;
@@ -106,7 +110,7 @@ abstract class DisputeFixture {
 
     /** Also from a node that is down now. */
     void cutOff(int id) {
-        for (int other = 1; other <= 3; other++) {
+        for (int other = 1; other <= size(); other++) {
             cluster.network.link(id, other).cut();
             cluster.network.link(other, id).cut();
         }
