@@ -1,10 +1,12 @@
 package io.balsa.simulator;
 
+import io.balsa.api.Member;
 import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.wire.Decision;
 import io.balsa.simulator.machine.Incarnation;
+import io.balsa.simulator.machine.SimTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -140,7 +142,7 @@ public final class DisputeOperator {
     void watchWitnesses(int earlierLooks) {
         Node asking = simulation.nodes().stream()
                 .filter(node -> withholdsSnapshots(node)
-                        && node.membership().all().stream().noneMatch(member -> mayBeWitness(member.id(), node)))
+                        && node.membership().all().stream().noneMatch(member -> mayBeWitness(member, node)))
                 .findFirst()
                 .orElse(null);
         int looks = asking == null || isRunning() ? 0 : earlierLooks + 1;
@@ -156,16 +158,18 @@ public final class DisputeOperator {
         return node.isUp() && process != null && process.loop().divergence().withholdsSnapshots();
     }
 
-    private boolean mayBeWitness(int member, Node of) {
+    /** A member with a mistyped address gets no entries, so it cannot reach the state of a node that is ahead. */
+    private boolean mayBeWitness(Member member, Node of) {
+        long leastIndex = member.address().startsWith(SimTransport.NOWHERE) ? of.appliedIndex() : of.firstIndex() - 1;
         return simulation.nodes().stream()
-                .filter(node -> node.id() == member && !node.equals(of))
+                .filter(node -> node.id() == member.id() && !node.equals(of))
                 .anyMatch(node -> !node.isUp()
                         || (Divergences.isIndependent(node)
                                 && Divergences.isIndependent(of)
                                 && !Divergences.isFenced(node)
                                 && !node.isMissingState()
                                 && node.holesUpTo() <= node.appliedIndex()
-                                && node.appliedIndex() >= of.firstIndex() - 1));
+                                && node.appliedIndex() >= leastIndex));
     }
 
     private static boolean isStranded(Node member, Node leader) {
