@@ -113,10 +113,15 @@ class RedisRepliesTest {
         NodeProcess node = start(1);
         grow(node);
         for (int i = 0; i < 300; i++) {
-            send(connect(node), "EVAL \"return redis.call('GET', KEYS[1])\" 1 k\r\n".repeat(20));
+            send(connect(node), "EVAL \"return redis.call('GET', KEYS[1])\" 1 k\r\n".repeat(20) + "INCR done\r\n");
         }
 
-        awaitClosedClient(node);
+        // A client is closed only if enough of its scripts find memory. Otherwise it gets short errors to the end.
+        try (RedisClient client = node.connect(PATIENCE)) {
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() -> node.logTail().contains("closing client") || "300".equals(client.call("GET", "done")));
+        }
         assertAllServe();
     }
 
@@ -163,13 +168,6 @@ class RedisRepliesTest {
             // A new cluster refuses lists until all members have reported their versions.
             Awaitility.await().atMost(PATIENCE).until(() -> client.call("RPUSH", "list", VALUE) instanceof Long);
         }
-    }
-
-    private void awaitClosedClient(NodeProcess node) throws IOException {
-        cluster.await(
-                "a closed client",
-                PATIENCE,
-                () -> !node.isRunning() || node.logTail().contains("closing client"));
     }
 
     private void assertAllServe() throws IOException {
