@@ -137,7 +137,8 @@ public final class DisputeOperator {
 
     /**
      * From now on, names a node that asks for it in its log, because no member can be the witness of its snapshot. While one can, or is down, the
-     * operator only waits, and a member that does not catch up fails the run.
+     * operator only waits, and a member that does not catch up fails the run. A member that is down is not awaited if the node has found
+     * a snapshot damaged: that may have been the witnessed one, and the member may stay down.
      */
     void watchWitnesses(int earlierLooks) {
         Node asking = simulation.nodes().stream()
@@ -164,7 +165,8 @@ public final class DisputeOperator {
         return simulation.nodes().stream()
                 .filter(node -> node.id() == member.id() && !node.equals(of))
                 .anyMatch(node -> !node.isUp()
-                        || (Divergences.isIndependent(node)
+                        ? of.damagedSnapshotCount() == 0
+                        : (Divergences.isIndependent(node)
                                 && Divergences.isIndependent(of)
                                 && !Divergences.isFenced(node)
                                 && !node.isMissingState()
