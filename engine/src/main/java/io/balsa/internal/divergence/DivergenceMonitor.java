@@ -458,8 +458,14 @@ public final class DivergenceMonitor implements LoopPart {
 
     private void countWitness(Parts on, Peer peer, long restoredIndex) {
         boolean agrees = on.comparison.hasEqual && on.comparison.firstDiffering == Checks.NONE;
-        if (agrees && !isUndecided() && !peer.isDisputed && on.witnesses.isWitness(peer, restoredIndex)) {
+        if (!agrees || isUndecided() || peer.isDisputed) {
+            return;
+        }
+        if (on.witnesses.isWitness(peer, restoredIndex)) {
             on.witnesses.onAgreement(on.comparison.equalStateAt);
+        } else {
+            // Wherever this state is from, two other members may have computed it.
+            on.witnesses.onAgreement(Math.min(on.comparison.equalStateAt, votes.matchedApartFrom(peer)));
         }
     }
 

@@ -248,6 +248,18 @@ final class Votes {
                 || (quorum().voters().length > 0 && memberIds().allMatch(id -> id == self() || witness(id) != null));
     }
 
+    /** The newest check at which a member with another source than that one's had this replica's state; 0 for none. Allocates nothing. */
+    long matchedApartFrom(Peer one) {
+        long index = 0;
+        for (Peer other : peers) {
+            boolean isApart = other != one && other.matchedAs != one.source && isMember(other.matchedAs);
+            if (isApart && isMember(other.id) && witness(other.id) != null) {
+                index = Math.max(index, other.matchedAt);
+            }
+        }
+        return isMember(one.id) && isMember(one.source) ? index : 0;
+    }
+
     private int witnessedSource(int voter) {
         Peer peer = witness(voter);
         return voter == self() ? lineage.source() : peer == null ? Lineage.UNKNOWN : peer.matchedAs;
