@@ -219,7 +219,7 @@ public final class TimerPace implements LongSupplier {
             long firstMs = service.nextTimerMs();
             long logMs = logMs();
             onLag(nowMs - Math.max(logMs, firstMs));
-            if (clock.nowNs() - restUntilNs < 0 || awaitsFollowers()) {
+            if (isResting() || awaitsFollowers()) {
                 return Math.max(logMs, firstMs - 1);
             }
             if (firstMs <= logMs) {
@@ -245,6 +245,11 @@ public final class TimerPace implements LongSupplier {
             }
             followsOutage &= ms > OUTAGE_MS && clock.nowNs() - outageEndedNs < CATCH_UP_NS;
             lagMs = ms;
+        }
+
+        /** The rest ends early once most of the round's timers are gone, because the others cannot make such a round again. */
+        private boolean isResting() {
+            return clock.nowNs() - restUntilNs < 0 && 2L * service.pendingTimers() >= count;
         }
 
         /** A sleeping follower reports nothing, so the wait has an end. */

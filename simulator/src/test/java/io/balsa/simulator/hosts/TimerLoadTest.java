@@ -79,6 +79,17 @@ class TimerLoadTest {
                         + " slow-apply node=3 followingUs=20000 leadingUs=0")));
     }
 
+    /** The callers' own timers are due during the rest that follows the last round. */
+    @Test
+    void cancelledTimersHoldNoOthersBack() {
+        assertPasses(PlanOnHosts.of(Plan.parse("seed=179918251700530 safety-ms=23000 tick-us=5000"
+                + " segment-bytes=262144 clients=1 think-ms=4000 commit-notice-us=100 snapshot-log-bytes=32768"
+                + " sessions=1 session-ms=7000 default-limits=1"
+                + "; 3s repeat-timers timers=130 timerUs=5671 periodMs=148 spreadMs=0 percent=25 ms=12000"
+                + "; 3s serve-light-callers roundMs=0 percent=0 ms=14500"
+                + "; 3s offer-load at=leader callers=1 calls=mixed bytes=32 perSecond=15 ms=14500")));
+    }
+
     @Tag("thorough")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
