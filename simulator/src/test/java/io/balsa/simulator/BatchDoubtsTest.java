@@ -44,6 +44,12 @@ class BatchDoubtsTest {
         });
         follower = simulation.node(simulation.leader().id() % 3 + 1);
         simulation.await(simulation.client(follower.id()).propose(Registers.write(1, 0)));
+        // The leader would split the first batch of a sender in its slow start.
+        for (int i = 0; i < COMMANDS; i++) {
+            UnsafeBuffer write = new UnsafeBuffer(Registers.write(1, 0));
+            var unused = process().calls().call(CallForms.SUBMIT, write, 0, write.capacity(), SETTLING.toNanos());
+        }
+        follower.resume();
         simulation.advance(Duration.ofSeconds(1));
         indexes.clear();
     }

@@ -12,7 +12,7 @@ import io.balsa.simulator.plan.LoadAction.FatalQuery;
 import io.balsa.simulator.plan.Plan;
 import java.nio.ByteOrder;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
@@ -27,8 +27,8 @@ final class FatalQueries implements NodeObserver {
     private static final Duration STEP = Duration.ofMillis(100);
 
     private final Simulation simulation;
-    private final Map<Long, Duration> durations = new HashMap<>();
-    private final Map<Long, Node> victims = new HashMap<>();
+    private final Map<Long, Duration> durations = new LinkedHashMap<>();
+    private final Map<Long, Node> victims = new LinkedHashMap<>();
     private @Nullable SimClient client;
 
     /** Before the stage is made, which must know every remote client. @param group its number on its hosts, from 0 */
