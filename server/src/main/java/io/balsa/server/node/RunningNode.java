@@ -65,9 +65,11 @@ public final class RunningNode implements AutoCloseable {
             RedisWarmUp.run(config);
             return start(config.with("balsa.warm-up.duration = 0s"));
         }
-        Credentials credentials = Credentials.open(config);
+        // Ports share their credentials, and so change together, only if they open the same configuration.
+        BalsaConfig effective = withResultShare(config);
+        Credentials credentials = Credentials.open(effective);
         try {
-            return start(config, credentials);
+            return start(effective, credentials);
         } catch (IOException | RuntimeException e) {
             credentials.close();
             throw e;
@@ -79,7 +81,7 @@ public final class RunningNode implements AutoCloseable {
         ServerConfig serverConfig = config.section(ServerConfig.class);
         KeyValueStore store = new KeyValueStore(limits.maxResultLength(), serverConfig.maxScan());
         NodeNews news = new NodeNews(config.cluster().nodeId());
-        RaftNode node = RaftNode.builder(withResultShare(config))
+        RaftNode node = RaftNode.builder(config)
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
                 .stateMachine(store)

@@ -54,20 +54,22 @@ class AdminTlsTest {
         authority = new TestCertificates(folder, "test");
         own = authority.member(1);
         port = FreePorts.udp(1).getFirst();
-        BalsaConfig config = BalsaConfig.load(write("require"));
-        node = RunningNode.start(config);
-        credentials = Credentials.open(config);
+        node = RunningNode.start(BalsaConfig.load(write("require")));
+        credentials = Credentials.open(node.node().config());
         await().atMost(PATIENCE).until(() -> get(PLAIN, "/readyz").startsWith(OK));
     }
 
+    /** Nothing is reloaded unless a test says so, and then every port must follow at once. */
     private Path write(String mode) {
         Path file = folder.resolve("node.conf");
-        TestCertificates.write(file, """
-            balsa.cluster { name = test, members = [{ id = 1, address = "127.0.0.1:%d" }] }
-            balsa.node.id = 1
-            balsa.transport.driver.directory = "%s"
-            balsa.server.port = 0
-            """.formatted(port, folder.resolve("driver")) + own.hocon(mode));
+        TestCertificates.write(
+                file,
+                """
+                balsa.cluster { name = test, members = [{ id = 1, address = "127.0.0.1:%d" }] }
+                balsa.node.id = 1
+                balsa.transport.driver.directory = "%s"
+                balsa.server.port = 0
+                """.formatted(port, folder.resolve("driver")) + own.hocon(mode) + "balsa.security.reload-every = 1d\n");
         return file;
     }
 
