@@ -32,25 +32,24 @@
   </scm>
 
   <modules>
-    <module>bom</module>
+    <module>addons/bom</module>
     <module>engine</module>
     <module>journal</module>
     <module>transport-aeron</module>
-    <module>simulator</module>
-    <module>typed</module>
-    <module>admin</module>
-    <module>cli</module>
-    <module>visualizer</module>
-    <module>redis</module>
-    <module>server</module>
-    <module>examples</module>
+    <module>testing/simulator</module>
+    <module>addons/typed</module>
+    <module>addons/admin</module>
+    <module>tools/cli</module>
+    <module>tools/visualizer</module>
+    <module>examples/redis</module>
+    <module>examples/services</module>
     <module>benchmarks</module>
-    <module>distribution</module>
-    <module>system-tests</module>
+    <module>tools/distribution</module>
+    <module>testing/system-tests</module>
   </modules>
 
   <properties>
-    <!-- The project has no public address yet. Maven Central needs both, here and in bom/pom.xml: see docs/installing.md. -->
+    <!-- The project has no public address yet. Maven Central needs both, here and in addons/bom/pom.xml: see docs/installing.md. -->
     <balsa.url/>
     <balsa.git.url/>
 
@@ -191,11 +190,6 @@
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.balsa</groupId>
-        <artifactId>balsa-server</artifactId>
-        <version>${project.version}</version>
       </dependency>
 
       <dependency>
@@ -445,7 +439,7 @@
           <version>3.4.0</version>
         </plugin>
         <plugin>
-          <!-- mvn -B -DskipTests -pl admin,typed,transport-aeron -am compile javadoc:javadoc-no-fork -->
+          <!-- mvn -B -DskipTests -pl :balsa-admin,:balsa-typed,:balsa-transport-aeron -am compile javadoc:javadoc-no-fork -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
@@ -804,7 +798,7 @@
                 <successCode>1</successCode>
               </successCodes>
               <classpathScope>test</classpathScope>
-              <commandlineArgs>${balsa.formatter.flags} -cp %classpath system-tests/src/test/java/io/balsa/tidy/Format.java</commandlineArgs>
+              <commandlineArgs>${balsa.formatter.flags} -cp %classpath testing/system-tests/src/test/java/io/balsa/tidy/Format.java</commandlineArgs>
             </configuration>
           </plugin>
         </plugins>
@@ -894,7 +888,7 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pspec verify -pl simulator -am: model-checks docs/spec and holds traces against it. Nothing else is tested then. -->
+      <!-- mvn -Pspec verify -pl :balsa-simulator -am: model-checks docs/spec and holds traces against it. Nothing else is tested then. -->
       <id>spec</id>
       <properties>
         <balsa.test.heap>512m</balsa.test.heap>

@@ -93,7 +93,7 @@ class FilesTest {
 
     @Test
     void sectionsOfModulesThatAreNotThereAreNamed() {
-        Path node = Path.of(System.getProperty("repository.root"), "server", "examples", "node1.conf");
+        Path node = Path.of(System.getProperty("repository.root"), "examples/redis/conf", "node1.conf");
         String absent = "is not a known key; remove it, or put the module that has it on the class path";
         assertThatExceptionOfType(ConfigException.class)
                 .isThrownBy(() -> BalsaConfig.load(node))

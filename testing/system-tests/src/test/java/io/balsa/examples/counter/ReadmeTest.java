@@ -1,0 +1,147 @@
+package io.balsa.examples.counter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.harness.Program;
+import io.balsa.server.cluster.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the README shows is what stands here, and it runs as the README says. */
+class ReadmeTest {
+    private static final Path ROOT = Path.of(System.getProperty("repository.root"));
+    private static final Path SOURCES = ROOT.resolve("examples/services/src/main/java/io/balsa/examples/counter");
+    private static final Pattern PROPERTY = Pattern.compile("<([a-z0-9.-]+\\.version)>(.*?)</");
+    private static final Pattern VERSIONED =
+            Pattern.compile("<artifactId>(?!my-service)[^<]*</artifactId>\\s*<version>[^<]*</version>");
+    private static final int PROMISED_LINES = 25;
+
+    @TempDir
+    private Path folder;
+
+    private String readme = "";
+
+    @BeforeEach
+    void read() throws IOException {
+        readme = Files.readString(ROOT.resolve("README.md"));
+    }
+
+    @Test
+    void theReadmeShowsTheSources() throws IOException {
+        assertThat(blocks("java")).containsExactly(shown("Counter"), shown("CounterNode"), shown("CounterClient"));
+        assertThat(blocks("hocon")).containsExactly(Files.readString(ROOT.resolve("examples/starter/node1.conf")));
+    }
+
+    @Test
+    void aCounterWithSnapshotsTakesTwentyFiveLines() throws IOException {
+        assertThat(shown("Counter").lines()).hasSizeLessThanOrEqualTo(PROMISED_LINES);
+        assertThat(new Counter().snapshot()).isNotNull();
+    }
+
+    /** A project that copies them gets what Balsa itself is built and tested with. */
+    @Test
+    void theStarterPomHasTheVersionsOfThisBuild() throws IOException {
+        String build = withProperties(Files.readString(ROOT.resolve("pom.xml")))
+                + Files.readString(ROOT.resolve("addons/bom/pom.xml"));
+        String pom = withProperties(Files.readString(ROOT.resolve("examples/starter/pom.xml")));
+        List<String> versioned = VERSIONED
+                .matcher(pom)
+                .results()
+                .map(match -> match.group().replace("junit-jupiter", "junit-bom"))
+                .toList();
+        assertThat(versioned)
+                .hasSize(12)
+                .allSatisfy(artifact -> assertThat(build).containsIgnoringWhitespaces(artifact));
+    }
+
+    @Test
+    void threeNodesAndAClientRunAsTheReadmeSays() throws Exception {
+        List<Integer> ports = FreePorts.udp(3);
+        String config = blocks("hocon").getFirst();
+        for (int id = 1; id <= ports.size(); id++) {
+            config = config.replace("127.0.0.1:910" + id, address(ports.get(id - 1)));
+        }
+        List<Program> nodes = new ArrayList<>();
+        for (int id = 1; id <= ports.size(); id++) {
+            String own = config.replace("node.id = 1", "node.id = " + id);
+            Path file = Files.writeString(folder.resolve("node" + id + ".conf"), own);
+            nodes.add(start(Program.JVM_ARGS, CounterNode.class, file.toString()));
+        }
+        for (Program node : nodes) {
+            node.awaitOutput("metrics on http://127.0.0.1:");
+        }
+        nodes.getFirst()
+                .await(
+                        "a leader",
+                        () -> nodes.stream().anyMatch(node -> node.output().contains("is LEADER")));
+        String[] addresses = ports.stream().map(ReadmeTest::address).toArray(String[]::new);
+        Program client = start(Program.JVM_ARGS, CounterClient.class, addresses);
+        assertThat(client.assertExit(0)).contains("added, which makes 5", "the counter is 5");
+    }
+
+    @Tag("thorough")
+    @Test
+    void withoutTheFlagsOfTheJvmEachIsNamed() throws Exception {
+        Path file =
+                Files.writeString(folder.resolve("node.conf"), blocks("hocon").getFirst());
+        String missing = "the JVM lacks --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED";
+        start("-Xmx64m", CounterNode.class, file.toString()).awaitOutput(missing);
+        start("-Xmx64m", CounterClient.class, "127.0.0.1:9101").awaitOutput(missing);
+    }
+
+    @Tag("thorough")
+    @Test
+    void aJvmThatDeniesUnsafeIsNamed() throws Exception {
+        Path file =
+                Files.writeString(folder.resolve("node.conf"), blocks("hocon").getFirst());
+        Path flags = Files.writeString(
+                folder.resolve("jvm.args"),
+                Files.readString(ROOT.resolve("jvm.args")).replace("=allow", "=deny"));
+
+        start("@" + flags, CounterNode.class, file.toString())
+                .awaitOutput("lacks --sun-misc-unsafe-memory-access=allow");
+    }
+
+    /** Each property in the place of its name; those of the project itself stay. */
+    private static String withProperties(String pom) {
+        String version = pom.replaceFirst("(?s).*?<artifactId>balsa</artifactId>\\s*<version>(.*?)</version>.*", "$1");
+        String text = pom.replace("${project.version}", version);
+        for (MatchResult property : PROPERTY.matcher(pom).results().toList()) {
+            text = text.replace("${" + property.group(1) + "}", property.group(2));
+        }
+        return text;
+    }
+
+    private static String address(int port) {
+        return "127.0.0.1:" + port;
+    }
+
+    /** Without the package, which an embedder's file has not. */
+    private static String shown(String type) throws IOException {
+        String source = Files.readString(SOURCES.resolve(type + ".java"));
+        return source.substring(source.indexOf("import "));
+    }
+
+    private List<String> blocks(String language) {
+        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(readme)
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+    }
+
+    private static Program start(String flags, Class<?> main, String... arguments) {
+        return Program.plainJava(flags, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", main.getName(), arguments)
+                .env("BALSA_LOG_LEVEL", "INFO")
+                .started();
+    }
+}
