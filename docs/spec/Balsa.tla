@@ -1,6 +1,6 @@
 ------------------------------- MODULE Balsa -------------------------------
 (***************************************************************************)
-(* The protocol of io.balsa.core: what a node keeps, what it does with a   *)
+(* The protocol of io.balsa.internal.core: what a node keeps, what it does with a   *)
 (* message, what it may say and when, and what a crash takes from it.      *)
 (* README.md beside this file tells how to read and run it.                *)
 (*                                                                         *)

@@ -186,7 +186,7 @@
                 <configuration>
                   <executable>${balsa.java}</executable>
                   <classpathScope>test</classpathScope>
-                  <commandlineArgs>@${balsa.jvm.args} -javaagent:${org.jacoco:org.jacoco.agent:jar:runtime}=output=none,includes=io.balsa.core.* -cp %classpath ${project.basedir}/src/coverage/Coverage.java ${coverage.seeds} ${project.basedir}/../../engine/target/classes</commandlineArgs>
+                  <commandlineArgs>@${balsa.jvm.args} -javaagent:${org.jacoco:org.jacoco.agent:jar:runtime}=output=none,includes=io.balsa.internal.core.* -cp %classpath ${project.basedir}/src/coverage/Coverage.java ${coverage.seeds} ${project.basedir}/../../engine/target/classes</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -18,7 +18,7 @@ import org.jacoco.core.tools.ExecFileLoader;
  * by {@code mvn -Pcoverage}, as a source file: nothing else needs JaCoCo.
  */
 final class Coverage {
-    private static final String PACKAGE = "io/balsa/core";
+    private static final String PACKAGE = "io/balsa/internal/core";
 
     private Coverage() {}
 
@@ -44,7 +44,7 @@ final class Coverage {
 
     private static void print(int seeds, CoverageBuilder found) {
         ICoverageNode all = found.getBundle("core").getPackages().iterator().next();
-        System.out.println("io.balsa.core, reached by " + seeds + " seeds: " + parts(all));
+        System.out.println("io.balsa.internal.core, reached by " + seeds + " seeds: " + parts(all));
         found.getSourceFiles().stream()
                 .filter(file -> file.getLineCounter().getMissedCount()
                                 + file.getBranchCounter().getMissedCount()

@@ -34,29 +34,29 @@ class ArchitectureTest {
         internal.eventloop, api config spi internal.platform
         internal.membership, api codec config spi
         internal.wire, api codec spi internal.membership
-        core, api codec config spi internal.platform internal.membership internal.wire
+        internal.core, api codec config spi internal.platform internal.membership internal.wire
         metrics, api
-        internal.peer, api codec spi core internal.membership internal.wire
+        internal.peer, api codec spi internal.core internal.membership internal.wire
         internal.client.feed, api codec spi internal.platform internal.eventloop internal.membership internal.wire
         internal.client, api codec config spi internal.platform internal.eventloop internal.membership internal.wire
         node, api internal.platform internal.client
         internal.statemachine, api codec config spi node internal.platform internal.eventloop internal.wire \
         internal.membership internal.client
-        internal.snapshot, api codec config spi core metrics internal.platform internal.eventloop internal.wire \
+        internal.snapshot, api codec config spi internal.core metrics internal.platform internal.eventloop internal.wire \
         internal.peer internal.statemachine
         internal.restore, api codec spi node internal.platform internal.eventloop internal.membership internal.wire \
         internal.statemachine
-        internal.repair, api codec config spi core node internal.eventloop internal.membership internal.wire internal.peer
-        internal.request, api codec config spi core metrics node internal.platform internal.eventloop \
+        internal.repair, api codec config spi internal.core node internal.eventloop internal.membership internal.wire internal.peer
+        internal.request, api codec config spi internal.core metrics node internal.platform internal.eventloop \
         internal.membership internal.wire internal.peer internal.client internal.statemachine internal.security
-        internal.feed, api codec config spi core internal.platform internal.eventloop internal.membership \
+        internal.feed, api codec config spi internal.core internal.platform internal.eventloop internal.membership \
         internal.wire internal.peer internal.client internal.statemachine internal.request
-        internal.divergence, api codec config spi core metrics node internal.platform internal.eventloop \
+        internal.divergence, api codec config spi internal.core metrics node internal.platform internal.eventloop \
         internal.membership internal.wire internal.peer internal.statemachine internal.request
-        internal.runtime, api codec config spi core metrics node internal
+        internal.runtime, api codec config spi internal.core metrics node internal
         internal.replay, api codec config spi node internal.platform internal.eventloop internal.wire internal.client.feed \
         internal.statemachine internal.host.journal internal.host.catalogue internal.restore internal.security
-        internal.host, api codec config spi core metrics node internal
+        internal.host, api codec config spi internal.core metrics node internal
         """;
 
     @ParameterizedTest(name = "{0} imports only: {1}")
@@ -77,7 +77,7 @@ class ArchitectureTest {
     void coreOwnsNoThreadClockSocketFileLoggerOrRandomSource() {
         noClasses()
                 .that()
-                .resideInAPackage("io.balsa.core..")
+                .resideInAPackage("io.balsa.internal.core..")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                         "java.io..",

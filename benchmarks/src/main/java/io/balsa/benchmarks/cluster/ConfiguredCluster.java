@@ -1,10 +1,10 @@
 package io.balsa.benchmarks.cluster;
 
 import io.balsa.benchmarks.engine.ClusterSettings;
+import io.balsa.cli.cert.CertificateFiles;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.SecurityConfig;
 import io.balsa.internal.security.CertificateName;
-import io.balsa.server.cert.CertificateFiles;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.balsa.benchmarks.compare;
 import io.balsa.benchmarks.command.Machine;
 import io.balsa.benchmarks.command.Spread;
 import io.balsa.benchmarks.floor.FloorReport;
-import io.balsa.server.cluster.JavaCommand;
+import io.balsa.cli.process.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.balsa.benchmarks.core;
 
 import io.balsa.api.RoleName;
 import io.balsa.codec.EntryType;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.spi.JournalEvents;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package io.balsa.benchmarks.core;
 
 import io.balsa.codec.AppendEntriesEncoder;
 import io.balsa.codec.EntryType;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalEvents;

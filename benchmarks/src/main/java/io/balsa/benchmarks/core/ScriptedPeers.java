@@ -9,7 +9,7 @@ import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.VoteReplyEncoder;
 import io.balsa.codec.VoteRequestDecoder;
 import io.balsa.codec.VoteRequestEncoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.NodeIdentity;
 import org.agrona.DirectBuffer;

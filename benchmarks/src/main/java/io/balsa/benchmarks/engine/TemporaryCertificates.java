@@ -1,8 +1,8 @@
 package io.balsa.benchmarks.engine;
 
 import io.balsa.api.Identity;
+import io.balsa.cli.cert.CertificateFiles;
 import io.balsa.internal.security.CertificateName;
-import io.balsa.server.cert.CertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.balsa.benchmarks.peer.Members;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.Launcher;
-import io.balsa.server.cluster.FreePorts;
+import io.balsa.cli.process.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

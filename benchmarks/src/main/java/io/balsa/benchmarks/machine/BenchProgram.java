@@ -1,6 +1,6 @@
 package io.balsa.benchmarks.machine;
 
-import io.balsa.server.cluster.JavaCommand;
+import io.balsa.cli.process.JavaCommand;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,6 +1,6 @@
 package io.balsa.benchmarks.peer;
 
-import io.balsa.server.cluster.FreePorts;
+import io.balsa.cli.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

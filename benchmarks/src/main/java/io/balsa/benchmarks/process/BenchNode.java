@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.process;
 
 import io.balsa.benchmarks.peer.NodeWork;
-import io.balsa.server.cluster.ChildProcess;
+import io.balsa.cli.process.ChildProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;

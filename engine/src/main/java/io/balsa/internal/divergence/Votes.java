@@ -3,7 +3,7 @@ package io.balsa.internal.divergence;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.CheckReportDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.wire.Decision;
 import java.util.ArrayList;

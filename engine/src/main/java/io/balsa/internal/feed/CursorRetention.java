@@ -1,7 +1,7 @@
 package io.balsa.internal.feed;
 
 import io.balsa.config.SnapshotConfig;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Cursors;
 import io.balsa.internal.statemachine.Service;
 

@@ -2,8 +2,8 @@ package io.balsa.internal.feed;
 
 import io.balsa.codec.EntryType;
 import io.balsa.codec.FeedMode;
-import io.balsa.core.Raft;
 import io.balsa.internal.client.feed.FeedFetch;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.statemachine.FeedEvents;
 import io.balsa.internal.statemachine.FeedState;

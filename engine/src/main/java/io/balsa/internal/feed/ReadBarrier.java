@@ -1,6 +1,6 @@
 package io.balsa.internal.feed;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 
 /** Has a majority confirm a leader for one request, as for ReadIndex. Loop thread. */
 final class ReadBarrier {

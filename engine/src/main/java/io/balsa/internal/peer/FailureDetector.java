@@ -4,7 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.api.MemberStatus;
 import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
-import io.balsa.core.Quiescence;
+import io.balsa.internal.core.Quiescence;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

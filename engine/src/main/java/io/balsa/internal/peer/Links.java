@@ -1,6 +1,6 @@
 package io.balsa.internal.peer;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
 import io.balsa.spi.Transport;

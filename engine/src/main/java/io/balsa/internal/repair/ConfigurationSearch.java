@@ -1,7 +1,7 @@
 package io.balsa.internal.repair;
 
 import io.balsa.codec.EntryType;
-import io.balsa.core.LogRepair;
+import io.balsa.internal.core.LogRepair;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalRepair;
 import io.balsa.spi.JournalRepair.Range;

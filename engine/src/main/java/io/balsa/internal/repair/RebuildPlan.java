@@ -1,6 +1,6 @@
 package io.balsa.internal.repair;
 
-import io.balsa.core.LogRepair;
+import io.balsa.internal.core.LogRepair;
 import io.balsa.spi.JournalRepair.Range;
 import io.balsa.spi.JournalRepair.TermStart;
 import io.balsa.spi.LogEnd;

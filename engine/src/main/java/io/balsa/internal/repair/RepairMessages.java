@@ -5,7 +5,7 @@ import io.balsa.codec.RepairReplyDecoder;
 import io.balsa.codec.RepairReplyEncoder;
 import io.balsa.codec.RepairRequestDecoder;
 import io.balsa.codec.RepairRequestEncoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;

@@ -1,7 +1,7 @@
 package io.balsa.internal.repair;
 
 import io.balsa.config.RaftConfig;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.TransferWindows;
 import io.balsa.node.LoopCounters;

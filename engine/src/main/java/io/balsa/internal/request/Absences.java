@@ -1,6 +1,6 @@
 package io.balsa.internal.request;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import org.agrona.collections.Long2LongHashMap;
 
 /**

@@ -2,7 +2,7 @@ package io.balsa.internal.request;
 
 import io.balsa.api.Identity;
 import io.balsa.codec.EntryType;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Callers;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.Features;

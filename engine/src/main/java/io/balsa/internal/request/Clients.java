@@ -9,7 +9,7 @@ import io.balsa.codec.GoodbyeEncoder;
 import io.balsa.codec.MemberKind;
 import io.balsa.codec.SurvivingEntryEncoder;
 import io.balsa.codec.WelcomeEncoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.membership.Survivor.Entry;

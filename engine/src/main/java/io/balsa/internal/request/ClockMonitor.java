@@ -7,7 +7,7 @@ import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.ClockNoticeDecoder;
 import io.balsa.codec.ClockNoticeEncoder;
 import io.balsa.codec.VoteReplyDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;

@@ -7,7 +7,7 @@ import io.balsa.api.Reason;
 import io.balsa.codec.ClusterReplyEncoder;
 import io.balsa.codec.ClusterRequestDecoder;
 import io.balsa.codec.ClusterRequestKind;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.membership.ChangeState;
 import io.balsa.internal.membership.MembershipCodec;

@@ -2,7 +2,7 @@ package io.balsa.internal.request;
 
 import io.balsa.codec.EntryType;
 import io.balsa.codec.MessageHeaderEncoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Features;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.CodeReportDecoder;
 import io.balsa.codec.CodeReportEncoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.statemachine.Service;

@@ -1,6 +1,6 @@
 package io.balsa.internal.request;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.QueueDelay;
 
 /** Times a leader's rounds of replication, to predict how long entries queue for disks and links (Rule 89). Loop thread. */

@@ -3,7 +3,7 @@ package io.balsa.internal.request;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.Reason;
 import io.balsa.codec.CursorChange;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Cursors;
 import io.balsa.internal.statemachine.Cursors.Cursor;
 import io.balsa.internal.statemachine.ResultBuffer;

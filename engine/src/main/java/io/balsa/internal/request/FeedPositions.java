@@ -1,7 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.CommandFeed.Checkpoint;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.OfflineLog;
 import io.balsa.internal.statemachine.Cursors.Cursor;

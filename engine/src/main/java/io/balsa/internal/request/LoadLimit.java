@@ -1,8 +1,8 @@
 package io.balsa.internal.request;
 
 import io.balsa.config.AdmissionConfig;
-import io.balsa.core.Raft;
-import io.balsa.core.Replication;
+import io.balsa.internal.core.Raft;
+import io.balsa.internal.core.Replication;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.eventloop.RecentMedian;
 import io.balsa.internal.eventloop.WorkCost;

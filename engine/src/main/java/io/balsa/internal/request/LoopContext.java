@@ -3,7 +3,7 @@ package io.balsa.internal.request;
 import io.balsa.api.RoleName;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.platform.BufferPool;

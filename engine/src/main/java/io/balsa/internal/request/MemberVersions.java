@@ -3,7 +3,7 @@ package io.balsa.internal.request;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.MessageHeaderEncoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import org.agrona.collections.Int2IntHashMap;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.balsa.internal.request;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.membership.TermGaps;

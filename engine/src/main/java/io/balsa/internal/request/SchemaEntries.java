@@ -3,7 +3,7 @@ package io.balsa.internal.request;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.api.StateMachineSchema.Change;
 import io.balsa.codec.EntryType;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.StoredSchemas;
 import io.balsa.internal.statemachine.VersionInForce;

@@ -1,7 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.codec.EntryType;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.SessionDeadlines;
 import java.util.concurrent.TimeUnit;

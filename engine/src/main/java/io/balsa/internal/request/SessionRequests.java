@@ -8,7 +8,7 @@ import io.balsa.codec.SessionEntryEncoder;
 import io.balsa.codec.SessionOpeningDecoder;
 import io.balsa.codec.SessionTermsDecoder;
 import io.balsa.codec.SessionTermsEncoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Features;
 import org.agrona.DirectBuffer;

@@ -3,7 +3,7 @@ package io.balsa.internal.request;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.balsa.api.Reason;
-import io.balsa.core.DiskSpace;
+import io.balsa.internal.core.DiskSpace;
 import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;

@@ -1,8 +1,8 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.RoleName;
-import io.balsa.core.Raft;
-import io.balsa.core.Replication;
+import io.balsa.internal.core.Raft;
+import io.balsa.internal.core.Replication;
 import io.balsa.metrics.Stage;
 import java.util.Arrays;
 import org.agrona.concurrent.NanoClock;

@@ -2,7 +2,7 @@ package io.balsa.internal.request;
 
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Reason;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.wire.Features;
 import io.balsa.spi.TimeStamps;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Reason;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.codec.EntryType;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.VersionInForce;
 import io.balsa.internal.wire.Features;

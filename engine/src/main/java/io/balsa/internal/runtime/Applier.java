@@ -1,7 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.api.Reason;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.eventloop.TimeBudget;

@@ -2,7 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.codec.BackfillReplyDecoder;
 import io.balsa.codec.BackfillRequestDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.feed.CursorRetention;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.request.LoopContext;

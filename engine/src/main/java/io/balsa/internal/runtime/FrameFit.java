@@ -1,8 +1,8 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.config.LimitsConfig;
-import io.balsa.core.Raft;
 import io.balsa.internal.client.Sender;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.request.ReplyBatch;
 
 /** Whether what callers may send and get fits into the frames of a transport. */

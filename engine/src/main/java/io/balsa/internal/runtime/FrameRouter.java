@@ -29,7 +29,7 @@ import io.balsa.codec.SnapshotUnavailableDecoder;
 import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.TakeSnapshotDecoder;
 import io.balsa.codec.VoteReplyDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.feed.Feed;

@@ -5,7 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.api.RemovedException;
 import io.balsa.codec.HistoryNoticeDecoder;
 import io.balsa.codec.HistoryNoticeEncoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.Ancestry;
 import io.balsa.internal.membership.Announcement;
 import io.balsa.internal.membership.History;

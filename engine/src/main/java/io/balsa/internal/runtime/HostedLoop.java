@@ -1,7 +1,7 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.core.Quiescence;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Quiescence;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.QueryWatch;
 import io.balsa.internal.request.Authorizer;
 import io.balsa.internal.request.ClusterVersion;

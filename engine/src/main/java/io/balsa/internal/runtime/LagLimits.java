@@ -1,7 +1,7 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.core.AppendLimit;
-import io.balsa.core.Replication;
+import io.balsa.internal.core.AppendLimit;
+import io.balsa.internal.core.Replication;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.CarrierSafeLogger;

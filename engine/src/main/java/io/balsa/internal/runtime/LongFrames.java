@@ -4,7 +4,7 @@ import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.wire.ReceivedFrame;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;

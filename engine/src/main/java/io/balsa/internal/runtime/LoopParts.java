@@ -1,12 +1,12 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.api.NodeStatus;
-import io.balsa.core.Raft;
-import io.balsa.core.Setup;
-import io.balsa.core.Surroundings;
 import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Sender;
+import io.balsa.internal.core.Raft;
+import io.balsa.internal.core.Setup;
+import io.balsa.internal.core.Surroundings;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.LoopPart;

@@ -1,7 +1,7 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.core.RaftView;
 import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.core.RaftView;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.request.LoadLimit;
 import io.balsa.internal.statemachine.Service;

@@ -6,7 +6,7 @@ import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.codec.SnapshotUnavailableDecoder;
 import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.SnapshotWitness;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.Snapshots;
 import io.balsa.internal.eventloop.BackgroundTasks;

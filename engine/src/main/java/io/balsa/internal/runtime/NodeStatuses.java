@@ -2,7 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.api.MemberStatus;
 import io.balsa.api.NodeStatus;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.FailureDetector;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.spi.Journal;

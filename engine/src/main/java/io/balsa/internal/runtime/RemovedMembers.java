@@ -14,7 +14,7 @@ import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.codec.SnapshotWantedDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 
 /**
  * Rule 41: with TLS, a removed member is served no longer once this node's log has the removal, although its certificate is valid. Until

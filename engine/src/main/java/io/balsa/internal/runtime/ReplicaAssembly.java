@@ -10,7 +10,7 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.ReplayConfig;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.core.Surroundings;
+import io.balsa.internal.core.Surroundings;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.eventloop.Clocks;

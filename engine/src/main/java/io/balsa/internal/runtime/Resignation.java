@@ -1,8 +1,8 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.api.RoleName;
-import io.balsa.core.Members;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Members;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.request.LoopContext;
 
 /**

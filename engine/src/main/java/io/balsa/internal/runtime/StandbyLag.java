@@ -1,7 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.codec.ReadIndexRequestEncoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.wire.Envelope;

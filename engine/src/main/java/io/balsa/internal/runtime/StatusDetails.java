@@ -1,6 +1,6 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.core.Obstacle;
+import io.balsa.internal.core.Obstacle;
 import org.jspecify.annotations.Nullable;
 
 /**

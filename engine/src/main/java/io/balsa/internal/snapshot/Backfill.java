@@ -4,7 +4,7 @@ import io.balsa.codec.BackfillReplyDecoder;
 import io.balsa.codec.BackfillReplyEncoder;
 import io.balsa.codec.BackfillRequestEncoder;
 import io.balsa.config.RaftConfig;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;

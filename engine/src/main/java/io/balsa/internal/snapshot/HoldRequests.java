@@ -2,7 +2,7 @@ package io.balsa.internal.snapshot;
 
 import io.balsa.api.Member;
 import io.balsa.codec.SnapshotRequestEncoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;

@@ -1,7 +1,7 @@
 package io.balsa.internal.snapshot;
 
 import io.balsa.config.SnapshotConfig;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotStore;

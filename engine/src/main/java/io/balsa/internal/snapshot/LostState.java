@@ -1,7 +1,7 @@
 package io.balsa.internal.snapshot;
 
 import io.balsa.api.Member;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.spi.CarrierSafeLogger;
 import java.lang.System.Logger.Level;

@@ -8,7 +8,7 @@ import io.balsa.codec.PauseReplyEncoder;
 import io.balsa.codec.PauseRequestDecoder;
 import io.balsa.codec.PauseRequestEncoder;
 import io.balsa.config.RaftConfig;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;

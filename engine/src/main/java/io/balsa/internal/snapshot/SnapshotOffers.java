@@ -5,7 +5,7 @@ import io.balsa.codec.SnapshotOfferEncoder;
 import io.balsa.codec.SnapshotUnavailableEncoder;
 import io.balsa.codec.SnapshotWitness;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;

@@ -4,7 +4,7 @@ import static io.balsa.internal.snapshot.IncomingPieces.PIECE_BYTES;
 
 import io.balsa.codec.SnapshotChunkEncoder;
 import io.balsa.codec.SnapshotRequestDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;

@@ -1,6 +1,6 @@
 package io.balsa.internal.snapshot;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import java.io.Closeable;
 

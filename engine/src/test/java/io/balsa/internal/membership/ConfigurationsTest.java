@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.core.Scripted;
+import io.balsa.internal.core.Scripted;
 import io.balsa.spi.Recovered;
 import java.util.List;
 import java.util.Set;

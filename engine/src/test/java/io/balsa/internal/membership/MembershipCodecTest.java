@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.core.Scripted;
+import io.balsa.internal.core.Scripted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

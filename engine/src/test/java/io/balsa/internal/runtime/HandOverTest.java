@@ -9,7 +9,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.api.RoleName;
 import io.balsa.codec.AppendReplyDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.node.Counter;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
-import io.balsa.core.Obstacle;
+import io.balsa.internal.core.Obstacle;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportHandler;

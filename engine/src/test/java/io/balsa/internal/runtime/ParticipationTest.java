@@ -2,7 +2,7 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.core.Obstacle;
+import io.balsa.internal.core.Obstacle;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

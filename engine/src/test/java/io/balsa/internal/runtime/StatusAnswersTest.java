@@ -6,7 +6,7 @@ import io.balsa.api.Identity;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.core.Obstacle;
+import io.balsa.internal.core.Obstacle;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.wire.Envelope;

@@ -2,7 +2,7 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.spi.Transport;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

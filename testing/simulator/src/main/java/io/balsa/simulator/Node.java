@@ -6,7 +6,7 @@ import io.balsa.api.NodeStatus;
 import io.balsa.api.PeerStatus;
 import io.balsa.api.RemovedException;
 import io.balsa.api.RoleName;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.runtime.HostedLoop;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.internal.statemachine.ResultMemory;

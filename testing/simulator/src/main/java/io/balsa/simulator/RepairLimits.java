@@ -1,6 +1,6 @@
 package io.balsa.simulator;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.node.Counter;
 import io.balsa.simulator.machine.SimStore;
 import io.balsa.spi.JournalException;

@@ -37,7 +37,6 @@ class ImportsTest {
                                 "io.balsa.codec",
                                 "io.balsa.spi",
                                 "io.balsa.config",
-                                "io.balsa.core",
                                 "io.balsa.node",
                                 "io.balsa.internal..",
                                 "io.balsa.journal"))

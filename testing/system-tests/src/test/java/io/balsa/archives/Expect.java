@@ -1,6 +1,6 @@
 package io.balsa.archives;
 
-import io.balsa.server.cli.Operator;
+import io.balsa.cli.command.Operator;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;

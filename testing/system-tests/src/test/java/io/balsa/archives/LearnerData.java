@@ -2,7 +2,7 @@ package io.balsa.archives;
 
 import static io.balsa.archives.Expect.balsa;
 
-import io.balsa.server.cli.Operator;
+import io.balsa.cli.command.Operator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.balsa.archives;
 
+import io.balsa.cli.client.ClientTls;
+import io.balsa.cli.client.RedisClient;
+import io.balsa.cli.survey.Inquiry;
+import io.balsa.cli.survey.NodeInfo;
 import io.balsa.config.BalsaConfig;
 import io.balsa.harness.Program;
-import io.balsa.server.client.ClientTls;
-import io.balsa.server.client.RedisClient;
 import io.balsa.server.node.RunningNode;
-import io.balsa.server.survey.Inquiry;
-import io.balsa.server.survey.NodeInfo;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,14 +2,14 @@ package io.balsa.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.command.Operator;
+import io.balsa.cli.process.JavaCommand;
+import io.balsa.cli.survey.NodeInfo;
 import io.balsa.harness.Program;
 import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.cli.Operator;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
-import io.balsa.server.survey.NodeInfo;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -39,7 +39,9 @@ class TarballHelpTest {
         manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, classPath);
         Path jar = Files.createDirectory(home.resolve("lib")).resolve("classes.jar");
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
-        Files.copy(ROOT.resolve("tools/distribution/src/main/tarball/lib/aot-cache.sh"), jar.resolveSibling("aot-cache.sh"));
+        Files.copy(
+                ROOT.resolve("tools/distribution/src/main/tarball/lib/aot-cache.sh"),
+                jar.resolveSibling("aot-cache.sh"));
     }
 
     private String balsa(int exitCode, String argument) {

@@ -3,9 +3,9 @@ package io.balsa.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.cli.process.FreePorts;
 import io.balsa.config.BalsaConfig;
 import io.balsa.harness.Program;
-import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -34,8 +34,8 @@ class TarballTest {
 
     @BeforeAll
     static void unpack() throws Exception {
-        Path tarball =
-                Path.of(System.getProperty("repository.root"), "tools/distribution/target/balsa-" + VERSION + ".tar.gz");
+        Path tarball = Path.of(
+                System.getProperty("repository.root"), "tools/distribution/target/balsa-" + VERSION + ".tar.gz");
         assumeTrue(Files.exists(tarball), "mvn package builds the tarball");
         Path parent = Files.createDirectory(folder.resolve("with space"));
         Program.of("tar", "-xzf", tarball, "-C", parent).run(0);

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.cli.process.ChildProcess;
+import io.balsa.cli.process.JavaCommand;
 import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.cluster.ChildProcess;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.TestNodes;
 import java.io.File;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.balsa.harness;
 
 import io.balsa.RaftClient;
 import io.balsa.api.Identity;
+import io.balsa.cli.cert.CertificateFiles;
 import io.balsa.internal.security.CertificateName;
-import io.balsa.server.cert.CertificateFiles;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronConfig;

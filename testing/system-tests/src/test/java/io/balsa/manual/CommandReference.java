@@ -11,8 +11,8 @@ import io.balsa.benchmarks.floor.FloorCommand;
 import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.rows.RowsCommand;
+import io.balsa.cli.command.RootCommand;
 import io.balsa.harness.Program;
-import io.balsa.server.cli.BalsaCommand;
 import io.balsa.simulator.cli.Simulate;
 import io.balsa.visualizer.Visualize;
 import java.io.ByteArrayOutputStream;
@@ -46,7 +46,7 @@ final class CommandReference {
 
     static String of(Path launcher) throws IOException, InterruptedException {
         CommandReference reference = new CommandReference(launcher);
-        reference.add("balsa", BalsaCommand.commandLine());
+        reference.add("balsa", RootCommand.commandLine());
         reference.addToolsOfACheckout();
         assertThat(reference.tlsHelp)
                 .as("the help of the TLS options is the same in all commands")

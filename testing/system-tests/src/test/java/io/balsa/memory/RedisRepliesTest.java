@@ -3,10 +3,10 @@ package io.balsa.memory;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.client.ErrorReply;
+import io.balsa.cli.client.RedisClient;
 import io.balsa.harness.CappedCluster;
 import io.balsa.harness.CleanUp;
-import io.balsa.server.client.ErrorReply;
-import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;

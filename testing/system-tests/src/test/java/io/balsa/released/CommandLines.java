@@ -8,7 +8,7 @@ import io.balsa.benchmarks.floor.FloorCommand;
 import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.rows.RowsCommand;
-import io.balsa.server.cli.BalsaCommand;
+import io.balsa.cli.command.RootCommand;
 import io.balsa.simulator.cli.Simulate;
 import io.balsa.visualizer.Visualize;
 import java.io.ByteArrayOutputStream;
@@ -33,7 +33,7 @@ final class CommandLines {
 
     static Collection<String> all() throws IOException, InterruptedException {
         CommandLines found = new CommandLines();
-        found.add("balsa", BalsaCommand.commandLine().getCommandSpec());
+        found.add("balsa", RootCommand.commandLine().getCommandSpec());
         for (Object command : List.of(
                 new ClusterCommand(),
                 new CommitCommand(),

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.RaftClient;
 import io.balsa.api.CommandFeed;
+import io.balsa.cli.process.FreePorts;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.runtime.StorageMetrics;
 import io.balsa.metrics.Metric;
 import io.balsa.node.Counter;
 import io.balsa.node.Counters;
-import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.host.RunningHost;
 import io.balsa.server.node.RunningNode;
 import io.balsa.transport.aeron.AeronClientTransport;

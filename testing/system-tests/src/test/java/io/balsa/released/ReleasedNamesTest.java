@@ -144,7 +144,7 @@ class ReleasedNamesTest {
         assertThat(classes.documented().stream().filter(sources::isOfEngine).map(Class::getName))
                 .as("top-level types in the Javadoc of the engine; an embedder must use or implement each")
                 .contains("io.balsa.RaftNode", "io.balsa.api.StateMachine", "io.balsa.spi.Journal")
-                .noneMatch(name -> name.matches("io\\.balsa\\.(internal|core|codec)\\..*"))
+                .noneMatch(name -> name.matches("io\\.balsa\\.(internal|codec)\\..*"))
                 .hasSizeLessThanOrEqualTo(MAX_ENGINE_TYPES);
     }
 

@@ -58,7 +58,7 @@ class ModulesTest {
         "io.balsa.journal.., net.openhft..",
         "io.balsa.transport.., io.aeron..",
         "io.balsa.server.., org.slf4j..",
-        "io.balsa.server.., org.bouncycastle..",
+        "io.balsa.cli.., org.bouncycastle..",
         "io.balsa.redis.script.., org.luaj.."
     })
     void oneModuleSeesEachLibrary(String module, String library) {
@@ -80,7 +80,11 @@ class ModulesTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.balsa.journal..", "io.balsa.transport..", "io.balsa.simulator..", "io.balsa.server..")
+                        "io.balsa.journal..",
+                        "io.balsa.transport..",
+                        "io.balsa.simulator..",
+                        "io.balsa.cli..",
+                        "io.balsa.server..")
                 .check(ALL);
     }
 
@@ -98,6 +102,7 @@ class ModulesTest {
                         "io.balsa.journal..",
                         "io.balsa.transport..",
                         "io.balsa.simulator..",
+                        "io.balsa.cli..",
                         "io.balsa.redis..",
                         "io.balsa.server..")
                 .should()
@@ -106,6 +111,7 @@ class ModulesTest {
                         "io.balsa.journal..",
                         "io.balsa.transport..",
                         "io.balsa.simulator..",
+                        "io.balsa.cli..",
                         "io.balsa.redis..",
                         "io.balsa.server..")
                 .allowEmptyShould(true)

@@ -52,7 +52,7 @@ class ShadedJarTest {
     void theReleaseDoesNotComeFromTheApplicationsManifest() throws Exception {
         try (Shaded jar = new Shaded(getClass().getClassLoader().getResource(REFERENCE))) {
             Constructor<?> provider =
-                    jar.loadClass("io.balsa.server.cli.BalsaCommand$Version").getDeclaredConstructor();
+                    jar.loadClass("io.balsa.cli.command.RootCommand$Version").getDeclaredConstructor();
             provider.setAccessible(true);
             Method version = provider.getDeclaringClass().getMethod("getVersion");
             version.setAccessible(true);
@@ -110,7 +110,7 @@ class ShadedJarTest {
             super(new URL[0], getPlatformClassLoader());
             this.reference = reference;
             for (String name :
-                    List.of("io.balsa.internal.runtime", "io.balsa.internal.platform", "io.balsa.server.cli")) {
+                    List.of("io.balsa.internal.runtime", "io.balsa.internal.platform", "io.balsa.cli.command")) {
                 definePackage(name, null, null, null, "my-service", "1.0", null, null);
             }
             for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.harness.CleanUp;
 import io.balsa.harness.Program;
-import io.balsa.server.cli.BalsaCommand;
 import io.balsa.server.chaos.Chaos;
+import io.balsa.server.cli.BalsaCommand;
 import io.balsa.server.ethernet.Ethernet;
 import java.io.IOException;
 import java.nio.file.Files;

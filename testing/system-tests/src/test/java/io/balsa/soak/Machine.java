@@ -1,8 +1,8 @@
 package io.balsa.soak;
 
+import io.balsa.cli.process.JavaCommand;
 import io.balsa.harness.Program;
 import io.balsa.harness.TestDisk;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.ethernet.Ethernet;
 import java.io.IOException;
 import java.nio.file.Files;

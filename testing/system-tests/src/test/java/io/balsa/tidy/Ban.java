@@ -57,7 +57,7 @@ record Ban(Predicate<SourceFile> where, String name, String instead) {
                     "wait for the condition, not for the time: Awaitility or a latch"));
 
     private static boolean isCore(SourceFile source) {
-        return !source.isTest() && source.packageName().startsWith("io.balsa.core");
+        return !source.isTest() && source.packageName().startsWith("io.balsa.internal.core");
     }
 
     /** The package of the configuration is below that of {@code Loggers}, and quotes only the operator's files. */

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 final class ClassCycles {
     private ClassCycles() {}
 
-    /** The largest cycle of each package that has one, by module and package, as in {@code engine io.balsa.core}. */
+    /** The largest cycle of each package that has one, by module and package, as in {@code engine io.balsa.internal.core}. */
     static Map<String, Set<String>> largest(List<SourceFile> sources) {
         Map<String, Map<String, Set<String>>> packages = new TreeMap<>();
         for (SourceFile source : sources) {

@@ -28,7 +28,8 @@ final class Existing {
         Path docs = Repository.ROOT.resolve("docs");
         files = Stream.concat(
                         Stream.of(docs, Repository.ROOT.resolve("examples/starter")),
-                        Repository.modules().stream().flatMap(module -> Stream.of("src", "conf").map(module::resolve)))
+                        Repository.modules().stream()
+                                .flatMap(module -> Stream.of("src", "conf").map(module::resolve)))
                 .flatMap(folder -> Repository.filesUnder(folder, "").stream())
                 .toList();
         released = Set.copyOf(

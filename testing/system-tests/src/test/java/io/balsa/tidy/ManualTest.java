@@ -141,7 +141,7 @@ class ManualTest {
     void aStaleClassOrMemberOnAPageIsReported() {
         Page page = page("""
             `RaftNode`, `io.balsa.RaftNode`, `api.StateMachine#apply`, `Duration.ofMillis(1)`, `AppendEntries`, `Mine.size()`
-            `core.RaftNode`, `io.balsa.core.RaftNode`, `RaftNode.Builder.leader()`, `Whoever`, `Mine.length()`
+            `core.RaftNode`, `io.balsa.internal.core.RaftNode`, `RaftNode.Builder.leader()`, `Whoever`, `Mine.length()`
             ```java
             record Mine(int size) {}
             ```
@@ -149,7 +149,7 @@ class ManualTest {
         assertThat(unknownCode(List.of(page)))
                 .containsExactly(
                         "a.md: core.RaftNode",
-                        "a.md: io.balsa.core.RaftNode",
+                        "a.md: io.balsa.internal.core.RaftNode",
                         "a.md: RaftNode.Builder.leader",
                         "a.md: Whoever",
                         "a.md: Mine.length");

@@ -6,14 +6,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Surefire ignores a line of its file of exclusions that matches nothing, so a renamed class would silently join the quick build. */
 class SlowTestsTest {
     @Test
     void everyListedClassExists() throws IOException {
-        List<Path> sources = Repository.modules().stream().map(module -> module.resolve("src/test/java")).toList();
+        List<Path> sources = Repository.modules().stream()
+                .map(module -> module.resolve("src/test/java"))
+                .toList();
 
         assertThat(Files.readAllLines(Repository.ROOT.resolve(".ci/slow-tests.txt")))
                 .filteredOn(line -> line.endsWith(".java"))

@@ -25,8 +25,8 @@ public record Build(String name, Path checkout, String classPath, int wireVersio
         String libraries = jarOf(checkout).toString();
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", libraries, "-d", programs.toString()));
         for (Class<?> program : PROGRAMS) {
-            arguments.add(
-                    ROOT + "/testing/system-tests/src/test/java/" + program.getName().replace('.', '/') + ".java");
+            arguments.add(ROOT + "/testing/system-tests/src/test/java/"
+                    + program.getName().replace('.', '/') + ".java");
         }
         ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
         assertThat(javac.run(System.out, System.err, arguments.toArray(String[]::new)))
@@ -37,7 +37,10 @@ public record Build(String name, Path checkout, String classPath, int wireVersio
 
     /** The jar that a checkout's launcher runs. Releases before 0.10.0 have it in another place. */
     public static Path jarOf(Path checkout) {
-        return checkout.resolve(Files.isDirectory(checkout.resolve("tools/distribution")) ? "tools/distribution/target/balsa.jar" : "server/target/balsa-server.jar");
+        return checkout.resolve(
+                Files.isDirectory(checkout.resolve("tools/distribution"))
+                        ? "tools/distribution/target/balsa.jar"
+                        : "server/target/balsa-server.jar");
     }
 
     private static int wireVersionOf(Path jar) throws IOException {

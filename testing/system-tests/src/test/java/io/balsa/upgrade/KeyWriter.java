@@ -2,7 +2,7 @@ package io.balsa.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.client.RedisClient;
+import io.balsa.cli.client.RedisClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

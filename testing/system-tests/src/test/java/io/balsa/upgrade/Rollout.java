@@ -2,9 +2,9 @@ package io.balsa.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.command.Operator;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.harness.Program;
-import io.balsa.server.cli.Operator;
 import io.balsa.server.cluster.LocalCluster;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -2,10 +2,10 @@ package io.balsa.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.command.Operator;
+import io.balsa.cli.process.FreePorts;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.harness.Program;
-import io.balsa.server.cli.Operator;
-import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;

@@ -10,7 +10,7 @@ import io.balsa.benchmarks.peer.Session;
 import io.balsa.benchmarks.peer.Spec;
 import io.balsa.benchmarks.peer.Tape;
 import io.balsa.benchmarks.peer.Waiting;
-import io.balsa.server.cluster.FreePorts;
+import io.balsa.cli.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.balsa.internal.host.catalogue;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.core.Members;
+import io.balsa.internal.core.Members;
 import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.OwnIncarnation;
 import io.balsa.spi.Journal;

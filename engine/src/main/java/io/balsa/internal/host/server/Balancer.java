@@ -2,7 +2,7 @@ package io.balsa.internal.host.server;
 
 import io.balsa.api.Member;
 import io.balsa.config.HostConfig;
-import io.balsa.core.RaftView;
+import io.balsa.internal.core.RaftView;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.server.PlacementPolicy.Move;

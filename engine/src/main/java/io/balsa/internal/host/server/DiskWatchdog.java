@@ -1,7 +1,7 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.config.RaftConfig;
-import io.balsa.core.SyncTime;
+import io.balsa.internal.core.SyncTime;
 import io.balsa.internal.host.journal.SharedJournal;
 import io.balsa.internal.runtime.SlowDiskLog;
 

@@ -1,7 +1,7 @@
 package io.balsa.internal.host.server;
 
-import io.balsa.core.Condition;
-import io.balsa.core.SyncTime;
+import io.balsa.internal.core.Condition;
+import io.balsa.internal.core.SyncTime;
 import io.balsa.internal.host.catalogue.Catalogue;
 import org.agrona.collections.Hashing;
 

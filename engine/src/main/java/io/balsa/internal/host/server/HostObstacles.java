@@ -1,9 +1,9 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.config.RaftConfig;
-import io.balsa.core.Participation;
-import io.balsa.core.RaftView;
-import io.balsa.core.SyncTime;
+import io.balsa.internal.core.Participation;
+import io.balsa.internal.core.RaftView;
+import io.balsa.internal.core.SyncTime;
 import org.jspecify.annotations.Nullable;
 
 /** Why a group could lose its majority if another host stopped, for the readiness probe. Shard thread. */

@@ -4,7 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.codec.ReadmissionRequestDecoder;
 import io.balsa.codec.ReadmissionRequestEncoder;
 import io.balsa.config.RaftConfig;
-import io.balsa.core.RaftView;
+import io.balsa.internal.core.RaftView;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.membership.Generations;

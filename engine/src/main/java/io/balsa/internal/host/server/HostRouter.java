@@ -12,7 +12,7 @@ import io.balsa.codec.MembershipAnswerDecoder;
 import io.balsa.codec.MembershipQueryDecoder;
 import io.balsa.codec.ReadmissionRequestDecoder;
 import io.balsa.codec.VoteRequestDecoder;
-import io.balsa.core.RaftView;
+import io.balsa.internal.core.RaftView;
 import io.balsa.internal.request.Principal;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameReceiver;

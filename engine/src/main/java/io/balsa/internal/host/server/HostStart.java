@@ -1,6 +1,6 @@
 package io.balsa.internal.host.server;
 
-import io.balsa.core.RaftView;
+import io.balsa.internal.core.RaftView;
 import io.balsa.internal.runtime.LoopView;
 import org.jspecify.annotations.Nullable;
 

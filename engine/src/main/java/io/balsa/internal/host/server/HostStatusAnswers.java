@@ -2,7 +2,7 @@ package io.balsa.internal.host.server;
 
 import io.balsa.api.Membership;
 import io.balsa.codec.HostReportEncoder;
-import io.balsa.core.RaftView;
+import io.balsa.internal.core.RaftView;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostValues;
 import io.balsa.internal.host.catalogue.Catalogue;

@@ -2,7 +2,7 @@ package io.balsa.internal.host.server;
 
 import io.balsa.api.Member;
 import io.balsa.api.NodeStatus.Divergence.State;
-import io.balsa.core.Obstacle;
+import io.balsa.internal.core.Obstacle;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.runtime.LoadTotals;
 import io.balsa.internal.runtime.LoopView;

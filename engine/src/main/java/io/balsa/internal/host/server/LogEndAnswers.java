@@ -5,7 +5,7 @@ import io.balsa.api.Membership;
 import io.balsa.api.NodeStatus;
 import io.balsa.codec.LogEndsReplyEncoder;
 import io.balsa.codec.LogEndsRequestDecoder;
-import io.balsa.core.RaftView;
+import io.balsa.internal.core.RaftView;
 import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.runtime.LoopView;

@@ -1,6 +1,6 @@
 package io.balsa.internal.host.server;
 
-import io.balsa.core.RaftView;
+import io.balsa.internal.core.RaftView;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.balsa.internal.host.server;
 
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
-import io.balsa.core.Raft;
-import io.balsa.core.RaftView;
+import io.balsa.internal.core.Raft;
+import io.balsa.internal.core.RaftView;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;

@@ -9,7 +9,7 @@ import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.StateSnapshot;
 import io.balsa.codec.MessageHeaderDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.runtime.EarlierRelease;
 import io.balsa.internal.runtime.LoopView;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.RoleName;
 import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

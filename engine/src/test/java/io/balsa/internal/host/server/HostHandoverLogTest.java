@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.CapturedLog;
 import io.balsa.api.RoleName;
-import io.balsa.core.RaftView;
+import io.balsa.internal.core.RaftView;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Effects;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.runtime.EarlierRelease;
 import io.balsa.internal.wire.Features;
 import java.util.List;

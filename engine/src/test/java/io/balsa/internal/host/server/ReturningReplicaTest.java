@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.RoleName;
 import io.balsa.codec.MessageHeaderDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.Place;
 import io.balsa.internal.membership.Generations;

@@ -1,9 +1,9 @@
 package io.balsa.server.chaos;
 
+import io.balsa.cli.console.ProgressBar;
+import io.balsa.cli.console.StillBusy;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
-import io.balsa.server.console.ProgressBar;
-import io.balsa.server.console.StillBusy;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;

@@ -4,12 +4,12 @@ import static io.balsa.server.chaos.Chaos.PATIENCE;
 
 import io.balsa.RaftClient;
 import io.balsa.api.Outcome;
+import io.balsa.cli.survey.NodeInfo;
 import io.balsa.redis.store.Operation;
 import io.balsa.redis.store.RequestEncoder;
 import io.balsa.redis.store.Result;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
-import io.balsa.server.survey.NodeInfo;
 import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.balsa.server.chaos;
 
-import io.balsa.server.client.ErrorReply;
-import io.balsa.server.client.RedisClient;
+import io.balsa.cli.client.ErrorReply;
+import io.balsa.cli.client.RedisClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.balsa.server.cluster;
 
 import io.balsa.api.Identity;
+import io.balsa.cli.cert.CertificateFiles;
+import io.balsa.cli.client.ClientTls;
 import io.balsa.config.SecurityConfig;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.internal.security.Credentials;
-import io.balsa.server.cert.CertificateFiles;
-import io.balsa.server.client.ClientTls;
 import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,9 @@
 package io.balsa.server.cluster;
 
-import io.balsa.server.client.ClientTls;
-import io.balsa.server.survey.NodeInfo;
+import io.balsa.cli.client.ClientTls;
+import io.balsa.cli.process.FreePorts;
+import io.balsa.cli.process.JavaCommand;
+import io.balsa.cli.survey.NodeInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

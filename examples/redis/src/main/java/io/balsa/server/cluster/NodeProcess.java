@@ -1,9 +1,10 @@
 package io.balsa.server.cluster;
 
-import io.balsa.server.client.ClientTls;
-import io.balsa.server.client.RedisClient;
-import io.balsa.server.survey.Inquiry;
-import io.balsa.server.survey.NodeInfo;
+import io.balsa.cli.client.ClientTls;
+import io.balsa.cli.client.RedisClient;
+import io.balsa.cli.process.ChildProcess;
+import io.balsa.cli.survey.Inquiry;
+import io.balsa.cli.survey.NodeInfo;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,9 +1,9 @@
 package io.balsa.server.command;
 
+import io.balsa.cli.command.Given;
+import io.balsa.cli.command.UserError;
 import io.balsa.server.chaos.Chaos;
 import io.balsa.server.chaos.PlainKeyClient;
-import io.balsa.server.cli.Given;
-import io.balsa.server.cli.UserError;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.LoopDisk;
 import java.io.IOException;

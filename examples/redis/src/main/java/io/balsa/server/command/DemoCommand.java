@@ -1,6 +1,6 @@
 package io.balsa.server.command;
 
-import io.balsa.server.cli.Given;
+import io.balsa.cli.command.Given;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.demo.Demo;

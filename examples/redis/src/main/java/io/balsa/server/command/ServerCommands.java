@@ -1,10 +1,10 @@
 package io.balsa.server.command;
 
 import io.balsa.admin.ServiceProcess;
+import io.balsa.cli.command.BundledServer;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.redis.ServerConfig;
-import io.balsa.server.cli.BundledServer;
 import io.balsa.server.host.KvHost;
 import io.balsa.server.node.RunningNode;
 import java.io.PrintWriter;

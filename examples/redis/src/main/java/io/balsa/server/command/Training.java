@@ -1,7 +1,7 @@
 package io.balsa.server.command;
 
-import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.client.RedisClient;
+import io.balsa.cli.client.RedisClient;
+import io.balsa.cli.command.RootCommand;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.node.SampleCommands;
@@ -74,7 +74,7 @@ public final class Training {
         line.addAll(List.of("--config", cluster.folder().resolve("node1.conf").toString()));
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said, true);
-        if (BalsaCommand.commandLine().setOut(out).setErr(out).execute(line.toArray(String[]::new)) != 0) {
+        if (RootCommand.commandLine().setOut(out).setErr(out).execute(line.toArray(String[]::new)) != 0) {
             throw new IOException(String.join(" ", words) + " failed: " + said);
         }
     }

@@ -1,11 +1,11 @@
 package io.balsa.server.demo;
 
-import io.balsa.server.client.RedisClient;
+import io.balsa.cli.client.RedisClient;
+import io.balsa.cli.console.ProgressBar;
+import io.balsa.cli.console.StillBusy;
+import io.balsa.cli.survey.NodeInfo;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
-import io.balsa.server.console.ProgressBar;
-import io.balsa.server.console.StillBusy;
-import io.balsa.server.survey.NodeInfo;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
 package io.balsa.server.demo;
 
+import io.balsa.cli.console.ProgressBar;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
-import io.balsa.server.console.ProgressBar;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.balsa.server.demo;
 
-import io.balsa.server.client.RedisClient;
+import io.balsa.cli.client.RedisClient;
+import io.balsa.cli.console.ProgressBar;
 import io.balsa.server.cluster.NodeProcess;
-import io.balsa.server.console.ProgressBar;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

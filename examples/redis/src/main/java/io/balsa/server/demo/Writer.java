@@ -1,7 +1,7 @@
 package io.balsa.server.demo;
 
-import io.balsa.server.client.ErrorReply;
-import io.balsa.server.client.RedisClient;
+import io.balsa.cli.client.ErrorReply;
+import io.balsa.cli.client.RedisClient;
 import io.balsa.server.cluster.NodeProcess;
 import java.io.IOException;
 import java.time.Duration;

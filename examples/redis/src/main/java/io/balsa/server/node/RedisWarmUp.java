@@ -2,13 +2,13 @@ package io.balsa.server.node;
 
 import io.balsa.RaftNode;
 import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.cli.client.ClientTls;
+import io.balsa.cli.client.RedisClient;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.warmup.Participant;
 import io.balsa.internal.warmup.WarmUpRun;
 import io.balsa.internal.warmup.Workload;
-import io.balsa.server.client.ClientTls;
-import io.balsa.server.client.RedisClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.balsa.server.node;
 
 import io.balsa.RaftNode;
 import io.balsa.admin.AdminServer;
+import io.balsa.cli.doctor.ConfigChecks;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.Rules;
@@ -13,7 +14,6 @@ import io.balsa.redis.RedisServer;
 import io.balsa.redis.Replicated;
 import io.balsa.redis.ServerConfig;
 import io.balsa.redis.store.KeyValueStore;
-import io.balsa.server.doctor.ConfigChecks;
 import io.balsa.spi.Loggers;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;

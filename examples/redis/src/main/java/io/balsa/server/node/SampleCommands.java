@@ -1,6 +1,6 @@
 package io.balsa.server.node;
 
-import io.balsa.server.client.RedisClient;
+import io.balsa.cli.client.RedisClient;
 import java.io.IOException;
 import java.util.SplittableRandom;
 

@@ -1,7 +1,7 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Member;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.spi.EntryFrame;
 

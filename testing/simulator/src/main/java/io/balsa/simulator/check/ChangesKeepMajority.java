@@ -2,7 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;

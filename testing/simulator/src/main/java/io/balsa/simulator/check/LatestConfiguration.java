@@ -1,6 +1,6 @@
 package io.balsa.simulator.check;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.EntryFrame;

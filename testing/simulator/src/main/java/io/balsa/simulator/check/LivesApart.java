@@ -2,7 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Member;
 import io.balsa.api.PeerStatus;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
 import io.balsa.api.RemovedException;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Simulation;

@@ -3,7 +3,7 @@ package io.balsa.simulator.check;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.RoleName;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.spi.Recovered;

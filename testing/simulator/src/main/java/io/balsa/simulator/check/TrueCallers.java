@@ -3,7 +3,7 @@ package io.balsa.simulator.check;
 import io.balsa.api.Command;
 import io.balsa.api.Identity;
 import io.balsa.api.Member;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Certificates;
 import io.balsa.simulator.Hearer;
 import io.balsa.simulator.Node;

@@ -3,7 +3,7 @@ package io.balsa.simulator.check;
 import io.balsa.api.Member;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.config.SnapshotConfig;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.spi.Recovered;

@@ -2,7 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Membership;
 import io.balsa.config.RaftConfig;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.frame.SentFrame;
 import java.util.ArrayDeque;
 import java.util.Objects;

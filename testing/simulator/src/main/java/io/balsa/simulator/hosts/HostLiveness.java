@@ -2,8 +2,8 @@ package io.balsa.simulator.hosts;
 
 import io.balsa.api.Member;
 import io.balsa.api.RoleName;
-import io.balsa.core.Raft;
-import io.balsa.core.RaftView;
+import io.balsa.internal.core.Raft;
+import io.balsa.internal.core.RaftView;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.server.Replica;
 import io.balsa.internal.runtime.LoopView;

@@ -1,6 +1,6 @@
 package io.balsa.simulator.operator;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.balsa.simulator.run;
 
 import io.balsa.api.Membership;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.plan.Stage;

@@ -4,7 +4,7 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.ClusterCall;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;

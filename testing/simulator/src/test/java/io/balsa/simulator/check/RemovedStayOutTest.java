@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.balsa.api.MembershipChange;
 import io.balsa.codec.EntryType;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;

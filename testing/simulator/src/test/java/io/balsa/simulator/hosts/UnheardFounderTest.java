@@ -3,7 +3,7 @@ package io.balsa.simulator.hosts;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.plan.Plan;

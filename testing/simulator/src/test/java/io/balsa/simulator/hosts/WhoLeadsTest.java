@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Command;
 import io.balsa.config.RaftConfig;
-import io.balsa.core.Replication;
+import io.balsa.internal.core.Replication;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;

@@ -6,7 +6,7 @@ import io.balsa.api.Command;
 import io.balsa.api.Outcome;
 import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsDecoder;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;

@@ -2,8 +2,8 @@ package io.balsa.examples.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.process.FreePorts;
 import io.balsa.harness.Program;
-import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

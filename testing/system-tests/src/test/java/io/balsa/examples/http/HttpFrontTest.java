@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Command;
 import io.balsa.api.Identity.Role;
+import io.balsa.cli.process.FreePorts;
 import io.balsa.harness.Program;
 import io.balsa.internal.security.TestCertificates;
-import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.RaftNode;
 import io.balsa.api.NodeStatus.Divergence.State;
+import io.balsa.cli.process.FreePorts;
 import io.balsa.harness.Program;
-import io.balsa.server.cluster.FreePorts;
 import io.balsa.typed.Table;
 import io.balsa.typed.TypedClient;
 import java.io.IOException;

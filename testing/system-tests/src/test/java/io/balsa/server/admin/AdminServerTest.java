@@ -3,9 +3,9 @@ package io.balsa.server.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.client.RedisClient;
+import io.balsa.cli.process.FreePorts;
 import io.balsa.config.BalsaConfig;
-import io.balsa.server.client.RedisClient;
-import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;

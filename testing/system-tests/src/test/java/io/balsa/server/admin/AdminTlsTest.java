@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.cli.process.FreePorts;
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.security.Credentials;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.internal.security.TestCertificates.Issued;
 import io.balsa.redis.LoggedLines;
-import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package io.balsa.server.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.cli.process.FreePorts;
 import io.balsa.harness.Program;
-import io.balsa.server.cluster.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

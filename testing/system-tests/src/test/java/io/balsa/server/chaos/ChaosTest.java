@@ -2,7 +2,7 @@ package io.balsa.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.client.RedisClient;
+import io.balsa.cli.client.RedisClient;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;

@@ -2,10 +2,10 @@ package io.balsa.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.client.ErrorReply;
+import io.balsa.cli.client.RedisClient;
+import io.balsa.cli.survey.NodeInfo;
 import io.balsa.harness.CleanUp;
-import io.balsa.server.client.ErrorReply;
-import io.balsa.server.client.RedisClient;
-import io.balsa.server.survey.NodeInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

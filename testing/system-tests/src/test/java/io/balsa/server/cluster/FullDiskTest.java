@@ -1,14 +1,14 @@
 package io.balsa.server.cluster;
 
-import static io.balsa.server.cli.Operator.file;
+import static io.balsa.cli.command.Operator.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.client.ErrorReply;
+import io.balsa.cli.client.RedisClient;
+import io.balsa.cli.survey.NodeInfo;
 import io.balsa.harness.CleanUp;
 import io.balsa.harness.Program;
 import io.balsa.harness.TestDisk;
-import io.balsa.server.client.ErrorReply;
-import io.balsa.server.client.RedisClient;
-import io.balsa.server.survey.NodeInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

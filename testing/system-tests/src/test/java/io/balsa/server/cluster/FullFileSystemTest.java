@@ -3,10 +3,10 @@ package io.balsa.server.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.client.RedisClient;
 import io.balsa.harness.CleanUp;
 import io.balsa.harness.Program;
 import io.balsa.harness.TestDisk;
-import io.balsa.server.client.RedisClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

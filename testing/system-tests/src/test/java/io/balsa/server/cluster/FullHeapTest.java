@@ -2,8 +2,8 @@ package io.balsa.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.client.ErrorReply;
-import io.balsa.server.client.RedisClient;
+import io.balsa.cli.client.ErrorReply;
+import io.balsa.cli.client.RedisClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.balsa.RaftClient;
 import io.balsa.RaftHostClient;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
+import io.balsa.cli.process.FreePorts;
 import io.balsa.harness.CleanUp;
 import io.balsa.harness.Program;
 import io.balsa.harness.TestDisk;

@@ -1,6 +1,6 @@
 package io.balsa.server.cluster;
 
-import static io.balsa.server.cli.Operator.call;
+import static io.balsa.cli.command.Operator.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.redis.Conversation;

@@ -2,11 +2,11 @@ package io.balsa.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.command.RootCommand;
+import io.balsa.cli.process.FreePorts;
 import io.balsa.harness.Program;
 import io.balsa.journal.chronicle.DirectoryLock;
 import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -323,7 +323,7 @@ class NodeCommandTest {
     private static Outcome run(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine line = BalsaCommand.commandLine();
+        CommandLine line = RootCommand.commandLine();
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         int exitCode = line.execute(arguments);

@@ -2,9 +2,9 @@ package io.balsa.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.process.JavaCommand;
 import io.balsa.harness.Program;
 import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,8 @@ class TrainCommandTest {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("r-x------"));
         List<String> unprivileged =
                 Files.isWritable(folder) ? List.of("setpriv", "--bounding-set=-all", "--inh-caps=-all") : List.of();
-        List<String> train = JavaCommand.of(BalsaCommand.class.getName(), TestNodes.FLAGS, List.of("train", cache.toString()));
+        List<String> train =
+                JavaCommand.of(BalsaCommand.class.getName(), TestNodes.FLAGS, List.of("train", cache.toString()));
 
         assertThat(Program.of(unprivileged, train).run(1)).contains("cannot replace " + cache);
     }

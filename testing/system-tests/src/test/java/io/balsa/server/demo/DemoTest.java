@@ -3,8 +3,8 @@ package io.balsa.server.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.balsa.cli.client.RedisClient;
 import io.balsa.harness.Program;
-import io.balsa.server.client.RedisClient;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.TestNodes;
 import java.io.ByteArrayOutputStream;

@@ -12,11 +12,11 @@ import io.balsa.RaftClient;
 import io.balsa.Replay;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Command;
+import io.balsa.cli.command.RootCommand;
 import io.balsa.harness.CleanUp;
 import io.balsa.harness.Program;
 import io.balsa.harness.ProgramCluster;
 import io.balsa.journal.replay.StoredLog;
-import io.balsa.server.cli.BalsaCommand;
 import io.balsa.server.embedded.LedgerReleases.Deposit;
 import io.balsa.server.embedded.LedgerReleases.Request;
 import io.balsa.server.embedded.LedgerReleases.Transfer;
@@ -239,7 +239,7 @@ class LedgerReleasesTest {
     private static String balsa(Object... arguments) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
-        int code = BalsaCommand.commandLine()
+        int code = RootCommand.commandLine()
                 .setOut(writer)
                 .setErr(writer)
                 .execute(Stream.of(arguments).map(Object::toString).toArray(String[]::new));

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.RaftClient;
+import io.balsa.cli.command.Operator;
 import io.balsa.config.BalsaConfig;
 import io.balsa.harness.Program;
 import io.balsa.harness.ProgramCluster;
-import io.balsa.server.cli.Operator;
 import io.balsa.transport.aeron.AeronClientTransport;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -2,9 +2,9 @@ package io.balsa.server.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.process.FreePorts;
 import io.balsa.config.BalsaConfig;
 import io.balsa.redis.LoggedLines;
-import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.host.RunningHost;
 import io.balsa.server.node.RunningNode;
 import io.balsa.transport.aeron.AeronConfig;

@@ -106,7 +106,8 @@ class AotCacheTest {
     static void buildTheJars() throws IOException {
         Machines.assumePossible();
         Path manifest = Files.writeString(
-                jars.resolve("manifest"), "Main-Class: io.balsa.server.cli.BalsaCommand\nPremain-Class: io.balsa.server.cli.Agent\n");
+                jars.resolve("manifest"),
+                "Main-Class: io.balsa.server.cli.BalsaCommand\nPremain-Class: io.balsa.server.cli.Agent\n");
         for (String code : new String[] {"old", "new"}) {
             Path source = Files.writeString(jars.resolve("BalsaCommand.java"), PROGRAM.replace("CODE", code));
             tool("javac", "-proc:none", "-cp", jars.toString(), "-d", jars.toString(), source.toString());

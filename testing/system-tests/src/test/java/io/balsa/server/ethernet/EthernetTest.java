@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.api.Identity;
+import io.balsa.cli.cert.CertificateFiles;
+import io.balsa.cli.process.JavaCommand;
 import io.balsa.harness.Program;
 import io.balsa.internal.security.CertificateName;
-import io.balsa.server.cert.CertificateFiles;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.TestNodes;
-import java.io.File;
 import io.balsa.upgrade.Build;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,11 +3,11 @@ package io.balsa.server.ethernet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.cli.cert.CertificateFiles;
+import io.balsa.cli.process.JavaCommand;
 import io.balsa.harness.Program;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.cert.CertificateFiles;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package io.balsa.server.ethernet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.cli.process.JavaCommand;
 import io.balsa.harness.Program;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,7 +91,8 @@ class OpenClusterTest {
     }
 
     private Program balsa(int machine, String... arguments) {
-        List<String> java = JavaCommand.of(BalsaCommand.class.getName(), TestNodes.flags("-Xmx512m"), List.of(arguments));
+        List<String> java =
+                JavaCommand.of(BalsaCommand.class.getName(), TestNodes.flags("-Xmx512m"), List.of(arguments));
         return network.program(machine, java).env("BALSA_LOG_LEVEL", "INFO").started();
     }
 }

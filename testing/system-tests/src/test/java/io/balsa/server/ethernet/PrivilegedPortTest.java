@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.admin.ServiceProcess;
+import io.balsa.cli.process.JavaCommand;
 import io.balsa.harness.Program;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.TestNodes;
 import java.io.IOException;
 import java.net.BindException;

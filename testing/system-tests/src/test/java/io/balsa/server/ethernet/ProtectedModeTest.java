@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.api.Identity.Role;
+import io.balsa.cli.process.JavaCommand;
 import io.balsa.harness.CleanUp;
 import io.balsa.harness.Program;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.internal.security.TestCertificates.Issued;
 import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +47,9 @@ class ProtectedModeTest {
             balsa { server.address = "0.0.0.0", limits.submit-timeout = 2m }
             """.formatted(folder.resolve("data")) + settings);
         List<String> command = JavaCommand.of(
-                BalsaCommand.class.getName(), TestNodes.flags("-Xmx256m"), List.of("node", "--config", file.toString()));
+                BalsaCommand.class.getName(),
+                TestNodes.flags("-Xmx256m"),
+                List.of("node", "--config", file.toString()));
         Program node =
                 network.program(1, command).env("BALSA_LOG_LEVEL", "INFO").started();
         node.awaitOutput("speaks the Redis protocol");

@@ -1,7 +1,7 @@
 package io.balsa.server.members;
 
-import static io.balsa.server.cli.Operator.call;
-import static io.balsa.server.cli.Operator.file;
+import static io.balsa.cli.command.Operator.call;
+import static io.balsa.cli.command.Operator.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.RaftClient;

@@ -1,14 +1,14 @@
 package io.balsa.server.members;
 
-import static io.balsa.server.cli.Operator.call;
-import static io.balsa.server.cli.Operator.file;
-import static io.balsa.server.cli.Operator.run;
+import static io.balsa.cli.command.Operator.call;
+import static io.balsa.cli.command.Operator.file;
+import static io.balsa.cli.command.Operator.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.survey.NodeInfo;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
-import io.balsa.server.survey.NodeInfo;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -2,10 +2,10 @@ package io.balsa.server.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.survey.NodeInfo;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;
-import io.balsa.server.survey.NodeInfo;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

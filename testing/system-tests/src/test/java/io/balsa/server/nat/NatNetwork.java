@@ -1,7 +1,7 @@
 package io.balsa.server.nat;
 
+import io.balsa.cli.process.JavaCommand;
 import io.balsa.harness.Program;
-import io.balsa.server.cluster.JavaCommand;
 import io.balsa.server.cluster.TestNodes;
 import java.util.List;
 import java.util.UUID;

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.api.Identity;
+import io.balsa.cli.cert.CertificateFiles;
 import io.balsa.harness.Program;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.server.cli.BalsaCommand;
-import io.balsa.server.cert.CertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

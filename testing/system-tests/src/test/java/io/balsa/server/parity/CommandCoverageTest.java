@@ -2,7 +2,7 @@ package io.balsa.server.parity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.cli.BalsaCommand;
+import io.balsa.cli.command.RootCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class CommandCoverageTest {
 
         assertThat(Stream.concat(tested.stream(), listed.stream()))
                 .as("the commands in CommandSuite and in the table of %s", MANUAL)
-                .hasSameElementsAs(commandsUnder(BalsaCommand.commandLine(), "").toList());
+                .hasSameElementsAs(commandsUnder(RootCommand.commandLine(), "").toList());
     }
 
     private static Stream<String> commandsUnder(CommandLine parent, String prefix) {

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Identity.Role;
 import io.balsa.api.NodeStatus;
+import io.balsa.cli.command.Operator;
 import io.balsa.harness.TestDisk;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.journal.backup.Manifest;
-import io.balsa.server.cli.Operator;
 import io.balsa.server.parity.EmbeddedCluster.Kind;
 import io.balsa.server.parity.EmbeddedCluster.Replica;
 import io.balsa.testing.LiveDirectory;

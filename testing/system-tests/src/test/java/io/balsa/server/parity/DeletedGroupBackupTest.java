@@ -6,9 +6,9 @@ import static io.balsa.server.parity.Tally.ADD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.RaftHost;
+import io.balsa.cli.command.Operator;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
-import io.balsa.server.cli.Operator;
 import io.balsa.server.parity.EmbeddedCluster.Kind;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;

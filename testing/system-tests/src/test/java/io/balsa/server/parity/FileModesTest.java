@@ -5,9 +5,9 @@ import static io.balsa.server.parity.Tally.ADD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.cli.command.Operator;
 import io.balsa.harness.Program;
 import io.balsa.journal.chronicle.FeedQueue;
-import io.balsa.server.cli.Operator;
 import io.balsa.server.parity.EmbeddedCluster.Kind;
 import java.io.IOException;
 import java.io.StringWriter;

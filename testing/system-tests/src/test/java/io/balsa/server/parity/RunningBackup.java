@@ -4,7 +4,7 @@ import static io.balsa.server.parity.EmbeddedCluster.TIMEOUT;
 import static io.balsa.server.parity.EmbeddedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.server.cli.Operator;
+import io.balsa.cli.command.Operator;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Instant;

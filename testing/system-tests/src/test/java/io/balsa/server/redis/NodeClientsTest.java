@@ -3,9 +3,9 @@ package io.balsa.server.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.cli.process.FreePorts;
 import io.balsa.harness.Program;
 import io.balsa.redis.Served;
-import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.server.cluster.NodeProcess;
 import io.balsa.server.cluster.TestNodes;

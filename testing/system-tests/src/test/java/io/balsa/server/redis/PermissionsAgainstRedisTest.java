@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.cli.process.FreePorts;
 import io.balsa.harness.Program;
 import io.balsa.redis.Conversation;
 import io.balsa.redis.Served;
-import io.balsa.server.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

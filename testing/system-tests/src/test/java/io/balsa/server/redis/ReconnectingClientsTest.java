@@ -3,8 +3,8 @@ package io.balsa.server.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.cli.process.FreePorts;
 import io.balsa.redis.Served;
-import io.balsa.server.cluster.FreePorts;
 import io.lettuce.core.ReadFrom;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;

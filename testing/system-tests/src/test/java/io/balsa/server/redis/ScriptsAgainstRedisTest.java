@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.cli.process.FreePorts;
 import io.balsa.harness.Program;
 import io.balsa.redis.Served;
 import io.balsa.redis.resp.ReplyWriter;
-import io.balsa.server.cluster.FreePorts;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.api.Identity.Role;
+import io.balsa.cli.process.FreePorts;
 import io.balsa.config.BalsaConfig;
 import io.balsa.harness.Program;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.internal.security.TestCertificates.Issued;
 import io.balsa.redis.Conversation;
 import io.balsa.redis.Trust;
-import io.balsa.server.cluster.FreePorts;
 import io.balsa.server.node.RunningNode;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;

@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.RaftNode;
 import io.balsa.api.Command;
+import io.balsa.cli.command.Operator;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.journal.backup.BackupWriter;
 import io.balsa.journal.backup.GroupWriter;
 import io.balsa.journal.replay.StoredLog;
-import io.balsa.server.cli.Operator;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;

@@ -1,4 +1,4 @@
-/** The operator's command line. It exits with 0 on success, 1 on a failure, and 2 for invalid arguments or configuration. */
+/** The main class, under the name that users' start scripts have. */
 @NullMarked
 package io.balsa.server.cli;
 

@@ -4,7 +4,7 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.PeerStatus;
 import io.balsa.api.RoleName;
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.balsa.visualizer.recording;
 
-import io.balsa.core.Raft;
+import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;

@@ -1,7 +1,7 @@
 package io.balsa.visualizer.recording;
 
-import io.balsa.core.Raft;
-import io.balsa.core.VoteRefusal;
+import io.balsa.internal.core.Raft;
+import io.balsa.internal.core.VoteRefusal;
 import io.balsa.simulator.InFlight;
 import io.balsa.simulator.MessageType;
 import io.balsa.simulator.Node;

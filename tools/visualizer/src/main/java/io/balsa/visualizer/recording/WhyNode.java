@@ -2,9 +2,9 @@ package io.balsa.visualizer.recording;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.core.Candidacy;
-import io.balsa.core.Raft;
-import io.balsa.core.VoteRefusal;
+import io.balsa.internal.core.Candidacy;
+import io.balsa.internal.core.Raft;
+import io.balsa.internal.core.VoteRefusal;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.frame.SentFrame;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.balsa.cli.doctor;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.balsa.cli.survey;
+
+import org.jspecify.annotations.NullMarked;

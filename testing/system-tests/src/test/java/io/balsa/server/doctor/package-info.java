@@ -1,4 +1,0 @@
-@NullMarked
-package io.balsa.server.doctor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.balsa.server.survey;
-
-import org.jspecify.annotations.NullMarked;

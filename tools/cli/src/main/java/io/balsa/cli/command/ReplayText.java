@@ -1,0 +1,138 @@
+package io.balsa.cli.command;
+
+import io.balsa.api.Command;
+import io.balsa.api.Identity;
+import io.balsa.api.StateMachine.SessionEnd;
+import io.balsa.api.TimeReset;
+import io.balsa.internal.replay.Comparison;
+import io.balsa.internal.replay.Observer;
+import io.balsa.typed.internal.binary.BinaryPrinter;
+import io.balsa.typed.internal.schema.Schema;
+import io.balsa.typed.internal.schema.SchemaText;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** The inputs and outputs of a replay as text. Binary typed values are printed as JSON, by the schema that the log has in force. */
+final class ReplayText implements Comparison.Printer {
+    private Supplier<@Nullable String> schemaInForce = () -> null;
+    private @Nullable String parsedText;
+    private @Nullable Schema parsed;
+
+    void useSchemaOf(Supplier<@Nullable String> replay) {
+        schemaInForce = replay;
+    }
+
+    private @Nullable Schema schema() {
+        String text = schemaInForce.get();
+        if (text != null && !text.equals(parsedText)) {
+            parsedText = text;
+            try {
+                parsed = SchemaText.parse(text);
+            } catch (IllegalArgumentException ofLaterRelease) {
+                parsed = null;
+            }
+        }
+        return parsed;
+    }
+
+    /** As {@code balsa tail} prints it. */
+    @Override
+    public String command(Command command) {
+        Schema schema = schema();
+        String json = schema == null
+                ? null
+                : BinaryPrinter.print(schema, command.buffer(), command.offset(), command.length());
+        return FeedText.text(command, json).stripTrailing();
+    }
+
+    /** A typed result begins with a byte that says whether the command was accepted. */
+    @Override
+    public String result(DirectBuffer result) {
+        return reply(result, 1);
+    }
+
+    @Override
+    public String message(DirectBuffer message) {
+        return reply(message, 0);
+    }
+
+    private String reply(DirectBuffer bytes, int offset) {
+        Schema schema = schema();
+        String json = schema == null || bytes.capacity() <= offset
+                ? null
+                : BinaryPrinter.printReply(schema, bytes, offset, bytes.capacity() - offset);
+        if (json != null) {
+            return json;
+        }
+        return bytes.capacity() == 0 ? "nothing" : FeedText.escaped(bytes, 0, bytes.capacity());
+    }
+
+    /** Prints a line for each input from that index on, and an indented one for each of its outputs. */
+    Observer printingTo(PrintWriter out, long fromIndex) {
+        return new Lines(out, fromIndex);
+    }
+
+    private final class Lines implements Observer {
+        private final PrintWriter out;
+        private final long fromIndex;
+
+        Lines(PrintWriter out, long fromIndex) {
+            this.out = out;
+            this.fromIndex = fromIndex;
+        }
+
+        @Override
+        public void onCommand(Command command) {
+            print(command.index(), () -> command(command));
+        }
+
+        @Override
+        public void onResult(Command command, DirectBuffer result, boolean isCompared) {
+            print(command.index(), () -> "  returns " + result(result));
+        }
+
+        @Override
+        public void onMessage(long session, DirectBuffer message, long index) {
+            print(index, () -> "  sends session " + session + " " + message(message));
+        }
+
+        @Override
+        public void onTimer(long timer, long index, long clusterTimeMs) {
+            printEvent(index, clusterTimeMs, "timer " + timer + " fires");
+        }
+
+        @Override
+        public void onSessionOpened(long session, @Nullable Identity owner, long index, long clusterTimeMs) {
+            printEvent(
+                    index,
+                    clusterTimeMs,
+                    "session " + session + " opens" + (owner == null ? "" : " for " + owner.name()));
+        }
+
+        @Override
+        public void onSessionEnded(long session, SessionEnd reason, long index, long clusterTimeMs) {
+            printEvent(index, clusterTimeMs, "session " + session + " ends: " + reason);
+        }
+
+        @Override
+        public void onTimeReset(TimeReset reset) {
+            printEvent(
+                    reset.index(),
+                    reset.toMs(),
+                    "the cluster time is reset from " + Instant.ofEpochMilli(reset.fromMs()));
+        }
+
+        private void printEvent(long index, long clusterTimeMs, String event) {
+            print(index, () -> index + " " + Instant.ofEpochMilli(clusterTimeMs) + " " + event);
+        }
+
+        private void print(long index, Supplier<String> line) {
+            if (index >= fromIndex) {
+                out.append(line.get()).append('\n');
+            }
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.balsa.cli.survey;
+
+import io.balsa.internal.host.server.HostStorage;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The damage that one member has found on its disk since it started, and how much of it is repaired.
+ *
+ * @param missingStateIndex up to which it has lost its state, and waits for another member's snapshot; 0 while it has its state
+ */
+public record StorageReport(
+        int id,
+        long journalDamaged,
+        long journalRepaired,
+        long snapshotsDamaged,
+        long snapshotsRepaired,
+        long missingStateIndex) {
+    static StorageReport of(NodeInfo info) {
+        return new StorageReport(
+                (int) info.number("node_id"),
+                count(info, "journal_damaged"),
+                count(info, "journal_repaired"),
+                count(info, "snapshots_damaged"),
+                count(info, "snapshots_repaired"),
+                count(info, "missing_state_index"));
+    }
+
+    /** What is wrong with the disk of a host, from its status values. A host of an earlier release has none. */
+    public static List<String> problemsOfHost(Map<String, String> values) {
+        if (!values.containsKey("disk_full")) {
+            return List.of();
+        }
+        NodeInfo own = new NodeInfo(values);
+        String cursor = Diagnosis.holdingCursor(own);
+        String group = cursor.isEmpty() ? "" : " --group " + own.text(HostStorage.CURSOR_GROUP);
+        return Stream.of(
+                        Diagnosis.holdingUpgrade(own),
+                        Diagnosis.fullDisk(own),
+                        slowDisk(own),
+                        cursor + group,
+                        of(own).note())
+                .filter(problem -> !problem.isEmpty())
+                .toList();
+    }
+
+    /** Empty unless one of these members keeps its log for that one. */
+    static String heldLog(int member, Stream<NodeInfo> members) {
+        long entries = members.filter(other -> count(other, "holding_member") == member)
+                .mapToLong(other -> count(other, "member_held_entries"))
+                .max()
+                .orElse(0);
+        return entries == 0 ? "" : "the others keep " + entries + " more entries of their logs while it catches up";
+    }
+
+    /** Empty unless the member reports slow syncs. */
+    static String slowDisk(NodeInfo own) {
+        return own.text("disk_slow").equals("yes")
+                ? "its disk is slow: a sync takes " + own.text("sync_ms")
+                        + " ms; check the device, and what else writes to it"
+                : "";
+    }
+
+    /** A node of an earlier release reports none of these. */
+    private static long count(NodeInfo info, String field) {
+        return info.text(field).isEmpty() ? 0 : info.number(field);
+    }
+
+    /** Whether there is anything to show. */
+    public boolean foundDamage() {
+        return journalDamaged + snapshotsDamaged > 0;
+    }
+
+    boolean lacksEntries() {
+        return journalRepaired < journalDamaged;
+    }
+
+    /** What is not repaired yet; empty if all is. */
+    String note() {
+        if (missingStateIndex > 0) {
+            return "has lost its state up to index " + missingStateIndex
+                    + ", and waits for a snapshot from another member; its log says if none has one";
+        }
+        if (lacksEntries()) {
+            return "repairs its journal from other members; its log says if entries are gone";
+        }
+        return snapshotsRepaired < snapshotsDamaged ? "replaces a damaged snapshot" : "";
+    }
+}

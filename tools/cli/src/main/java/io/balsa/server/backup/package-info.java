@@ -1,5 +1,0 @@
-/** The continuous backup: reads the feeds of a running cluster into a backup directory. Used by the command line. */
-@NullMarked
-package io.balsa.server.backup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Issues certificates for {@code balsa cert} and the demo. The only package that uses Bouncy Castle, for the encoding; the JDK signs. */
-@NullMarked
-package io.balsa.server.cert;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** How a whole cluster stands: each member is asked, and what they say is put together. */
-@NullMarked
-package io.balsa.server.survey;
-
-import org.jspecify.annotations.NullMarked;
