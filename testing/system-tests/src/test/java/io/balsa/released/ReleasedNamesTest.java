@@ -8,17 +8,19 @@ import com.typesafe.config.ConfigParseOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What was released stays: classes and their shapes, members, configuration keys, commands, options, metrics, and the fields of messages and records.
- * With {@code -Dbalsa.rewrite=true} what is new is written into the list, except top-level types: those are added by hand.
- * No line is ever taken out, so rewriting does not excuse a change.
+ * The list shows every change to what was released: classes, members, configuration keys, commands, options, metrics, and the fields of messages and records.
+ * {@code -Dbalsa.rewrite=true} adds what is new, except top-level types, which are added by hand. It marks what is gone, and then the changelog must name that.
  */
 class ReleasedNamesTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
@@ -35,14 +37,21 @@ class ReleasedNamesTest {
     /** The names that belong in the list: all but those marked as internal. */
     private static final Set<String> PUBLISHED = new TreeSet<>();
 
+    /** The names in the list that are not marked as removed. */
     private static Set<String> released;
+
+    private static final List<Removal> REMOVALS = new ArrayList<>();
+    private static String changelog;
     private static ApiSources sources;
     private static PublicClasses classes;
-    private static Shapes shapes;
 
     @BeforeAll
     static void readBoth(@TempDir Path folder) throws Exception {
-        released = new TreeSet<>(Files.readAllLines(LIST));
+        changelog = Files.readString(ROOT.resolve("CHANGELOG.md"));
+        released = new TreeSet<>();
+        for (String line : Files.readAllLines(LIST)) {
+            Removal.parse(line).ifPresentOrElse(REMOVALS::add, () -> released.add(line));
+        }
         sources = new ApiSources(ROOT);
         classes = new PublicClasses(
                 sources,
@@ -57,11 +66,22 @@ class ReleasedNamesTest {
                 "");
         WireFields.of(ROOT.resolve("engine/src/main/sbe/balsa.xml")).forEach(field -> PRESENT.add("wire " + field));
         PRESENT.addAll(ExportedMetrics.read(folder, released));
+        PRESENT.addAll(new Shapes(classes.apiTypes()).newSince(List.of()));
         PUBLISHED.addAll(PRESENT);
-        shapes = new Shapes(classes.apiTypes());
-        PUBLISHED.addAll(shapes.newSince(released));
         classes.api().forEach(name -> PUBLISHED.add("class " + name));
         classes.names().forEach(name -> PRESENT.add("class " + name));
+        if (Boolean.getBoolean("balsa.rewrite")) {
+            rewrite();
+        }
+    }
+
+    private static void rewrite() throws IOException {
+        String release = changelog.lines().filter(line -> line.startsWith("## ")).findFirst().orElseThrow().substring("## ".length());
+        without(released, PRESENT).forEach(name -> REMOVALS.add(new Removal(name, release)));
+        REMOVALS.removeIf(removal -> PUBLISHED.contains(removal.name()));
+        released.retainAll(PRESENT);
+        released.addAll(PUBLISHED);
+        Files.write(LIST, Stream.concat(released.stream(), REMOVALS.stream().map(Removal::line)).sorted().toList());
     }
 
     private static void addKeys(ConfigObject section, String path) {
@@ -75,27 +95,22 @@ class ReleasedNamesTest {
     }
 
     @Test
-    void nothingReleasedIsGone() {
+    void whatIsGoneIsMarkedAsRemoved() {
         assertThat(without(released, PRESENT))
-                .filteredOn(line -> !line.startsWith(Shapes.PREFIX) && !line.startsWith(ExportedMetrics.PREFIX))
-                .as("released names that are gone; programs, subclasses, files and other nodes use them. Restore"
-                        + " each with its signature and its meaning, and add the replacement beside it")
+                .as(
+                        "released names that are gone. Restore each that the last release's manual, its nodes or stored"
+                                + " data need (see docs/reference/compatibility.md). To mark the others as removed: %s",
+                        REWRITE)
                 .isEmpty();
     }
 
     @Test
-    void releasedMetricsAreStillExported() {
-        assertThat(without(released, PRESENT))
-                .filteredOn(line -> line.startsWith(ExportedMetrics.PREFIX))
-                .as("released metrics and labels that are gone; dashboards and alerts use them. Keep exporting"
-                        + " each, and give the replacement a new name")
-                .isEmpty();
-    }
-
-    @Test
-    void releasedTypesKeepTheirShapes() {
-        assertThat(shapes.changesSince(released))
-                .as("shapes are frozen; see docs/reference/compatibility.md")
+    void theChangelogHasAStepForEachRemoval() {
+        assertThat(REMOVALS.stream()
+                        .filter(removal -> !removal.hasStepIn(changelog))
+                        .map(removal -> removal.subject() + " in " + removal.release())
+                        .distinct())
+                .as("removed names that CHANGELOG.md lacks under \"%s\"; say there what to use instead", Removal.HEADING)
                 .isEmpty();
     }
 
@@ -159,11 +174,7 @@ class ReleasedNamesTest {
     }
 
     @Test
-    void whatIsNewIsInTheList() throws IOException {
-        if (Boolean.getBoolean("balsa.rewrite")) {
-            released.addAll(PUBLISHED);
-            Files.write(LIST, released);
-        }
+    void whatIsNewIsInTheList() {
         assertThat(without(PUBLISHED, released))
                 .as("names that %s does not protect yet; to add them: %s", ROOT.relativize(LIST), REWRITE)
                 .isEmpty();

@@ -25,7 +25,7 @@ class CompletionTest {
                 .as("launcher-commands.txt has them without 'command balsa'")
                 .isEqualTo(Files.readAllLines(names).stream()
                         .filter(name -> name.matches("command balsa (bench|simulate|visualize)( .*)?"))
-                        .filter(name -> !name.matches(".* (-V|-h|--version)"))
+                        .filter(name -> !name.matches(".* (-V|-h|--version|\\[removed in .*)"))
                         .map(name -> name.substring("command balsa ".length()))
                         .toList());
     }
