@@ -76,12 +76,21 @@ class ReleasedNamesTest {
     }
 
     private static void rewrite() throws IOException {
-        String release = changelog.lines().filter(line -> line.startsWith("## ")).findFirst().orElseThrow().substring("## ".length());
+        String release = changelog
+                .lines()
+                .filter(line -> line.startsWith("## "))
+                .findFirst()
+                .orElseThrow()
+                .substring("## ".length());
         without(released, PRESENT).forEach(name -> REMOVALS.add(new Removal(name, release)));
         REMOVALS.removeIf(removal -> PUBLISHED.contains(removal.name()));
         released.retainAll(PRESENT);
         released.addAll(PUBLISHED);
-        Files.write(LIST, Stream.concat(released.stream(), REMOVALS.stream().map(Removal::line)).sorted().toList());
+        Files.write(
+                LIST,
+                Stream.concat(released.stream(), REMOVALS.stream().map(Removal::line))
+                        .sorted()
+                        .toList());
     }
 
     private static void addKeys(ConfigObject section, String path) {
@@ -110,7 +119,9 @@ class ReleasedNamesTest {
                         .filter(removal -> !removal.hasStepIn(changelog))
                         .map(removal -> removal.subject() + " in " + removal.release())
                         .distinct())
-                .as("removed names that CHANGELOG.md lacks under \"%s\"; say there what to use instead", Removal.HEADING)
+                .as(
+                        "removed names that CHANGELOG.md lacks under \"%s\"; say there what to use instead",
+                        Removal.HEADING)
                 .isEmpty();
     }
 
