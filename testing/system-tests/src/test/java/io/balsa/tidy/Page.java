@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 /** A page of the manual: the README, the other Markdown files beside it, and those under docs/. */
 record Page(Path file, String text) {
     private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
+    private static final Pattern REMOVED = Pattern.compile("(?ms)^### (Removed|Moved)$.*?(?=^##)");
     private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
@@ -32,9 +33,10 @@ record Page(Path file, String text) {
         return text.lines().findFirst().orElse("").endsWith(" (moved)");
     }
 
-    /** What stands between single backticks. */
+    /** What stands between single backticks, but for the changelog's lists of what is gone. */
     Stream<String> codes() {
-        return find(CODE, FENCED.matcher(text).replaceAll(""));
+        String present = file.endsWith("CHANGELOG.md") ? REMOVED.matcher(text).replaceAll("") : text;
+        return find(CODE, FENCED.matcher(present).replaceAll(""));
     }
 
     /** The names in the first column of tables that have the heading "package" there. */
