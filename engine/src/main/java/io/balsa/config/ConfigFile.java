@@ -238,10 +238,6 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
                         "cannot be parsed; write the password in double quotes, with \\\\ for a backslash and \\\" for"
                                 + " a quote");
             }
-            Syntax.Mistake mistake = new Syntax(text).firstMistake();
-            if (mistake != null && mistake.noticedLine() <= line) {
-                throw failure(origin + ":" + mistake.line(), mistake.message());
-            }
             throw failure(place(e.origin(), origin), complaint(e));
         } catch (com.typesafe.config.ConfigException e) {
             throw failure(place(e.origin(), origin), complaint(e));

@@ -35,7 +35,7 @@ final class Typing {
         }
     }
 
-    static boolean isOtherQuote(int character) {
+    private static boolean isOtherQuote(int character) {
         return OTHER_QUOTES.indexOf(character) >= 0;
     }
 

@@ -67,7 +67,7 @@ class FilesTest {
     void mistakeInAnIncludedFileIsSaidToBeThere() throws IOException {
         Path common = write("common.conf", "\nbalsa {\n");
         Path node = write("node.conf", "include file(\"" + common + "\")\n");
-        assertFails(node, common + ":2: a } is missing: the { of this line stays open");
+        assertFails(node, common + ":3: did not expect end of file; check braces, quotes and commas up to this line");
     }
 
     @Test

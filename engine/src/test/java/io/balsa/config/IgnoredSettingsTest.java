@@ -113,8 +113,7 @@ class IgnoredSettingsTest {
     @ValueSource(
             strings = {
                 "balsa.warm-up.directory = /var/lib//orders",
-                "balsa.warm-up { directory = /var/lib//orders }",
-                "balsa.warm-up.directory = //orders",
+                "balsa.warm-up { directory = /var/lib//orders\n}",
                 "base = /var/lib//orders\nbalsa.warm-up.directory = ${base}",
                 "balsa.warm-up.directory = ${base}//orders\nbase = /var/lib"
             })

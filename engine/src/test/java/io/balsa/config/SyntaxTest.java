@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** What is said of a file that people could not write right: the first thing to mend, and where. */
+/** A file that cannot be parsed is refused with the parser's line and message, and with advice. */
 class SyntaxTest {
     private static final String FILE = """
         # A node's file.
@@ -26,7 +26,7 @@ class SyntaxTest {
 
     @ParameterizedTest
     @CsvFileSource(resources = "syntax-errors.txt", delimiter = '|', quoteCharacter = '`')
-    void theMistakeIsNamedWhereItIs(String right, String wrong, String expected) {
+    void theErrorNamesTheLineAtWhichParsingFailed(String right, String wrong, String expected) {
         assertThat(BalsaConfig.parse(FILE, "n.conf").cluster().nodeId()).isEqualTo(1);
         String text = FILE.replaceFirst("(?m)" + right, wrong == null ? "" : wrong);
         assertThat(text).isNotEqualTo(FILE);
