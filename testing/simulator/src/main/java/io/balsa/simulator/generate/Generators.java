@@ -81,7 +81,7 @@ public final class Generators {
             exclusive("absent-witness", 0.02, SpreadTrouble::withAbsentWitness),
             exclusive("costly-timers", 0.02, CostlyTimers::draw));
 
-    private static final int SEQUEL_SNAPSHOT_BYTES = 8_192;
+    private static final int ONLY_SNAPSHOT_BYTES = 8_192;
 
     private Generators() {}
 
@@ -152,25 +152,6 @@ public final class Generators {
                 .with(Parameter.REMOTE_PERCENT, remotePercent));
     }
 
-    /** The plans that the parameters of earlier releases ask for, such as {@link Parameter#RECOVERY}. Each has one generator, and no other faults. */
-    public static List<Plan> sequelsOf(Plan plan) {
-        Parameters asked = plan.parameters();
-        List<String> names = new ArrayList<>();
-        if (asked.get(Parameter.RECOVERY) != 0) {
-            names.add("recovery");
-        }
-        if (asked.get(Parameter.SLOWNESS) != 0) {
-            names.addAll(List.of(asked.get(Parameter.SLOWNESS) == 1 ? "long-replay" : "slow-disks", "conditions"));
-        }
-        if (asked.get(Parameter.UPGRADE) != 0) {
-            names.add("upgrade");
-        }
-        if (asked.get(Parameter.STANDBY) != 0) {
-            names.addAll(List.of("promotion", "mistaken-recovery"));
-        }
-        return names.stream().map(name -> drawOnly(name, plan.seed())).toList();
-    }
-
     /** A plan that has only what one generator adds to a healthy cluster of three to five under load. */
     public static Plan drawOnly(String name, long seed) {
         Parameters parameters = Parameters.SIMPLEST
@@ -178,7 +159,7 @@ public final class Generators {
                 .with(Parameter.SAFETY_MS, Parameter.SAFETY_MS.least())
                 .with(Parameter.SESSIONS, 1)
                 .with(Parameter.SEGMENT_BYTES, Parameter.SEGMENT_BYTES.least())
-                .with(Parameter.SNAPSHOT_LOG_BYTES, SEQUEL_SNAPSHOT_BYTES);
+                .with(Parameter.SNAPSHOT_LOG_BYTES, ONLY_SNAPSHOT_BYTES);
         return named(name).addTo(new Plan(seed, parameters, List.of()));
     }
 

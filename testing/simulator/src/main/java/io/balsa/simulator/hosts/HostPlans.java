@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class HostPlans {
     private static final int RARE_SNAPSHOT_BYTES = 32_768;
 
-    private static final List<Parameter> OF_NODES = List.of(
-            Parameter.PROVISIONING, Parameter.LEARNERS, Parameter.FIRST_VERSION, Parameter.STANDBY, Parameter.UPGRADE);
+    private static final List<Parameter> OF_NODES =
+            List.of(Parameter.PROVISIONING, Parameter.LEARNERS, Parameter.FIRST_VERSION);
 
     private HostPlans() {}
 

@@ -14,7 +14,6 @@ import io.balsa.simulator.NodeOptions;
 import io.balsa.simulator.Provisioning;
 import io.balsa.simulator.RepairLimits;
 import io.balsa.simulator.Simulation;
-import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.plan.Parameter;
 import io.balsa.simulator.plan.Plan;
@@ -42,13 +41,11 @@ public final class PlanOnHosts implements Run.Hosts {
     private final Plan plan;
     private final HostCluster cluster;
     private final List<SimGroup> groups = new ArrayList<>();
-    private final @Nullable Consumer<String> log;
     private @Nullable HostRecovery recovery;
     private int created;
 
     private PlanOnHosts(Plan given, @Nullable Consumer<String> log) {
         plan = HostPlans.withSnapshots(given);
-        this.log = log;
         Chance chance = new Chance(Chance.mix(plan.seed()));
         int checkMs = plan.parameters().get(Parameter.CHECK_MS);
         boolean hasDefaultLimits = plan.parameters().hasDefaultLimits();
@@ -85,7 +82,7 @@ public final class PlanOnHosts implements Run.Hosts {
 
     /** As {@link Run#judgedBy}. A single judge does not watch the catalogue. */
     public static Result judgedBy(String judge, Plan plan) {
-        return new PlanOnHosts(plan, null).play(plan, judge);
+        return new PlanOnHosts(plan, null).play(judge);
     }
 
     /** As {@link #of}, with a line for each event. */
@@ -93,18 +90,7 @@ public final class PlanOnHosts implements Run.Hosts {
         PlanOnHosts run = new PlanOnHosts(plan, log);
         run.cluster.tell(run.cluster.catalogue, withMessages);
         run.groups.forEach(group -> run.cluster.tell(group, withMessages));
-        return run.play(plan, "");
-    }
-
-    private Result play(Plan given, String judge) {
-        Result result = play(judge);
-        for (Plan next : Generators.sequelsOf(HostPlans.applicable(given))) {
-            if (result.isOk()) {
-                cluster.note("other hosts play " + next);
-                result = result.followedBy(new PlanOnHosts(HostPlans.applicable(next), log).play(judge));
-            }
-        }
-        return result;
+        return run.play("");
     }
 
     private Result play(String judge) {

@@ -89,14 +89,6 @@ public enum Parameter {
      * backups; 3: founded again without one node; 4: restored again without one node; 5: a majority starts without its disks; 0: none.
      */
     PROVISIONING(0, 0, 5),
-    /** Of plans from before 0.7.0, as are the next three. 1: a generated plan with a recovery follows the run. Never drawn. */
-    RECOVERY(0, 0, 1),
-    /** 1: one with a promotion follows, and one with a mistaken recovery. */
-    STANDBY(0, 0, 1),
-    /** 1: one with an upgrade follows. */
-    UPGRADE(0, 0, 1),
-    /** One follows with 1: a long replay, or 2: slow disks, and then one with constant conditions. */
-    SLOWNESS(0, 0, 2),
     /** 1: the state machine discards its state before it reads another member's snapshot. */
     DISCARDS_STATE(0, 0, 1),
     /** The interval in which nodes compare their state machines: 0 for never, else 10 or more. */
@@ -175,10 +167,6 @@ public enum Parameter {
         APART.add(CLOCK_SKEW_MS);
         APART.add(BOOTSTRAP_WAIT_TIMES);
         APART.add(PROVISIONING);
-        APART.add(RECOVERY);
-        APART.add(STANDBY);
-        APART.add(UPGRADE);
-        APART.add(SLOWNESS);
         APART.add(DISCARDS_STATE);
         APART.add(SNAPSHOT_PAUSES);
         APART.add(CATCH_UP_BYTES);

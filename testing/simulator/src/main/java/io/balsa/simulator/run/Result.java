@@ -31,12 +31,6 @@ public record Result(Plan plan, @Nullable Failure failure, long traceHash, long 
         return new Result(plan, other, traceHash, simulatedNs, tally);
     }
 
-    /** This run, which has passed, and then that of a plan that follows it. */
-    public Result followedBy(Result next) {
-        tally.add(next.tally);
-        return new Result(plan, next.failure, traceHash ^ next.traceHash, simulatedNs + next.simulatedNs, tally);
-    }
-
     public boolean isOk() {
         return failure == null;
     }

@@ -7,7 +7,6 @@ import io.balsa.simulator.check.Checkers;
 import io.balsa.simulator.check.OneHistoryServes;
 import io.balsa.simulator.check.OperatorRecord;
 import io.balsa.simulator.check.Violation;
-import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.operator.NodeRecovery;
 import io.balsa.simulator.operator.Recovery;
 import io.balsa.simulator.plan.Action;
@@ -130,18 +129,6 @@ public final class Run {
     }
 
     private Result play() {
-        Result result = playOnNodes();
-        for (Plan next : Generators.sequelsOf(plan)) {
-            if (result.isOk()) {
-                Consumer<Simulation> announce =
-                        simulation -> simulation.tell(() -> "--- another cluster plays " + next);
-                result = result.followedBy(new Run(next, jury, tell.andThen(announce), _ -> {}).playOnNodes());
-            }
-        }
-        return result;
-    }
-
-    private Result playOnNodes() {
         try (Simulation simulation =
                 new Simulation(plan.seed(), plan.parameters().options())) {
             List<Simulation> all = new ArrayList<>(List.of(simulation));

@@ -12,11 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What each generator of leaders and histories adds to a healthy cluster passes, and reaches its checker. */
 class GeneratedPlansTest {
@@ -92,18 +90,6 @@ class GeneratedPlansTest {
 
         assertThat(result.failure()).isNull();
         assertThat(result.tally().faults()).containsKey("recover").doesNotContainKey("wipe");
-    }
-
-    @Tag("thorough")
-    @ParameterizedTest
-    @ValueSource(strings = {"recovery=1", "standby=1", "upgrade=1", "slowness=1", "slowness=2"})
-    void theParametersOfEarlierReleasesStillRun(String parameter) {
-        Plan plan = Plan.parse("seed=1 safety-ms=100 " + parameter);
-        List<String> story = new ArrayList<>();
-
-        assertThat(Run.told(plan, false, story::add, _ -> {}).failure()).isNull();
-        assertThat(story).anyMatch(line -> line.contains("another cluster plays seed=1 "));
-        assertThat(PlanOnHosts.of(plan).failure()).isNull();
     }
 
     private static void assertReached(String checker, int seeds, IntFunction<Result> play) {
