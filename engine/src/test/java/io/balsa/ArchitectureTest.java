@@ -32,8 +32,9 @@ class ArchitectureTest {
         internal.warmup, api config spi internal.platform internal.security
         internal.host.journal, api codec spi
         internal.eventloop, api config spi internal.platform
-        internal.membership, api codec config spi
-        internal.wire, api codec spi internal.membership
+        internal.stored, spi
+        internal.membership, api codec config spi internal.stored
+        internal.wire, api codec spi internal.stored internal.membership
         internal.core, api codec config spi internal.platform internal.membership internal.wire
         metrics, api
         internal.peer, api codec spi internal.core internal.membership internal.wire
@@ -41,11 +42,11 @@ class ArchitectureTest {
         internal.client, api codec config spi internal.platform internal.eventloop internal.membership internal.wire
         node, api internal.platform internal.client
         internal.statemachine, api codec config spi node internal.platform internal.eventloop internal.wire \
-        internal.membership internal.client
+        internal.stored internal.membership internal.client
         internal.snapshot, api codec config spi internal.core metrics internal.platform internal.eventloop internal.wire \
         internal.peer internal.statemachine
         internal.restore, api codec spi node internal.platform internal.eventloop internal.membership internal.wire \
-        internal.statemachine
+        internal.stored internal.statemachine
         internal.repair, api codec config spi internal.core node internal.eventloop internal.membership internal.wire internal.peer
         internal.request, api codec config spi internal.core metrics node internal.platform internal.eventloop \
         internal.membership internal.wire internal.peer internal.client internal.statemachine internal.security

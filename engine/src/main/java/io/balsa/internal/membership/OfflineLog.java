@@ -3,7 +3,7 @@ package io.balsa.internal.membership;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.EntryType;
-import io.balsa.spi.BackupSessions;
+import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -289,7 +289,7 @@ public final class OfflineLog {
             throws IOException {
         beginHistory(backup.id(), backup.index(), backup.term(), members);
         SnapshotHead head = beyondLifeBefore(backup, members);
-        writeSnapshot(head, content, BackupSessions::afterRestore);
+        writeSnapshot(head, content, SnapshotSections::afterRestore);
         // The snapshot is the same on every member, whenever each is restored. Their terms need not be.
         journal.storeVote(RestoredTerms.termAfter(backup.term(), wall.time()), 0);
         return journal.beginAfter(head);

@@ -5,7 +5,7 @@ import io.balsa.codec.CommandOrder;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.OfflineLog;
-import io.balsa.spi.BackupSessions;
+import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.EntryFrame;
@@ -90,7 +90,7 @@ public final class KeptLog {
             SnapshotHead head = new SnapshotHead(
                     old.index(), old.term(), old.clusterTimeMs(), old.index(), configuration, old.id());
             try (SnapshotStore.Content content = point.log.source.open(old)) {
-                offline.writeSnapshot(head, content, BackupSessions::withoutFeed);
+                offline.writeSnapshot(head, content, SnapshotSections::withoutFeed);
             }
             journal.beginAfter(head);
         }

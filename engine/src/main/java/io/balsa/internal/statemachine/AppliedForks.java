@@ -3,7 +3,7 @@ package io.balsa.internal.statemachine;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.membership.NameSource;
-import io.balsa.spi.BackupSessions;
+import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.spi.EntryFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -81,7 +81,7 @@ public final class AppliedForks {
 
     /** @param sessions of a snapshot, with or without the sections before the cluster's version */
     public static AppliedForks in(byte[] sessions) throws IOException {
-        byte[] bytes = BackupSessions.forksIn(sessions);
+        byte[] bytes = SnapshotSections.forksIn(sessions);
         AppliedForks forks = new AppliedForks();
         if (bytes.length == 0) {
             return forks;

@@ -2,7 +2,7 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.codec.EntryType;
 import io.balsa.internal.membership.Survivor.Entry;
-import io.balsa.spi.BackupSessions;
+import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.spi.EntryFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,12 +60,12 @@ public final class AppliedTerms {
     static byte[] before(long[] starts, byte[] sessions) {
         ByteBuffer bytes = ByteBuffer.allocate(starts.length * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         bytes.asLongBuffer().put(starts);
-        return starts.length == 0 ? sessions : BackupSessions.with(BackupSessions.TERMS, bytes.array(), sessions);
+        return starts.length == 0 ? sessions : SnapshotSections.withTerms(bytes.array(), sessions);
     }
 
     /** @param sessions what follows the cluster's version in a snapshot */
     static long[] in(byte[] sessions) throws IOException {
-        byte[] bytes = BackupSessions.section(BackupSessions.TERMS, sessions);
+        byte[] bytes = SnapshotSections.termsIn(sessions);
         if (bytes.length % (2 * Long.BYTES) != 0 || bytes.length > 2 * MAX_TERMS * Long.BYTES) {
             throw new IOException("the snapshot has terms that this release cannot read");
         }

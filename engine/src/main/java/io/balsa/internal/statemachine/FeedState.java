@@ -3,11 +3,9 @@ package io.balsa.internal.statemachine;
 import io.balsa.api.Identity;
 import io.balsa.codec.CursorChange;
 import io.balsa.codec.FeedMode;
+import io.balsa.internal.stored.FeedSection;
 import io.balsa.internal.wire.CallerCodec;
-import io.balsa.spi.BackupSessions;
 import io.balsa.spi.EntryFrame;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -25,18 +23,10 @@ import org.jspecify.annotations.Nullable;
  * resumed: that depended on the state of its time. So this is recorded as entries are applied, for as long as the log has them. The record is exact from
  * {@link #firstIndex} on, and no feed is served from before that.
  *
- * <p>Snapshots hold all this once the cluster has used a cursor, because earlier releases cannot read it. Only the cursors, and whether
+ * <p>Snapshots hold all this once the cluster has used a cursor. Only the cursors, and whether
  * {@linkplain FeedEvents events} were requested, are equal on all replicas; the rest is true for all, but begins at different indexes. Loop thread.
  */
 public final class FeedState {
-    /**
-     * Before the sessions in a snapshot: a zero, this mark, a length, and the state. Earlier releases take it for the messages of a session that
-     * does not exist, and refuse the snapshot.
-     */
-    private static final long MARK = BackupSessions.FEED;
-
-    private static final int HEADER_LENGTH = 2 * Long.BYTES + Integer.BYTES;
-
     /** The log that cursors may hold is measured in so many stretches. */
     private static final int STRETCHES = 128;
 
@@ -259,11 +249,7 @@ public final class FeedState {
             length += Long.BYTES + 2 * Integer.BYTES + definition.payload().capacity();
         }
         length += events.isRequested() ? events.length() : 0;
-        long mark = cursors.hasOwners() ? BackupSessions.FEED_WITH_OWNERS : MARK;
-        ByteBuffer bytes = wrap(new byte[HEADER_LENGTH + length]);
-        bytes.putLong(0)
-                .putLong(events.isRequested() ? BackupSessions.FEED_WITH_EVENTS : mark)
-                .putInt(length);
+        ByteBuffer bytes = wrap(new byte[length]);
         bytes.putLong(firstIndex).putLong(holdableFrom).putLong(holdableBytes).putLong(openStretchBytes);
         skipped.write(bytes);
         stretches.write(bytes);
@@ -281,30 +267,7 @@ public final class FeedState {
         if (events.isRequested()) {
             events.write(bytes);
         }
-        return bytes.put(named).array();
-    }
-
-    /** Reads its section, if that comes next. */
-    static byte[] readSection(InputStream sessions) throws IOException {
-        return BackupSessions.readSection(
-                sessions, MARK, BackupSessions.FEED_WITH_OWNERS, BackupSessions.FEED_WITH_EVENTS);
-    }
-
-    /** @return negative if there is no such state */
-    private static int lengthIn(byte[] content) {
-        ByteBuffer bytes = wrap(content);
-        boolean isThere =
-                content.length >= HEADER_LENGTH && (BackupSessions.hasMark(content, MARK) || hasOwners(content));
-        int length = isThere ? bytes.position(BackupSessions.MARK_LENGTH).getInt() : -1;
-        return length <= bytes.remaining() ? length : -1;
-    }
-
-    private static boolean hasOwners(byte[] content) {
-        return BackupSessions.hasMark(content, BackupSessions.FEED_WITH_OWNERS) || hasEvents(content);
-    }
-
-    private static boolean hasEvents(byte[] content) {
-        return BackupSessions.hasMark(content, BackupSessions.FEED_WITH_EVENTS);
+        return new FeedSection(bytes.put(named), cursors.hasOwners(), events.isRequested()).toBytes();
     }
 
     /**
@@ -313,18 +276,14 @@ public final class FeedState {
      * @param callers of the same snapshot, for one that has no such state
      * @return null if the bytes are damaged
      */
-    static @Nullable FeedState of(byte[] content, Callers callers) {
+    static @Nullable FeedState of(@Nullable FeedSection section, Callers callers) {
         FeedState state = new FeedState();
-        int length = lengthIn(content);
-        if (length < 0) {
+        if (section == null) {
             callers.defineIn(state);
             return state;
         }
         try {
-            state.read(
-                    wrap(content).position(HEADER_LENGTH).limit(HEADER_LENGTH + length),
-                    hasOwners(content),
-                    hasEvents(content));
+            state.read(section.content(), section.hasOwners(), section.hasEvents());
             return state;
         } catch (BufferUnderflowException | IllegalArgumentException damaged) {
             return null;

@@ -12,10 +12,11 @@ import io.balsa.api.TimeReset;
 import io.balsa.codec.EntryType;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.membership.Survivor.Entry;
+import io.balsa.internal.stored.FeedSection;
+import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.UnknownEntryException;
-import io.balsa.spi.BackupSessions;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
@@ -715,7 +716,8 @@ public final class Service {
             return null;
         }
         SectionOutput kept = new SectionOutput().put(schemas.toSection()).put(feed.toSection());
-        kept.put(BackupSessions.withVersion(clusterVersion, forks.toBytes(), AppliedTerms.before(terms, new byte[0])));
+        kept.put(
+                SnapshotSections.withVersion(clusterVersion, forks.toBytes(), AppliedTerms.before(terms, new byte[0])));
         sessions.write(kept);
         return new ServiceSnapshot(state, kept, timers.freeze());
     }
@@ -762,12 +764,12 @@ public final class Service {
      */
     public Runnable restore(SnapshotStore.Content content) throws IOException {
         Runnable state = schemas.restoreState(stateMachine, content);
-        InputStream kept = BackupSessions.open(content);
-        Runnable restoredSchemas = schemas.restore(BackupSessions.readSection(kept, BackupSessions.SCHEMAS));
-        byte[] ofFeed = FeedState.readSection(kept);
-        byte[] versioned = BackupSessions.readSection(kept, BackupSessions.VERSION);
-        int restoredVersion = UnknownEntryException.checkVersion(BackupSessions.versionIn(versioned));
-        long[] restoredTerms = AppliedTerms.in(BackupSessions.readSection(kept, BackupSessions.TERMS));
+        InputStream kept = SnapshotSections.open(content);
+        Runnable restoredSchemas = schemas.restore(SnapshotSections.readSchemas(kept));
+        FeedSection ofFeed = FeedSection.read(kept);
+        byte[] versioned = SnapshotSections.readVersion(kept);
+        int restoredVersion = UnknownEntryException.checkVersion(SnapshotSections.versionIn(versioned));
+        long[] restoredTerms = AppliedTerms.in(SnapshotSections.readTerms(kept));
         Sessions restoredSessions = Sessions.of(kept, resultMemory.new RestoreLimit());
         FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(ofFeed, restoredSessions.callers);
         AppliedForks restoredForks = AppliedForks.in(versioned);

@@ -1,8 +1,8 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.api.Identity;
+import io.balsa.internal.stored.SessionMarks;
 import io.balsa.internal.wire.Features;
-import io.balsa.spi.BackupSessions;
 import io.balsa.spi.EntryFrame;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,7 +42,7 @@ final class Sessions {
     /** Behind the callers, in the place of an id: a count, and then the ids and tokens of sessions. Earlier releases refuse it too. */
     private static final long TOKENS = -3;
 
-    /** The versions that have changed the rules of sessions, in the order of {@link BackupSessions#RULES}. */
+    /** The versions that have changed the rules of sessions, by their level in {@link SessionMarks#rules}. */
     private static final List<Integer> VERSIONS = List.of(
             Features.SESSION_EVENTS,
             Features.ORDER,
@@ -490,7 +490,7 @@ final class Sessions {
     /** All of them, in the order of their ids; nothing for none. */
     void write(SectionOutput bytes) {
         if (backup != null) {
-            backup.write(bytes.put(BackupSessions.mark(BackupSessions.EVICTED)));
+            backup.write(bytes.put(SessionMarks.evicted()));
             return;
         }
         List<Session> open = inOrder();
@@ -499,7 +499,7 @@ final class Sessions {
         byte[] identities = callers.isEmpty() ? new byte[0] : callersToBytes(open);
         byte[] tokens = tokensToBytes(open);
         if (has(Features.SESSION_EVENTS)) {
-            bytes.put(BackupSessions.mark(BackupSessions.RULES.get(VERSIONS.indexOf(version))));
+            bytes.put(SessionMarks.rules(VERSIONS.indexOf(version)));
             bytes.putLong(term);
         }
         if (has(Features.LEADER_EXPIRY)) {
@@ -562,14 +562,12 @@ final class Sessions {
     }
 
     /**
-     * @param content as {@link BackupSessions#open} returns it, after the sections before the sessions
+     * @param content a snapshot's sessions, after the sections that precede them
      * @return null when these bytes are no sessions
      */
     static @Nullable Sessions of(InputStream content, Consumer<Sessions> limitResults) throws IOException {
         Sessions sessions = new Sessions();
-        long mark = BackupSessions.peekMark(content);
-        if (mark == BackupSessions.EVICTED) {
-            content.skipNBytes(BackupSessions.MARK_LENGTH);
+        if (SessionMarks.readEvicted(content)) {
             sessions.backup = of(content, limitResults);
             sessions.version = sessions.backup == null ? 0 : sessions.backup.version;
             return sessions.backup == null ? null : sessions;
@@ -577,9 +575,9 @@ final class Sessions {
         SectionInput bytes = new SectionInput(content);
         bytes.onResult = () -> limitResults.accept(sessions);
         try {
-            if (BackupSessions.RULES.contains(mark)) {
-                content.skipNBytes(BackupSessions.MARK_LENGTH);
-                sessions.version = VERSIONS.get(BackupSessions.RULES.indexOf(mark));
+            int level = SessionMarks.readRules(content);
+            if (level >= 0) {
+                sessions.version = VERSIONS.get(level);
                 sessions.term = bytes.getLong();
             }
             sessions.countedMs = sessions.has(Features.LEADER_EXPIRY) ? bytes.getLong() : 0;

@@ -5,9 +5,9 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.membership.Notes;
+import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.internal.wire.SchemaLines;
 import io.balsa.node.StateMachineException;
-import io.balsa.spi.BackupSessions;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EntryFrame;
@@ -326,7 +326,7 @@ public final class StoredSchemas {
             // The state has the types of this node, which differ from those in force during an upgrade.
             lines.put(SchemaLines.WRITER, SchemaLines.toLine(own.text()));
         }
-        return BackupSessions.withSchemas(Notes.write(lines), new byte[0]);
+        return SnapshotSections.withSchemas(Notes.write(lines), new byte[0]);
     }
 
     /** Reads the state. The schemas follow it in the file; if it cannot be decoded, they name the change that is the cause. */
@@ -339,7 +339,7 @@ public final class StoredSchemas {
             state = own.decodeState(stateMachine, content.state());
         } catch (IOException | RuntimeException e) {
             if (!(e instanceof DamagedSnapshotException)) {
-                restore(BackupSessions.readSchemas(content));
+                restore(SnapshotSections.readSchemas(content));
                 // A safe successor may have stored a value that only it knows.
                 StateMachineSchema types = own;
                 checkWriter(content, writer -> types.checkSnapshot(writer, false));
@@ -376,7 +376,7 @@ public final class StoredSchemas {
             throw damaged;
         } catch (IOException | RuntimeException failure) {
             try {
-                restore(BackupSessions.readSchemas(content));
+                restore(SnapshotSections.readSchemas(content));
             } catch (IOException | RuntimeException e) {
                 if (e.getCause() instanceof IncompatibleException) {
                     throw e;
@@ -393,7 +393,7 @@ public final class StoredSchemas {
      * @throws IOException if this node's types cannot restore the snapshot
      */
     Runnable restore(byte[] content) throws IOException {
-        byte[] section = BackupSessions.schemasIn(content);
+        byte[] section = SnapshotSections.schemasIn(content);
         Map<String, String> lines =
                 section.length == 0 ? new LinkedHashMap<>() : Notes.read(SchemaHistory.NOTE, section);
         Runnable restoredVersion = version.restore(lines);

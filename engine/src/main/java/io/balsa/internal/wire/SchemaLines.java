@@ -1,7 +1,7 @@
 package io.balsa.internal.wire;
 
 import io.balsa.internal.membership.Notes;
-import io.balsa.spi.BackupSessions;
+import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ public final class SchemaLines {
 
     /** The schema of the node that wrote a snapshot; null for none. The state cannot be read afterwards. */
     public static @Nullable String writerOf(SnapshotStore.Content content) throws IOException {
-        byte[] section = BackupSessions.schemasIn(BackupSessions.readSchemas(content));
+        byte[] section = SnapshotSections.schemasIn(SnapshotSections.readSchemas(content));
         return section.length > 0 && Notes.read("schemas", section).get(WRITER) instanceof String line
                 ? fromLine(line)
                 : null;

@@ -3,7 +3,7 @@ package io.balsa.internal.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.internal.membership.Survivor.Entry;
-import io.balsa.spi.BackupSessions;
+import io.balsa.internal.stored.SnapshotSections;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -36,9 +36,9 @@ class AppliedTermsTest {
 
     @Test
     void aRestoredClusterKeepsNone() {
-        byte[] backup = BackupSessions.withVersion(19, new byte[0], AppliedTerms.before(terms, new byte[0]));
+        byte[] backup = SnapshotSections.withVersion(19, new byte[0], AppliedTerms.before(terms, new byte[0]));
 
-        assertThat(BackupSessions.afterRestore(backup))
-                .isEqualTo(BackupSessions.withVersion(19, new byte[0], new byte[0]));
+        assertThat(SnapshotSections.afterRestore(backup))
+                .isEqualTo(SnapshotSections.withVersion(19, new byte[0], new byte[0]));
     }
 }

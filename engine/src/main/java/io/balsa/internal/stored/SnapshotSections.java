@@ -1,5 +1,6 @@
-package io.balsa.spi;
+package io.balsa.internal.stored;
 
+import io.balsa.spi.SnapshotStore;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,75 +10,73 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The marks at the start of a snapshot's sessions. A restored cluster continues no session of its backup, but a state machine that saw
- * them open must see them end (Rule 44). Earlier releases refuse each mark, as the messages of a session that does not exist.
- *
- * @hidden Internal, not part of the API.
+ * The sections at the start of a snapshot's sessions: schemas, feed, version and terms, in that order. Each begins with a mark, and a snapshot may
+ * lack any of them. A release that does not know a mark refuses it, as the messages of a session that does not exist.
  */
-public final class BackupSessions {
-    public static final int MARK_LENGTH = 2 * Long.BYTES;
+public final class SnapshotSections {
+    static final int MARK_LENGTH = 2 * Long.BYTES;
 
     /** The state machine was told of these sessions. */
-    public static final long EVENTS = -3;
+    static final long EVENTS = -3;
 
     /** Sessions with the mark {@link #EVENTS} follow, which the next entry evicts. */
-    public static final long EVICTED = -4;
+    static final long EVICTED = -4;
 
     /** The state of the feed follows, with its length as an {@code int} before it, and then the sessions. */
-    public static final long FEED = -12;
+    static final long FEED = -12;
 
     /** As {@link #FEED}, and each cursor names its owner. */
-    public static final long FEED_WITH_OWNERS = -13;
+    static final long FEED_WITH_OWNERS = -13;
 
     /** The schemas of a typed state machine follow, with their length as an {@code int} before them, and then all of the above. */
-    public static final long SCHEMAS = -14;
+    static final long SCHEMAS = -14;
 
     /** As {@link #EVENTS}, and each session has the position of its ordered commands. */
-    public static final long ORDER = -15;
+    static final long ORDER = -15;
 
     /** As {@link #FEED_WITH_OWNERS}, with the recorded events before the cursors. */
-    public static final long FEED_WITH_EVENTS = -16;
+    static final long FEED_WITH_EVENTS = -16;
 
     /** As {@link #ORDER}, and each session has its held numbers. */
-    public static final long STRICT_ORDER = -17;
+    static final long STRICT_ORDER = -17;
 
     /** As {@link #STRICT_ORDER}, and the state machine may list and end these sessions. */
-    public static final long MANAGED = -18;
+    static final long MANAGED = -18;
 
     /** As {@link #MANAGED}, with the time that the leaders have counted, and each session has its last activity and its logged silence. */
-    public static final long LEADER_EXPIRY = -19;
+    static final long LEADER_EXPIRY = -19;
 
     /** The cluster's version and the forks follow, with their length as an {@code int} before them, and then the sessions. It comes after the feed. */
-    public static final long VERSION = -20;
+    static final long VERSION = -20;
 
     /**
      * The first indexes of the last terms follow, with their length as an {@code int} before them, and then the sessions. It comes after the version,
      * because the backup of 0.9.0 reads up to there.
      */
-    public static final long TERMS = -21;
+    static final long TERMS = -21;
 
     /** The marks that say which rules the sessions follow, oldest first. */
-    public static final List<Long> RULES = List.of(EVENTS, ORDER, STRICT_ORDER, MANAGED, LEADER_EXPIRY);
+    static final List<Long> RULES = List.of(EVENTS, ORDER, STRICT_ORDER, MANAGED, LEADER_EXPIRY);
 
-    private BackupSessions() {}
+    private SnapshotSections() {}
 
     private static void mark(ByteBuffer into, long mark) {
         into.putLong(0).putLong(mark);
     }
 
-    public static byte[] mark(long mark) {
+    static byte[] mark(long mark) {
         ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
         mark(bytes, mark);
         return bytes.array();
     }
 
-    /** The sessions of a snapshot, for {@link #peekMark} and {@link #readSection}. */
+    /** The sessions of a snapshot, from which the sections are read in their order. */
     public static InputStream open(SnapshotStore.Content content) throws IOException {
         return new BufferedInputStream(content.readSessions());
     }
 
     /** The mark that comes next, which stays unread; 0 for none. */
-    public static long peekMark(InputStream sessions) throws IOException {
+    static long peekMark(InputStream sessions) throws IOException {
         return markOf(peek(sessions, MARK_LENGTH));
     }
 
@@ -89,7 +88,7 @@ public final class BackupSessions {
     }
 
     /** Reads the next section with its mark and length, if it has one of these marks. Otherwise it reads and returns nothing. */
-    public static byte[] readSection(InputStream sessions, long... marks) throws IOException {
+    static byte[] readSection(InputStream sessions, long... marks) throws IOException {
         int headerLength = MARK_LENGTH + Integer.BYTES;
         byte[] header = peek(sessions, headerLength);
         if (Arrays.stream(marks).noneMatch(mark -> hasMark(header, mark))) {
@@ -106,10 +105,34 @@ public final class BackupSessions {
 
     /** The section {@link #SCHEMAS} of a snapshot; empty for none. */
     public static byte[] readSchemas(SnapshotStore.Content content) throws IOException {
-        return readSection(open(content), SCHEMAS);
+        return readSchemas(open(content));
     }
 
-    public static boolean hasMark(byte[] sessions, long mark) {
+    /** Reads that section, if it comes next. */
+    public static byte[] readSchemas(InputStream sessions) throws IOException {
+        return readSection(sessions, SCHEMAS);
+    }
+
+    /** Reads the section for {@link #versionIn} and {@link #forksIn}, if it comes next. */
+    public static byte[] readVersion(InputStream sessions) throws IOException {
+        return readSection(sessions, VERSION);
+    }
+
+    /** Reads the section for {@link #termsIn}, if it comes next. */
+    public static byte[] readTerms(InputStream sessions) throws IOException {
+        return readSection(sessions, TERMS);
+    }
+
+    public static byte[] withTerms(byte[] terms, byte[] sessions) {
+        return with(TERMS, terms, sessions);
+    }
+
+    /** Empty if there are none. */
+    public static byte[] termsIn(byte[] sessions) {
+        return section(TERMS, sessions);
+    }
+
+    static boolean hasMark(byte[] sessions, long mark) {
         return markOf(sessions) == mark;
     }
 
@@ -127,7 +150,7 @@ public final class BackupSessions {
         return with(SCHEMAS, schemas, sessions);
     }
 
-    public static byte[] with(long mark, byte[] section, byte[] sessions) {
+    static byte[] with(long mark, byte[] section, byte[] sessions) {
         ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + Integer.BYTES + section.length + sessions.length)
                 .order(ByteOrder.LITTLE_ENDIAN);
         mark(bytes, mark);
@@ -140,18 +163,18 @@ public final class BackupSessions {
     }
 
     /** Empty unless the sessions begin with that section. */
-    public static byte[] section(long mark, byte[] sessions) {
+    static byte[] section(long mark, byte[] sessions) {
         return hasMark(sessions, mark)
                 ? Arrays.copyOfRange(sessions, MARK_LENGTH + Integer.BYTES, sectionEnd(sessions))
                 : new byte[0];
     }
 
     /** What follows the section {@link #SCHEMAS}, {@link #VERSION} or {@link #TERMS}; unchanged unless it begins with that. */
-    public static byte[] without(long mark, byte[] sessions) {
+    private static byte[] without(long mark, byte[] sessions) {
         return hasMark(sessions, mark) ? Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length) : sessions;
     }
 
-    /** Unchanged for version 0, so that earlier releases can read it. */
+    /** Unchanged for version 0: that of a log which has no entry for its version yet. */
     public static byte[] withVersion(int version, byte[] forks, byte[] sessions) {
         if (version == 0) {
             return sessions;
@@ -199,7 +222,10 @@ public final class BackupSessions {
         return hasMark(sessions, FEED) || hasMark(sessions, FEED_WITH_OWNERS) || hasMark(sessions, FEED_WITH_EVENTS);
     }
 
-    /** What a restored cluster keeps of the sessions in a backup; empty for nothing. */
+    /**
+     * What a restored cluster keeps of the sessions in a backup; empty for nothing. It continues no session, but a state machine that saw them open
+     * must see them end (Rule 44).
+     */
     public static byte[] afterRestore(byte[] sessions) {
         if (hasMark(sessions, SCHEMAS)) {
             return withSchemas(schemasIn(sessions), afterRestore(without(SCHEMAS, sessions)));
