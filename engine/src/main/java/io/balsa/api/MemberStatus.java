@@ -16,16 +16,6 @@ public record MemberStatus(int nodeId, boolean answers, long silentMs, long lag,
     /** The value of {@link #silentMs}, {@link #lag} and {@link #roundTripNs} when they are unknown. */
     public static final long UNKNOWN = -1;
 
-    /** The status of a member whose disk is not known to be full. */
-    public MemberStatus(int nodeId, boolean answers, long silentMs, long lag, long roundTripNs) {
-        this(nodeId, answers, silentMs, lag, roundTripNs, false);
-    }
-
-    /** A status with an unknown round-trip time. */
-    public MemberStatus(int nodeId, boolean answers, long silentMs, long lag) {
-        this(nodeId, answers, silentMs, lag, UNKNOWN);
-    }
-
     /**
      * A copy with another {@link #isDiskFull}.
      *

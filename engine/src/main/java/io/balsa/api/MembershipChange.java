@@ -41,24 +41,9 @@ public record MembershipChange(
         }
     }
 
-    /** A change that demotes no voter. */
-    public MembershipChange(
-            long fromIndex,
-            List<Member> members,
-            List<Integer> removed,
-            List<Member> learners,
-            List<Integer> promoted) {
-        this(fromIndex, members, removed, learners, promoted, List.of());
-    }
-
-    /** A change that adds no learner, and promotes none. */
-    public MembershipChange(long fromIndex, List<Member> members, List<Integer> removed) {
-        this(fromIndex, members, removed, List.of(), List.of());
-    }
-
     /** An empty change, based on the membership with this log index. */
     public static MembershipChange from(long index) {
-        return new MembershipChange(index, List.of(), List.of());
+        return new MembershipChange(index, List.of(), List.of(), List.of(), List.of(), List.of());
     }
 
     /**

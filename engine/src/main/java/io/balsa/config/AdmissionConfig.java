@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record AdmissionConfig(long queueDelayNs) {
     /** As in {@code reference.conf}. */
-    public static final AdmissionConfig DEFAULT = new AdmissionConfig(TimeUnit.MILLISECONDS.toNanos(30));
+    public static final AdmissionConfig DEFAULT = read(SectionReader.ofDefaults("engine", "balsa.admission"));
 
     static AdmissionConfig read(SectionReader in) {
         return new AdmissionConfig(

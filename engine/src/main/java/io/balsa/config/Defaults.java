@@ -8,6 +8,11 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -21,12 +26,37 @@ final class Defaults {
     private static final ConfigParseOptions OPTIONS =
             ConfigParseOptions.defaults().setAllowMissing(false).setOriginDescription(Origins.REFERENCE);
 
+    /** By text. Shared, so that a start parses each file once. */
+    private static final Map<String, Config> PARSED = new ConcurrentHashMap<>();
+
     private final List<String> texts;
-    private final Map<String, Config> parsed = new ConcurrentHashMap<>();
 
     /** @param texts highest priority first */
     Defaults(List<String> texts) {
         this.texts = texts;
+    }
+
+    /** The file of one of Balsa's modules alone, whatever else is on the class path. */
+    static Defaults ofModule(String module) {
+        String name = copyOf(module, Origins.REFERENCE);
+        URL file = Defaults.class.getClassLoader().getResource(name);
+        if (file == null) {
+            throw new IllegalStateException(name + " is not on the class path; a shaded jar must keep it");
+        }
+        return new Defaults(List.of(text(file)));
+    }
+
+    /** The resource under which a module has a copy of its file, which no other jar hides. */
+    static String copyOf(String module, String name) {
+        return "META-INF/balsa-" + module + "/" + name;
+    }
+
+    static String text(URL file) {
+        try (InputStream in = file.openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(file + " cannot be read", e);
+        }
     }
 
     /** The defaults at and under a path, not resolved yet. */
@@ -35,7 +65,7 @@ final class Defaults {
         Config all = ConfigFactory.empty();
         for (String text : texts) {
             if (text.contains(steps.getFirst())) {
-                Config one = parsed.computeIfAbsent(text, _ -> ConfigFactory.parseString(text, OPTIONS));
+                Config one = PARSED.computeIfAbsent(text, _ -> ConfigFactory.parseString(text, OPTIONS));
                 all = all.withFallback(branch(one, steps));
             }
         }

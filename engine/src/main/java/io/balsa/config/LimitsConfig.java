@@ -1,5 +1,12 @@
 package io.balsa.config;
 
+import static io.balsa.config.Units.DAY;
+import static io.balsa.config.Units.GIB;
+import static io.balsa.config.Units.HOUR;
+import static io.balsa.config.Units.KIB;
+import static io.balsa.config.Units.MIB;
+import static io.balsa.config.Units.MS;
+
 /**
  * {@code balsa.limits}: the size and queue limits of one node.
  *
@@ -63,14 +70,7 @@ public record LimitsConfig(
         }
     }
 
-    private static final long MS = 1_000_000;
-    private static final int KIB = 1 << 10;
-    private static final int MIB = 1 << 20;
-    private static final long DEFAULT_FEED_LEADER_TIMEOUT_NS = 60_000 * MS;
-    private static final int DEFAULT_FEED_EVENT_BYTES = 16 * MIB;
-    private static final int DEFAULT_FEED_WINDOW_BYTES = 8 * MIB;
-    private static final long DEFAULT_FEED_AHEAD_BYTES = 64L * MIB;
-
+    private static final int MAX_PER_TURN = 1 << 20;
     /** The queue holds at least so many of the longest commands. */
     private static final int RING_MESSAGES = 8;
     /** What the queue, and whatever else it waits in, adds to a command or result. */
@@ -119,139 +119,6 @@ public record LimitsConfig(
                 + Quantities.formatBytes(Quantities.powerOfTwoFrom(neededBytes)) + " or shorter commands";
     }
 
-    /** With the default window of feeds. */
-    public LimitsConfig(
-            int maxCommandLength,
-            int maxResultLength,
-            int submitRingBytes,
-            int maxPendingCalls,
-            int maxPendingReads,
-            int maxClients,
-            int framesPerTurn,
-            int commandsPerTurn,
-            int appliesPerTurn,
-            long submitTimeoutNs,
-            long closeTimeoutNs,
-            Backlogs backlogs,
-            long feedLeaderTimeoutNs,
-            int maxFeedEventBytes,
-            long maxClientBufferBytes) {
-        this(
-                maxCommandLength,
-                maxResultLength,
-                submitRingBytes,
-                maxPendingCalls,
-                maxPendingReads,
-                maxClients,
-                framesPerTurn,
-                commandsPerTurn,
-                appliesPerTurn,
-                submitTimeoutNs,
-                closeTimeoutNs,
-                backlogs,
-                feedLeaderTimeoutNs,
-                maxFeedEventBytes,
-                maxClientBufferBytes,
-                DEFAULT_FEED_WINDOW_BYTES,
-                DEFAULT_FEED_AHEAD_BYTES);
-    }
-
-    /** With the default limit for the buffers of clients. */
-    public LimitsConfig(
-            int maxCommandLength,
-            int maxResultLength,
-            int submitRingBytes,
-            int maxPendingCalls,
-            int maxPendingReads,
-            int maxClients,
-            int framesPerTurn,
-            int commandsPerTurn,
-            int appliesPerTurn,
-            long submitTimeoutNs,
-            long closeTimeoutNs,
-            Backlogs backlogs,
-            long feedLeaderTimeoutNs,
-            int maxFeedEventBytes) {
-        this(
-                maxCommandLength,
-                maxResultLength,
-                submitRingBytes,
-                maxPendingCalls,
-                maxPendingReads,
-                maxClients,
-                framesPerTurn,
-                commandsPerTurn,
-                appliesPerTurn,
-                submitTimeoutNs,
-                closeTimeoutNs,
-                backlogs,
-                feedLeaderTimeoutNs,
-                maxFeedEventBytes,
-                0);
-    }
-
-    /** With the default limit for the events of feeds. */
-    public LimitsConfig(
-            int maxCommandLength,
-            int maxResultLength,
-            int submitRingBytes,
-            int maxPendingCalls,
-            int maxPendingReads,
-            int maxClients,
-            int framesPerTurn,
-            int commandsPerTurn,
-            int appliesPerTurn,
-            long submitTimeoutNs,
-            long closeTimeoutNs,
-            Backlogs backlogs,
-            long feedLeaderTimeoutNs) {
-        this(
-                maxCommandLength,
-                maxResultLength,
-                submitRingBytes,
-                maxPendingCalls,
-                maxPendingReads,
-                maxClients,
-                framesPerTurn,
-                commandsPerTurn,
-                appliesPerTurn,
-                submitTimeoutNs,
-                closeTimeoutNs,
-                backlogs,
-                feedLeaderTimeoutNs,
-                DEFAULT_FEED_EVENT_BYTES);
-    }
-
-    /** With the default limits of feeds. */
-    public LimitsConfig(
-            int maxCommandLength,
-            int maxResultLength,
-            int submitRingBytes,
-            int maxPendingCalls,
-            int maxPendingReads,
-            int maxClients,
-            int framesPerTurn,
-            int commandsPerTurn,
-            int appliesPerTurn,
-            long submitTimeoutNs,
-            long closeTimeoutNs,
-            Backlogs backlogs) {
-        this(
-                maxCommandLength,
-                maxResultLength,
-                submitRingBytes,
-                maxPendingCalls,
-                maxPendingReads,
-                maxClients,
-                framesPerTurn,
-                commandsPerTurn,
-                appliesPerTurn,
-                submitTimeoutNs,
-                closeTimeoutNs,
-                backlogs,
-                DEFAULT_FEED_LEADER_TIMEOUT_NS);
-    }
-
     /**
      * The half of {@link #maxClientBufferBytes} that the event loop and the transport each get.
      *
@@ -261,9 +128,40 @@ public record LimitsConfig(
         return (maxClientBufferBytes == 0 ? Runtime.getRuntime().maxMemory() / 4 : maxClientBufferBytes) / 2;
     }
 
+    static LimitsConfig read(SectionReader in) {
+        return new LimitsConfig(
+                (int) in.bytes("max-command-length", 64, 64 * MIB),
+                (int) in.bytes("max-result-length", 64, 64 * MIB),
+                (int) in.powerOfTwoBytes("submit-ring-bytes", 64 * KIB, GIB),
+                in.integer("max-pending-calls", 1, 1 << 26),
+                in.integer("max-pending-reads", 1, 1 << 24),
+                in.integer("max-clients", 1, 1 << 16),
+                in.integer("frames-per-turn", 1, MAX_PER_TURN),
+                in.integer("commands-per-turn", 1, MAX_PER_TURN),
+                in.integer("applies-per-turn", 1, MAX_PER_TURN),
+                in.durationNs("submit-timeout", MS, HOUR),
+                in.durationNs("close-timeout", MS, HOUR),
+                backlogs(in),
+                in.durationNs("feed-leader-timeout", MS, 365 * DAY),
+                (int) in.bytes("max-feed-event-bytes", 0, 256L << 20),
+                in.bytes("max-client-buffer-bytes", 0, 1024L * GIB),
+                (int) in.bytes("feed-window-bytes", 0, 32 * MIB),
+                in.bytes("max-feed-ahead-bytes", 0, 1024L * GIB));
+    }
+
+    private static Backlogs backlogs(SectionReader in) {
+        return new Backlogs(
+                (int) in.bytes("max-held-bytes", 64 * KIB, GIB),
+                (int) in.bytes("max-pending-read-bytes", 64 * KIB, GIB),
+                (int) in.bytes("max-reply-backlog-bytes", 64 * KIB, GIB),
+                in.powerOfTwo("max-read-rounds", 1, 1 << 16),
+                in.integer("max-listener-events", 1, 1 << 20),
+                in.integer("max-completer-threads", 0, 1 << 16));
+    }
+
     /** A builder with the defaults of {@code reference.conf}. */
     public static Builder builder() {
-        return new Builder();
+        return Builder.DEFAULTS.toBuilder();
     }
 
     /** A builder with these values. */
@@ -290,28 +188,30 @@ public record LimitsConfig(
 
     /** Builds a {@link LimitsConfig}. Each method sets the component of the same name. */
     public static final class Builder {
-        private int maxCommandLength = MIB;
-        private int maxResultLength = MIB;
-        private int submitRingBytes = 16 * MIB;
-        private int maxPendingCalls = 1024 * KIB;
-        private int maxPendingReads = 64 * KIB;
-        private int maxClients = 1024;
-        private int framesPerTurn = 64;
-        private int commandsPerTurn = 4096;
-        private int appliesPerTurn = 4096;
-        private long submitTimeoutNs = 5_000 * MS;
-        private long closeTimeoutNs = 5_000 * MS;
-        private long feedLeaderTimeoutNs = DEFAULT_FEED_LEADER_TIMEOUT_NS;
-        private int maxFeedEventBytes = DEFAULT_FEED_EVENT_BYTES;
+        private static final LimitsConfig DEFAULTS = read(SectionReader.ofDefaults("engine", "balsa.limits"));
+
+        private int maxCommandLength;
+        private int maxResultLength;
+        private int submitRingBytes;
+        private int maxPendingCalls;
+        private int maxPendingReads;
+        private int maxClients;
+        private int framesPerTurn;
+        private int commandsPerTurn;
+        private int appliesPerTurn;
+        private long submitTimeoutNs;
+        private long closeTimeoutNs;
+        private long feedLeaderTimeoutNs;
+        private int maxFeedEventBytes;
         private long maxClientBufferBytes;
-        private int feedWindowBytes = DEFAULT_FEED_WINDOW_BYTES;
-        private long maxFeedAheadBytes = DEFAULT_FEED_AHEAD_BYTES;
-        private int maxHeldBytes = 16 * MIB;
-        private int maxPendingReadBytes = 16 * MIB;
-        private int maxReplyBacklogBytes = 2 * MIB;
-        private int maxReadRounds = 1024;
-        private int maxListenerEvents = 1024;
-        private int maxCompleterThreads = 256;
+        private int feedWindowBytes;
+        private long maxFeedAheadBytes;
+        private int maxHeldBytes;
+        private int maxPendingReadBytes;
+        private int maxReplyBacklogBytes;
+        private int maxReadRounds;
+        private int maxListenerEvents;
+        private int maxCompleterThreads;
 
         private Builder() {}
 

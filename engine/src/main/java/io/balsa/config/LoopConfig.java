@@ -1,5 +1,8 @@
 package io.balsa.config;
 
+import static io.balsa.config.Units.MS;
+import static io.balsa.config.Units.US;
+
 /**
  * {@code balsa.loop}: the idle strategy of the event loop.
  *
@@ -13,7 +16,8 @@ package io.balsa.config;
  */
 public record LoopConfig(
         Profile profile, int idleSpins, int idleYields, long parkMinNs, long parkMaxNs, long parkIdleNs, int cpu) {
-    private static final long US = 1_000;
+    private static final int MAX_TURNS = 1_000_000_000;
+    private static final int MAX_CPU = 4095;
 
     /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public LoopConfig {
@@ -44,15 +48,31 @@ public record LoopConfig(
         return toBuilder().parkIdleNs(Math.clamp(ns, parkMaxNs, parkIdleNs)).build();
     }
 
+    static LoopConfig read(SectionReader in) {
+        Profile profile = in.choice("profile", Profile.class);
+        if (profile == Profile.LOW_LATENCY) {
+            in.warnOfNoEffect("with profile = low-latency; set idle-yields instead", "idle-spins");
+        } else {
+            in.warnOfNoEffect("without profile = low-latency; set idle-spins instead", "idle-yields");
+        }
+        return new LoopConfig(
+                profile,
+                in.integer("idle-spins", 0, MAX_TURNS),
+                in.integer("idle-yields", 0, MAX_TURNS),
+                in.durationNs("park-min", US, 100 * MS),
+                in.durationNs("park-max", US, 100 * MS),
+                in.durationNs("park-idle", US, 100 * MS),
+                in.integer("cpu", -1, MAX_CPU));
+    }
+
     /** A builder with the defaults of {@code reference.conf}. */
     public static Builder builder() {
-        return new Builder();
+        return Builder.DEFAULTS.toBuilder();
     }
 
     /** A builder with these values. */
     public Builder toBuilder() {
-        return new Builder()
-                .profile(profile)
+        return new Builder(profile)
                 .idleSpins(idleSpins)
                 .idleYields(idleYields)
                 .parkMinNs(parkMinNs)
@@ -73,15 +93,19 @@ public record LoopConfig(
 
     /** Builds a {@link LoopConfig}. Each method sets the component of the same name. */
     public static final class Builder {
-        private Profile profile = Profile.BALANCED;
-        private int idleSpins = 20;
-        private int idleYields = 100;
-        private long parkMinNs = 20 * US;
-        private long parkMaxNs = 2_000 * US;
-        private long parkIdleNs = 12_000 * US;
-        private int cpu = -1;
+        private static final LoopConfig DEFAULTS = read(SectionReader.ofDefaults("engine", "balsa.loop"));
 
-        private Builder() {}
+        private Profile profile;
+        private int idleSpins;
+        private int idleYields;
+        private long parkMinNs;
+        private long parkMaxNs;
+        private long parkIdleNs;
+        private int cpu;
+
+        private Builder(Profile profile) {
+            this.profile = profile;
+        }
 
         public Builder profile(Profile value) {
             profile = value;

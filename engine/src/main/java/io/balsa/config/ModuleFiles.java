@@ -1,10 +1,8 @@
 package io.balsa.config;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -66,9 +64,9 @@ final class ModuleFiles {
     private static List<String> copies(ClassLoader loader, String name) {
         List<String> texts = new ArrayList<>();
         for (String module : MODULES) {
-            URL file = loader.getResource("META-INF/balsa-" + module + "/" + name);
+            URL file = loader.getResource(Defaults.copyOf(module, name));
             if (file != null) {
-                texts.add(text(file));
+                texts.add(Defaults.text(file));
             }
         }
         return texts;
@@ -78,19 +76,11 @@ final class ModuleFiles {
         List<String> texts = new ArrayList<>();
         try {
             for (URL file : Collections.list(loader.getResources(name))) {
-                texts.add(text(file));
+                texts.add(Defaults.text(file));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(name + " cannot be read from the class path", e);
         }
         return texts;
-    }
-
-    private static String text(URL file) {
-        try (InputStream in = file.openStream()) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(file + " cannot be read", e);
-        }
     }
 }

@@ -1,5 +1,13 @@
 package io.balsa.config;
 
+import static io.balsa.config.Units.DAY;
+import static io.balsa.config.Units.GIB;
+import static io.balsa.config.Units.KIB;
+import static io.balsa.config.Units.MIB;
+import static io.balsa.config.Units.MINUTE;
+import static io.balsa.config.Units.MS;
+import static io.balsa.config.Units.YEAR;
+
 /**
  * {@code balsa.raft}: the timeouts and flow-control windows of the protocol.
  *
@@ -35,11 +43,6 @@ public record RaftConfig(
         long maxClockSkewNs,
         long maxApplyLagNs,
         boolean mixedJournals) {
-    private static final long MS = 1_000_000;
-    private static final long USUAL_APPLY_LAG_NS = 1_000 * MS;
-    private static final long USUAL_CLOCK_SKEW_NS = 5_000 * MS;
-    private static final int KIB = 1 << 10;
-    private static final int MIB = 1 << 20;
 
     /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public RaftConfig {
@@ -89,156 +92,6 @@ public record RaftConfig(
                 .require(changes.lostMemberContactNs() >= 0, "must not be negative", "lost-member-contact");
     }
 
-    /** For members that all have the same journal. */
-    public RaftConfig(
-            long electionTimeoutNs,
-            long heartbeatIntervalNs,
-            long commitNoticeDelayNs,
-            long journalStallNs,
-            int maxAppendBytes,
-            int windowMessages,
-            int windowBytes,
-            int maxUncommittedBytes,
-            int tailBytes,
-            int tailEntries,
-            Changes changes,
-            long leaseClockDriftNs,
-            long maxClockSkewNs,
-            long maxApplyLagNs) {
-        this(
-                electionTimeoutNs,
-                heartbeatIntervalNs,
-                commitNoticeDelayNs,
-                journalStallNs,
-                maxAppendBytes,
-                windowMessages,
-                windowBytes,
-                maxUncommittedBytes,
-                tailBytes,
-                tailEntries,
-                changes,
-                leaseClockDriftNs,
-                maxClockSkewNs,
-                maxApplyLagNs,
-                false);
-    }
-
-    /** With the default limit of the apply lag. */
-    public RaftConfig(
-            long electionTimeoutNs,
-            long heartbeatIntervalNs,
-            long commitNoticeDelayNs,
-            long journalStallNs,
-            int maxAppendBytes,
-            int windowMessages,
-            int windowBytes,
-            int maxUncommittedBytes,
-            int tailBytes,
-            int tailEntries,
-            Changes changes,
-            long leaseClockDriftNs,
-            long maxClockSkewNs) {
-        this(
-                electionTimeoutNs,
-                heartbeatIntervalNs,
-                commitNoticeDelayNs,
-                journalStallNs,
-                maxAppendBytes,
-                windowMessages,
-                windowBytes,
-                maxUncommittedBytes,
-                tailBytes,
-                tailEntries,
-                changes,
-                leaseClockDriftNs,
-                maxClockSkewNs,
-                USUAL_APPLY_LAG_NS);
-    }
-
-    /** With the default limit of clock skew. */
-    public RaftConfig(
-            long electionTimeoutNs,
-            long heartbeatIntervalNs,
-            long commitNoticeDelayNs,
-            long journalStallNs,
-            int maxAppendBytes,
-            int windowMessages,
-            int windowBytes,
-            int maxUncommittedBytes,
-            int tailBytes,
-            int tailEntries,
-            Changes changes,
-            long leaseClockDriftNs) {
-        this(
-                electionTimeoutNs,
-                heartbeatIntervalNs,
-                commitNoticeDelayNs,
-                journalStallNs,
-                maxAppendBytes,
-                windowMessages,
-                windowBytes,
-                maxUncommittedBytes,
-                tailBytes,
-                tailEntries,
-                changes,
-                leaseClockDriftNs,
-                USUAL_CLOCK_SKEW_NS);
-    }
-
-    /** Without leases. */
-    public RaftConfig(
-            long electionTimeoutNs,
-            long heartbeatIntervalNs,
-            long commitNoticeDelayNs,
-            long journalStallNs,
-            int maxAppendBytes,
-            int windowMessages,
-            int windowBytes,
-            int maxUncommittedBytes,
-            int tailBytes,
-            int tailEntries,
-            Changes changes) {
-        this(
-                electionTimeoutNs,
-                heartbeatIntervalNs,
-                commitNoticeDelayNs,
-                journalStallNs,
-                maxAppendBytes,
-                windowMessages,
-                windowBytes,
-                maxUncommittedBytes,
-                tailBytes,
-                tailEntries,
-                changes,
-                0);
-    }
-
-    /** With the default {@link Changes}, and without leases. */
-    public RaftConfig(
-            long electionTimeoutNs,
-            long heartbeatIntervalNs,
-            long commitNoticeDelayNs,
-            long journalStallNs,
-            int maxAppendBytes,
-            int windowMessages,
-            int windowBytes,
-            int maxUncommittedBytes,
-            int tailBytes,
-            int tailEntries) {
-        this(
-                electionTimeoutNs,
-                heartbeatIntervalNs,
-                commitNoticeDelayNs,
-                journalStallNs,
-                maxAppendBytes,
-                windowMessages,
-                windowBytes,
-                maxUncommittedBytes,
-                tailBytes,
-                tailEntries,
-                Changes.USUAL);
-    }
-
     /**
      * The timeouts of membership changes, leadership transfers, bootstrap and upgrades.
      *
@@ -261,60 +114,19 @@ public record RaftConfig(
             long bootstrapWaitNs,
             long upgradeWaitNs,
             long lostMemberContactNs) {
-        private static final long LOST_MEMBER_CONTACT_NS = 30 * 86_400_000L * MS;
-        private static final long BOOTSTRAP_WAIT_NS = Long.MAX_VALUE;
-        private static final long UPGRADE_WAIT_NS = 60_000 * MS;
-
         /** The defaults of {@code reference.conf}. */
-        public static final Changes USUAL =
-                new Changes(1_800_000 * MS, 10_000 * MS, 10_000 * MS, 30_000 * MS, 500 * MS);
+        public static final Changes USUAL = read(SectionReader.ofDefaults("engine", "balsa.raft"));
 
-        /** With the default time for which lost members are contacted. */
-        public Changes(
-                long learnerTimeoutNs,
-                long learnerSilenceNs,
-                long priorityDelayNs,
-                long learnerStartNs,
-                long slowDiskNs,
-                long bootstrapWaitNs,
-                long upgradeWaitNs) {
-            this(
-                    learnerTimeoutNs,
-                    learnerSilenceNs,
-                    priorityDelayNs,
-                    learnerStartNs,
-                    slowDiskNs,
-                    bootstrapWaitNs,
-                    upgradeWaitNs,
-                    LOST_MEMBER_CONTACT_NS);
-        }
-
-        /** With the default upgrade wait. */
-        public Changes(
-                long learnerTimeoutNs,
-                long learnerSilenceNs,
-                long priorityDelayNs,
-                long learnerStartNs,
-                long slowDiskNs,
-                long bootstrapWaitNs) {
-            this(
-                    learnerTimeoutNs,
-                    learnerSilenceNs,
-                    priorityDelayNs,
-                    learnerStartNs,
-                    slowDiskNs,
-                    bootstrapWaitNs,
-                    UPGRADE_WAIT_NS);
-        }
-
-        /** With the default bootstrap and upgrade waits. */
-        public Changes(
-                long learnerTimeoutNs,
-                long learnerSilenceNs,
-                long priorityDelayNs,
-                long learnerStartNs,
-                long slowDiskNs) {
-            this(learnerTimeoutNs, learnerSilenceNs, priorityDelayNs, learnerStartNs, slowDiskNs, BOOTSTRAP_WAIT_NS);
+        private static Changes read(SectionReader in) {
+            return new Changes(
+                    in.durationNs("learner-timeout", 10 * MS, YEAR),
+                    in.durationNs("learner-silence-limit", 10 * MS, DAY),
+                    in.durationNs("priority-transfer-delay", 0, DAY),
+                    in.durationNs("learner-start-limit", 10 * MS, DAY),
+                    in.durationNs("slow-disk-transfer-delay", 0, 10 * MINUTE),
+                    in.durationOrForeverNs("bootstrap-wait", YEAR),
+                    in.durationNs("upgrade-wait", 0, DAY),
+                    in.durationNs("lost-member-contact", 0, YEAR));
         }
 
         /** A copy with another bootstrap wait. */
@@ -342,11 +154,6 @@ public record RaftConfig(
                     value,
                     lostMemberContactNs);
         }
-
-        /** With {@code learnerStartNs} equal to {@code learnerSilenceNs}, and no leadership transfer because of a slow disk. */
-        public Changes(long learnerTimeoutNs, long learnerSilenceNs, long priorityDelayNs) {
-            this(learnerTimeoutNs, learnerSilenceNs, priorityDelayNs, learnerSilenceNs, 0);
-        }
     }
 
     /** A clock is reported with the delay of the network, so a short limit would take right clocks for wrong ones. */
@@ -354,9 +161,28 @@ public record RaftConfig(
         return ns == 0 || ns >= 1_000 * MS;
     }
 
+    static RaftConfig read(SectionReader in) {
+        return new RaftConfig(
+                in.durationNs("election-timeout", 10 * MS, MINUTE),
+                in.durationNs("heartbeat-interval", MS, MINUTE),
+                in.durationNs("commit-notice-delay", 0, MINUTE),
+                in.durationNs("journal-stall-limit", 10 * MS, 10 * MINUTE),
+                (int) in.bytes("max-append-bytes", KIB, 64 * MIB),
+                in.integer("window-messages", 1, 65536),
+                (int) in.bytes("window-bytes", KIB, GIB),
+                (int) in.bytes("max-uncommitted-bytes", KIB, GIB),
+                (int) in.powerOfTwoBytes("tail-bytes", 64 * KIB, GIB),
+                in.powerOfTwo("tail-entries", 64, 1 << 26),
+                Changes.read(in),
+                in.durationNs("lease-clock-drift", 0, 500 * MS),
+                in.durationNs("max-clock-skew", 0, DAY),
+                in.durationNs("max-apply-lag", 10 * MS, DAY),
+                in.flag("mixed-journals"));
+    }
+
     /** A builder with the defaults of {@code reference.conf}. */
     public static Builder builder() {
-        return new Builder();
+        return Builder.DEFAULTS.toBuilder();
     }
 
     /** A builder with these values. */
@@ -381,20 +207,22 @@ public record RaftConfig(
 
     /** Builds a {@link RaftConfig}. Each method sets the component of the same name. */
     public static final class Builder {
-        private long electionTimeoutNs = 500 * MS;
-        private long heartbeatIntervalNs = 50 * MS;
-        private long commitNoticeDelayNs = MS / 10;
-        private long journalStallNs = 2_000 * MS;
-        private long maxApplyLagNs = USUAL_APPLY_LAG_NS;
-        private int maxAppendBytes = 31 * KIB;
-        private int windowMessages = 288;
-        private int windowBytes = 8 * MIB;
-        private int maxUncommittedBytes = 64 * MIB;
-        private int tailBytes = 64 * MIB;
-        private int tailEntries = 256 * KIB;
+        private static final RaftConfig DEFAULTS = read(SectionReader.ofDefaults("engine", "balsa.raft"));
+
+        private long electionTimeoutNs;
+        private long heartbeatIntervalNs;
+        private long commitNoticeDelayNs;
+        private long journalStallNs;
+        private long maxApplyLagNs;
+        private int maxAppendBytes;
+        private int windowMessages;
+        private int windowBytes;
+        private int maxUncommittedBytes;
+        private int tailBytes;
+        private int tailEntries;
         private Changes changes = Changes.USUAL;
         private long leaseClockDriftNs;
-        private long maxClockSkewNs = USUAL_CLOCK_SKEW_NS;
+        private long maxClockSkewNs;
         private boolean mixedJournals;
 
         private Builder() {}

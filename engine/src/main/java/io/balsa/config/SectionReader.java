@@ -34,6 +34,17 @@ public final class SectionReader {
         this.path = path;
     }
 
+    /**
+     * Reads the defaults in the {@code reference.conf} of one of Balsa's modules, for a configuration that a program builds without a file.
+     *
+     * @param module such as {@code engine}
+     * @hidden Internal, not part of the API.
+     */
+    public static SectionReader ofDefaults(String module, String path) {
+        ConfigObject values = Defaults.ofModule(module).at(path).resolve().root();
+        return new SectionReader(new Source(values, values, new Errors(Origins.REFERENCE), Path.of("")), path);
+    }
+
     /** A whole number from min to max. */
     public int integer(String key, int min, int max) {
         return (int) longInteger(key, min, max);

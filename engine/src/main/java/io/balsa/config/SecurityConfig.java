@@ -38,8 +38,7 @@ public record SecurityConfig(
     private static final long DAY = 24 * 3_600_000 * MS;
 
     /** No TLS, and no file to follow. */
-    public static final SecurityConfig OFF =
-            new SecurityConfig(Mode.OFF, false, null, null, null, "", null, null, List.of(), 2000 * MS, null, null);
+    public static final SecurityConfig OFF = read(SectionReader.ofDefaults("engine", PATH));
 
     /**
      * Whether links use TLS.

@@ -1,5 +1,11 @@
 package io.balsa.config;
 
+import static io.balsa.config.Units.GIB;
+import static io.balsa.config.Units.KIB;
+import static io.balsa.config.Units.MIB;
+import static io.balsa.config.Units.SECOND;
+import static io.balsa.config.Units.YEAR;
+
 /**
  * {@code balsa.sessions}: client sessions, which deduplicate commands and so make retries idempotent.
  *
@@ -18,7 +24,7 @@ public record SessionConfig(
         Messages messages,
         long maxTotalResultBytes) {
     /** The defaults of {@code reference.conf}. */
-    public static final SessionConfig DEFAULT = new SessionConfig(3_600_000_000_000L, 65_536, 1 << 20, 64 << 20);
+    public static final SessionConfig DEFAULT = read(SectionReader.ofDefaults("engine", "balsa.sessions"));
 
     /**
      * The limits of messages from the state machine to sessions.
@@ -28,7 +34,7 @@ public record SessionConfig(
      */
     public record Messages(int maxLength, int queueBytes) {
         /** The defaults of {@code reference.conf}. */
-        public static final Messages DEFAULT = new Messages(64 << 10, 1 << 20);
+        public static final Messages DEFAULT = read(SectionReader.ofDefaults("engine", "balsa.sessions"));
 
         /** A queue takes no message that is longer than this part of it. */
         private static final int QUEUE_MESSAGES = 8;
@@ -49,16 +55,16 @@ public record SessionConfig(
                             "max-message-length")
                     .enforce();
         }
+
+        private static Messages read(SectionReader in) {
+            int maxLength = (int) in.bytes("max-message-length", 64, 64 * MIB);
+            return new Messages(maxLength, (int) in.powerOfTwoBytes("message-queue-bytes", 64 * KIB, GIB));
+        }
     }
 
-    /** With the default for the results of all sessions. */
-    public SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long maxResultBytes, Messages messages) {
-        this(timeoutNs, maxOpen, maxCommands, maxResultBytes, messages, 0);
-    }
-
-    /** With the default for messages. */
+    /** With the defaults for messages and for the results of all sessions. */
     public SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long maxResultBytes) {
-        this(timeoutNs, maxOpen, maxCommands, maxResultBytes, Messages.DEFAULT);
+        this(timeoutNs, maxOpen, maxCommands, maxResultBytes, DEFAULT.messages, DEFAULT.maxTotalResultBytes);
     }
 
     /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
@@ -70,5 +76,15 @@ public record SessionConfig(
                 .require(maxResultBytes > 0, "must be positive", "max-result-bytes")
                 .require(maxTotalResultBytes >= 0, "must not be negative", "max-total-result-bytes")
                 .enforce();
+    }
+
+    static SessionConfig read(SectionReader in) {
+        return new SessionConfig(
+                in.durationNs("timeout", SECOND, YEAR),
+                in.integer("max-open", 0, 1 << 20),
+                in.integer("max-commands", KIB, 1 << 24),
+                in.bytes("max-result-bytes", 64 * KIB, Long.MAX_VALUE / 2),
+                Messages.read(in),
+                in.bytes("max-total-result-bytes", 0, 1024L * GIB));
     }
 }

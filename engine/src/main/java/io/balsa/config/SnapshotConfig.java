@@ -1,5 +1,9 @@
 package io.balsa.config;
 
+import static io.balsa.config.Units.KIB;
+import static io.balsa.config.Units.SECOND;
+import static io.balsa.config.Units.YEAR;
+
 /**
  * {@code balsa.snapshots}: when a node takes a snapshot, which allows log compaction, and how fast it sends one.
  *
@@ -27,16 +31,7 @@ public record SnapshotConfig(
         long maxCatchUpLogBytes,
         long catchUpWindowNs,
         long transferWindowBytes) {
-    /** @hidden Internal, not part of the API. */
-    public static final long DEFAULT_TRANSFER_WINDOW_BYTES = 32L << 20;
-
-    static final long MAX_TRANSFER_WINDOW_BYTES = 1L << 30;
-
-    private static final int DEFAULT_CPU_PERCENT = 50;
-    private static final long DEFAULT_PAUSE_WAIT_NS = 120_000_000_000L;
-    private static final long DEFAULT_CURSOR_LAG_BYTES = 4L << 30;
-    private static final long DEFAULT_CATCH_UP_LOG_BYTES = 4L << 30;
-    private static final long DEFAULT_CATCH_UP_WINDOW_NS = 10_000_000_000L;
+    private static final long MAX_TRANSFER_WINDOW_BYTES = 1L << 30;
 
     /** Log that a snapshot has to cover while room is short, where min-log-bytes does not say less. */
     private static final long WORTHWHILE_BYTES = 64L << 20;
@@ -63,99 +58,40 @@ public record SnapshotConfig(
                 .enforce();
     }
 
-    /** With the default window for transfers. */
-    public SnapshotConfig(
-            long minLogBytes,
-            int logToStatePercent,
-            long intervalNs,
-            long transferRate,
-            long minFreeBytes,
-            long maxCursorLagBytes,
-            int cpuPercent,
-            long maxPauseWaitNs,
-            long maxCatchUpLogBytes,
-            long catchUpWindowNs) {
-        this(
-                minLogBytes,
-                logToStatePercent,
-                intervalNs,
-                transferRate,
-                minFreeBytes,
-                maxCursorLagBytes,
-                cpuPercent,
-                maxPauseWaitNs,
-                maxCatchUpLogBytes,
-                catchUpWindowNs,
-                DEFAULT_TRANSFER_WINDOW_BYTES);
-    }
-
-    /** With the default limits on the log that is kept for a member. */
-    public SnapshotConfig(
-            long minLogBytes,
-            int logToStatePercent,
-            long intervalNs,
-            long transferRate,
-            long minFreeBytes,
-            long maxCursorLagBytes,
-            int cpuPercent,
-            long maxPauseWaitNs) {
-        this(
-                minLogBytes,
-                logToStatePercent,
-                intervalNs,
-                transferRate,
-                minFreeBytes,
-                maxCursorLagBytes,
-                cpuPercent,
-                maxPauseWaitNs,
-                DEFAULT_CATCH_UP_LOG_BYTES,
-                DEFAULT_CATCH_UP_WINDOW_NS);
-    }
-
-    /** With the default share of a processor, and the default wait for a pause. */
-    public SnapshotConfig(
-            long minLogBytes,
-            int logToStatePercent,
-            long intervalNs,
-            long transferRate,
-            long minFreeBytes,
-            long maxCursorLagBytes) {
-        this(
-                minLogBytes,
-                logToStatePercent,
-                intervalNs,
-                transferRate,
-                minFreeBytes,
-                maxCursorLagBytes,
-                DEFAULT_CPU_PERCENT,
-                DEFAULT_PAUSE_WAIT_NS);
-    }
-
-    /** With the default lag of cursors. */
-    public SnapshotConfig(
-            long minLogBytes, int logToStatePercent, long intervalNs, long transferRate, long minFreeBytes) {
-        this(minLogBytes, logToStatePercent, intervalNs, transferRate, minFreeBytes, DEFAULT_CURSOR_LAG_BYTES);
-    }
-
-    /** Without a minimum of free disk space. */
-    public SnapshotConfig(long minLogBytes, int logToStatePercent, long intervalNs, long transferRate) {
-        this(minLogBytes, logToStatePercent, intervalNs, transferRate, 0);
-    }
-
-    /** The same with other limits on the log that is kept for a member. */
-    public SnapshotConfig withCatchUp(long maxLogBytes, long windowNs) {
+    static SnapshotConfig read(SectionReader in) {
         return new SnapshotConfig(
-                minLogBytes,
-                logToStatePercent,
-                intervalNs,
-                transferRate,
-                minFreeBytes,
-                maxCursorLagBytes,
-                cpuPercent,
-                maxPauseWaitNs,
-                maxLogBytes,
-                windowNs,
-                transferWindowBytes);
+                in.bytes("min-log-bytes", KIB, Long.MAX_VALUE / 2),
+                in.integer("log-to-state-percent", 0, 10_000),
+                in.durationNs("interval", 0, YEAR),
+                in.bytes("transfer-rate", 64 * KIB, Long.MAX_VALUE / 2),
+                in.bytes("min-free-space", 0, Long.MAX_VALUE / 2),
+                in.bytes("max-cursor-lag", 0, Long.MAX_VALUE / 2),
+                in.integer("cpu-percent", 1, 100),
+                in.durationNs("max-pause-wait", 0, YEAR),
+                in.bytes("max-catch-up-log", 0, Long.MAX_VALUE / 2),
+                in.durationNs("catch-up-window", SECOND, YEAR),
+                in.bytes("transfer-window", 0, MAX_TRANSFER_WINDOW_BYTES));
+    }
+
+    /** A builder with the defaults of {@code reference.conf}. */
+    public static Builder builder() {
+        return Builder.DEFAULTS.toBuilder();
+    }
+
+    /** A builder with these values. */
+    public Builder toBuilder() {
+        return new Builder()
+                .minLogBytes(minLogBytes)
+                .logToStatePercent(logToStatePercent)
+                .intervalNs(intervalNs)
+                .transferRate(transferRate)
+                .minFreeBytes(minFreeBytes)
+                .maxCursorLagBytes(maxCursorLagBytes)
+                .cpuPercent(cpuPercent)
+                .maxPauseWaitNs(maxPauseWaitNs)
+                .maxCatchUpLogBytes(maxCatchUpLogBytes)
+                .catchUpWindowNs(catchUpWindowNs)
+                .transferWindowBytes(transferWindowBytes);
     }
 
     /** Whether the next snapshot is due, given the log since the newest one and that one's size and age. */
@@ -174,5 +110,95 @@ public record SnapshotConfig(
         return minFreeBytes > 0
                 && logBytes >= Math.min(minLogBytes / 4, WORTHWHILE_BYTES)
                 && logBytes >= snapshotBytes / 100 * WORTHWHILE_PERCENT;
+    }
+
+    /** Builds a {@link SnapshotConfig}. Each method sets the component of the same name. */
+    public static final class Builder {
+        private static final SnapshotConfig DEFAULTS = read(SectionReader.ofDefaults("engine", "balsa.snapshots"));
+
+        private long minLogBytes;
+        private int logToStatePercent;
+        private long intervalNs;
+        private long transferRate;
+        private long minFreeBytes;
+        private long maxCursorLagBytes;
+        private int cpuPercent;
+        private long maxPauseWaitNs;
+        private long maxCatchUpLogBytes;
+        private long catchUpWindowNs;
+        private long transferWindowBytes;
+
+        private Builder() {}
+
+        public Builder minLogBytes(long value) {
+            minLogBytes = value;
+            return this;
+        }
+
+        public Builder logToStatePercent(int value) {
+            logToStatePercent = value;
+            return this;
+        }
+
+        public Builder intervalNs(long value) {
+            intervalNs = value;
+            return this;
+        }
+
+        public Builder transferRate(long value) {
+            transferRate = value;
+            return this;
+        }
+
+        public Builder minFreeBytes(long value) {
+            minFreeBytes = value;
+            return this;
+        }
+
+        public Builder maxCursorLagBytes(long value) {
+            maxCursorLagBytes = value;
+            return this;
+        }
+
+        public Builder cpuPercent(int value) {
+            cpuPercent = value;
+            return this;
+        }
+
+        public Builder maxPauseWaitNs(long value) {
+            maxPauseWaitNs = value;
+            return this;
+        }
+
+        public Builder maxCatchUpLogBytes(long value) {
+            maxCatchUpLogBytes = value;
+            return this;
+        }
+
+        public Builder catchUpWindowNs(long value) {
+            catchUpWindowNs = value;
+            return this;
+        }
+
+        public Builder transferWindowBytes(long value) {
+            transferWindowBytes = value;
+            return this;
+        }
+
+        /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
+        public SnapshotConfig build() {
+            return new SnapshotConfig(
+                    minLogBytes,
+                    logToStatePercent,
+                    intervalNs,
+                    transferRate,
+                    minFreeBytes,
+                    maxCursorLagBytes,
+                    cpuPercent,
+                    maxPauseWaitNs,
+                    maxCatchUpLogBytes,
+                    catchUpWindowNs,
+                    transferWindowBytes);
+        }
     }
 }

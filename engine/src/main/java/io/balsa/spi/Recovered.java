@@ -37,20 +37,6 @@ public record Recovered(
         configurations = List.copyOf(configurations);
     }
 
-    /** Of a journal that is complete. */
-    public Recovered(
-            long incarnation,
-            long term,
-            int votedFor,
-            long firstIndex,
-            long lastIndex,
-            long position,
-            long clusterTimeMs,
-            List<TermRun> runs,
-            List<ConfigurationEntry> configurations) {
-        this(incarnation, term, votedFor, firstIndex, lastIndex, position, clusterTimeMs, runs, configurations, null);
-    }
-
     /** @hidden Internal, not part of the API. */
     @Override
     public @Nullable LogEnd floor() {
@@ -67,6 +53,6 @@ public record Recovered(
 
     /** A journal that never held anything. */
     public static Recovered empty(long incarnation) {
-        return new Recovered(incarnation, 0, 0, 1, 0, 0, 0, List.of(), List.of());
+        return new Recovered(incarnation, 0, 0, 1, 0, 0, 0, List.of(), List.of(), null);
     }
 }

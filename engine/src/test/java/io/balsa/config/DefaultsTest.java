@@ -52,6 +52,17 @@ class DefaultsTest {
     }
 
     @Test
+    void snapshotsHaveTheDefaultsOfTheirBuilder() {
+        assertThat(config.snapshots()).isEqualTo(SnapshotConfig.builder().build());
+    }
+
+    @Test
+    void toBuilderKeepsEverySettingOfSnapshots() {
+        SnapshotConfig other = new SnapshotConfig(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
+        assertThat(other.toBuilder().build()).isEqualTo(other);
+    }
+
+    @Test
     void toBuilderKeepsEveryValue() {
         BalsaConfig other = Configs.with("""
             balsa {

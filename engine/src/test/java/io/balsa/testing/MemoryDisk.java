@@ -95,7 +95,7 @@ public final class MemoryDisk {
     Recovered recover() {
         incarnation++;
         durable = position;
-        return log.recovered(new Recovered(incarnation, term, votedFor, 1, 0, position, 0, List.of(), List.of()));
+        return log.recovered(new Recovered(incarnation, term, votedFor, 1, 0, position, 0, List.of(), List.of(), null));
     }
 
     boolean wouldLoseEntriesAfter(SnapshotHead head) {

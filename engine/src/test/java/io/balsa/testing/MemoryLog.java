@@ -108,7 +108,8 @@ final class MemoryLog {
                 life.position(),
                 timeMs,
                 runs.between(firstIndex - 1, lastIndex()),
-                configurations);
+                configurations,
+                null);
     }
 
     /** Entries of that range, at most that many bytes of them but at least one. */

@@ -1,6 +1,7 @@
 package io.balsa.journal;
 
 import io.balsa.config.Rules;
+import io.balsa.config.SectionReader;
 import java.nio.file.Path;
 
 /**
@@ -53,17 +54,10 @@ public record JournalConfig(
     public static final int MIN_RECORD_LENGTH = 4 * 1024;
 
     private static final int KIB = 1 << 10;
-    private static final int MIB = 1 << 20;
-    private static final long SECOND_NS = 1_000_000_000L;
-    private static final long USUAL_PREPARE_LIMIT = 1L << 30;
-    private static final long USUAL_POOL_SIZE = 1L << 29;
-    private static final long USUAL_RESERVE_SIZE = 80L << 20;
+    private static final long MS = 1_000_000;
+    private static final long LONGEST_WAIT = 600_000 * MS;
     static final long MIN_RESERVE_SIZE = 4L << 20;
-    private static final long USUAL_SYNC_DELAY_NS = 1_000_000;
     static final long LONGEST_SYNC_DELAY_NS = 20_000_000;
-    private static final long USUAL_CACHE_SIZE = 64L << 20;
-    private static final long USUAL_PACING_MIN_FREE_SPACE = 1L << 30;
-    private static final int USUAL_PENDING_DELETIONS = 128;
 
     /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public JournalConfig {
@@ -101,203 +95,34 @@ public record JournalConfig(
                 .enforce();
     }
 
-    /** With the default {@code pacingMinFreeSpace} and {@code maxPendingDeletions}. */
-    public JournalConfig(
-            Path directory,
-            Durability durability,
-            WriteMode writeMode,
-            int segmentSize,
-            int maxRecordLength,
-            int prepareAhead,
-            int prepareBelow,
-            long prepareLimit,
-            long poolSize,
-            int indexEntries,
-            long stallNs,
-            long closeNs,
-            long lockNs,
-            long reserveSize,
-            long maxSyncDelayNs,
-            long cacheSize) {
-        this(
-                directory,
+    static JournalConfig read(SectionReader in) {
+        int largest = MAX_SEGMENT_SIZE;
+        Durability durability = in.choice("durability", Durability.class);
+        WriteMode writeMode = in.choice("write-mode", WriteMode.class);
+        if (durability != Durability.FSYNC) {
+            in.warnOfNoEffect("without durability = fsync; remove it", "max-sync-delay", "cache-size");
+        } else if (writeMode != WriteMode.MAPPED) {
+            in.warnOfNoEffect("without write-mode = mapped; remove it", "cache-size");
+        }
+        return new JournalConfig(
+                in.path("directory"),
                 durability,
                 writeMode,
-                segmentSize,
-                maxRecordLength,
-                prepareAhead,
-                prepareBelow,
-                prepareLimit,
-                poolSize,
-                indexEntries,
-                stallNs,
-                closeNs,
-                lockNs,
-                reserveSize,
-                maxSyncDelayNs,
-                cacheSize,
-                USUAL_PACING_MIN_FREE_SPACE,
-                USUAL_PENDING_DELETIONS);
-    }
-
-    /** With the default {@code cacheSize}. */
-    public JournalConfig(
-            Path directory,
-            Durability durability,
-            WriteMode writeMode,
-            int segmentSize,
-            int maxRecordLength,
-            int prepareAhead,
-            int prepareBelow,
-            long prepareLimit,
-            long poolSize,
-            int indexEntries,
-            long stallNs,
-            long closeNs,
-            long lockNs,
-            long reserveSize,
-            long maxSyncDelayNs) {
-        this(
-                directory,
-                durability,
-                writeMode,
-                segmentSize,
-                maxRecordLength,
-                prepareAhead,
-                prepareBelow,
-                prepareLimit,
-                poolSize,
-                indexEntries,
-                stallNs,
-                closeNs,
-                lockNs,
-                reserveSize,
-                maxSyncDelayNs,
-                USUAL_CACHE_SIZE);
-    }
-
-    /** With the default {@code maxSyncDelayNs}. */
-    public JournalConfig(
-            Path directory,
-            Durability durability,
-            WriteMode writeMode,
-            int segmentSize,
-            int maxRecordLength,
-            int prepareAhead,
-            int prepareBelow,
-            long prepareLimit,
-            long poolSize,
-            int indexEntries,
-            long stallNs,
-            long closeNs,
-            long lockNs,
-            long reserveSize) {
-        this(
-                directory,
-                durability,
-                writeMode,
-                segmentSize,
-                maxRecordLength,
-                prepareAhead,
-                prepareBelow,
-                prepareLimit,
-                poolSize,
-                indexEntries,
-                stallNs,
-                closeNs,
-                lockNs,
-                reserveSize,
-                USUAL_SYNC_DELAY_NS);
-    }
-
-    /** With the default {@code reserveSize}. */
-    public JournalConfig(
-            Path directory,
-            Durability durability,
-            WriteMode writeMode,
-            int segmentSize,
-            int maxRecordLength,
-            int prepareAhead,
-            int prepareBelow,
-            long prepareLimit,
-            long poolSize,
-            int indexEntries,
-            long stallNs,
-            long closeNs,
-            long lockNs) {
-        this(
-                directory,
-                durability,
-                writeMode,
-                segmentSize,
-                maxRecordLength,
-                prepareAhead,
-                prepareBelow,
-                prepareLimit,
-                poolSize,
-                indexEntries,
-                stallNs,
-                closeNs,
-                lockNs,
-                USUAL_RESERVE_SIZE);
-    }
-
-    /** With the default {@code prepareLimit}. */
-    public JournalConfig(
-            Path directory,
-            Durability durability,
-            WriteMode writeMode,
-            int segmentSize,
-            int maxRecordLength,
-            int prepareAhead,
-            int prepareBelow,
-            int indexEntries,
-            long stallNs,
-            long closeNs,
-            long lockNs) {
-        this(
-                directory,
-                durability,
-                writeMode,
-                segmentSize,
-                maxRecordLength,
-                prepareAhead,
-                prepareBelow,
-                USUAL_PREPARE_LIMIT,
-                indexEntries,
-                stallNs,
-                closeNs,
-                lockNs);
-    }
-
-    /** With the default {@code poolSize}. */
-    public JournalConfig(
-            Path directory,
-            Durability durability,
-            WriteMode writeMode,
-            int segmentSize,
-            int maxRecordLength,
-            int prepareAhead,
-            int prepareBelow,
-            long prepareLimit,
-            int indexEntries,
-            long stallNs,
-            long closeNs,
-            long lockNs) {
-        this(
-                directory,
-                durability,
-                writeMode,
-                segmentSize,
-                maxRecordLength,
-                prepareAhead,
-                prepareBelow,
-                prepareLimit,
-                USUAL_POOL_SIZE,
-                indexEntries,
-                stallNs,
-                closeNs,
-                lockNs);
+                (int) in.bytes("segment-size", MIN_SEGMENT_SIZE, largest),
+                (int) in.bytes("max-record-length", MIN_RECORD_LENGTH, largest),
+                (int) in.bytes("prepare-ahead", 64 * KIB, largest),
+                (int) in.bytes("prepare-below", 1, largest),
+                in.bytes("prepare-limit", 1, 1L << 40),
+                in.bytes("pool-size", 0, 1L << 40),
+                in.integer("index-entries", 64, 1 << 24),
+                in.durationNs("stall-wait", 10 * MS, LONGEST_WAIT),
+                in.durationNs("close-wait", 10 * MS, LONGEST_WAIT),
+                in.durationNs("lock-wait", 0, LONGEST_WAIT),
+                in.bytes("reserve-size", MIN_RESERVE_SIZE, 1L << 40),
+                in.durationNs("max-sync-delay", 0, LONGEST_SYNC_DELAY_NS),
+                in.bytes("cache-size", 0, 1L << 40),
+                in.bytes("pacing-min-free-space", 0, 1L << 40),
+                in.integer("max-pending-deletions", 0, 4096));
     }
 
     /** The defaults of reference.conf, in that directory. */
@@ -307,14 +132,12 @@ public record JournalConfig(
 
     /** A builder with the defaults of {@code reference.conf}, for that directory. */
     public static Builder builder(Path directory) {
-        return new Builder(directory);
+        return Builder.DEFAULTS.toBuilder().directory(directory);
     }
 
     /** A builder with these values. */
     public Builder toBuilder() {
-        return new Builder(directory)
-                .durability(durability)
-                .writeMode(writeMode)
+        return new Builder(directory, durability, writeMode)
                 .segmentSize(segmentSize)
                 .maxRecordLength(maxRecordLength)
                 .prepareAhead(prepareAhead)
@@ -342,11 +165,6 @@ public record JournalConfig(
         return toBuilder().durability(other).build();
     }
 
-    /** A copy with another write mode. */
-    public JournalConfig withWriteMode(WriteMode other) {
-        return toBuilder().writeMode(other).build();
-    }
-
     /** A copy with other sizes, in bytes. */
     public JournalConfig withSizes(int segment, int maxRecord, int ahead) {
         return toBuilder()
@@ -356,44 +174,33 @@ public record JournalConfig(
                 .build();
     }
 
-    /** A copy with another {@code prepareLimit}, in bytes. */
-    public JournalConfig withPrepareLimit(long bytes) {
-        return toBuilder().prepareLimit(bytes).build();
-    }
-
-    /** A copy with another {@code poolSize}, in bytes. */
-    public JournalConfig withPoolSize(long bytes) {
-        return toBuilder().poolSize(bytes).build();
-    }
-
-    /** A copy with another {@code prepareBelow}, in bytes. */
-    public JournalConfig withPrepareBelow(int bytes) {
-        return toBuilder().prepareBelow(bytes).build();
-    }
-
     /** Builds a {@link JournalConfig}. Each method sets the component of the same name. */
     public static final class Builder {
-        private Path directory;
-        private Durability durability = Durability.FSYNC;
-        private WriteMode writeMode = WriteMode.MAPPED;
-        private int segmentSize = 64 * MIB;
-        private int maxRecordLength = 8 * MIB;
-        private int prepareAhead = 4 * MIB;
-        private int prepareBelow = 64 * KIB;
-        private long prepareLimit = USUAL_PREPARE_LIMIT;
-        private long poolSize = USUAL_POOL_SIZE;
-        private int indexEntries = 64 * KIB;
-        private long stallNs = 10 * SECOND_NS;
-        private long closeNs = 5 * SECOND_NS;
-        private long lockNs = 2 * SECOND_NS;
-        private long reserveSize = USUAL_RESERVE_SIZE;
-        private long maxSyncDelayNs = USUAL_SYNC_DELAY_NS;
-        private long cacheSize = USUAL_CACHE_SIZE;
-        private long pacingMinFreeSpace = USUAL_PACING_MIN_FREE_SPACE;
-        private int maxPendingDeletions = USUAL_PENDING_DELETIONS;
+        private static final JournalConfig DEFAULTS = read(SectionReader.ofDefaults("journal", "balsa.journal"));
 
-        private Builder(Path directory) {
+        private Path directory;
+        private Durability durability;
+        private WriteMode writeMode;
+        private int segmentSize;
+        private int maxRecordLength;
+        private int prepareAhead;
+        private int prepareBelow;
+        private long prepareLimit;
+        private long poolSize;
+        private int indexEntries;
+        private long stallNs;
+        private long closeNs;
+        private long lockNs;
+        private long reserveSize;
+        private long maxSyncDelayNs;
+        private long cacheSize;
+        private long pacingMinFreeSpace;
+        private int maxPendingDeletions;
+
+        private Builder(Path directory, Durability durability, WriteMode writeMode) {
             this.directory = directory;
+            this.durability = durability;
+            this.writeMode = writeMode;
         }
 
         public Builder directory(Path value) {

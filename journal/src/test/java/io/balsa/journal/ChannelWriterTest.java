@@ -57,8 +57,9 @@ class ChannelWriterTest {
     @ParameterizedTest
     @EnumSource
     void aRecordWhoseWriteWasCutShortIsDropped(Durability durability) throws IOException {
-        JournalConfig config =
-                Directories.config(data()).withDurability(durability).withWriteMode(WriteMode.CHANNEL);
+        JournalConfig config = Directories.config(data()).withDurability(durability).toBuilder()
+                .writeMode(WriteMode.CHANNEL)
+                .build();
         Path image = directory.resolve("image");
         boolean[] last = new boolean[1];
         HookedStore store = new HookedStore(ChronicleRecordStore.open(config), step -> {

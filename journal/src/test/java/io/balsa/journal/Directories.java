@@ -29,10 +29,8 @@ final class Directories {
 
     /** Small files, so that rolls are frequent, and few of them made ahead. */
     static JournalConfig config(Path directory) {
-        return JournalConfig.of(directory)
-                .withSizes(JournalConfig.MIN_SEGMENT_SIZE, 64 * 1024, 64 * 1024)
-                .withPrepareLimit(MADE_AHEAD * JournalConfig.MIN_SEGMENT_SIZE)
-                .toBuilder()
+        return JournalConfig.of(directory).withSizes(JournalConfig.MIN_SEGMENT_SIZE, 64 * 1024, 64 * 1024).toBuilder()
+                .prepareLimit(MADE_AHEAD * JournalConfig.MIN_SEGMENT_SIZE)
                 .reserveSize(JournalConfig.MIN_RESERVE_SIZE)
                 .build();
     }
@@ -43,10 +41,11 @@ final class Directories {
      */
     static List<JournalConfig> configs() {
         JournalConfig usual = config(Path.of("."));
-        Stream<JournalConfig> all = Arrays.stream(Durability.values())
-                .map(usual::withDurability)
-                .flatMap(config -> Arrays.stream(WriteMode.values()).map(config::withWriteMode));
-        return Stream.concat(all, Arrays.stream(WriteMode.values()).map(usual.withPrepareBelow(10_000)::withWriteMode))
+        return Stream.concat(
+                        Arrays.stream(Durability.values()).map(usual::withDurability),
+                        Stream.of(usual.toBuilder().prepareBelow(10_000).build()))
+                .flatMap(config -> Arrays.stream(WriteMode.values())
+                        .map(mode -> config.toBuilder().writeMode(mode).build()))
                 .toList();
     }
 

@@ -41,7 +41,8 @@ class KilledAnywhereTest {
     @EnumSource
     void everyMomentIsRecoveredFromAtOnce(WriteMode mode) throws IOException {
         Path live = directory.resolve("live");
-        JournalConfig config = Directories.config(live).withWriteMode(mode);
+        JournalConfig config =
+                Directories.config(live).toBuilder().writeMode(mode).build();
         for (int life = 0; life < 2; life++) {
             HookedStore store = new HookedStore(ChronicleRecordStore.open(config), step -> recoverImage(live));
             ManualThreads threads = new ManualThreads();
@@ -86,7 +87,8 @@ class KilledAnywhereTest {
     @EnumSource
     void aNewBeginningIsThereAsAWholeOrNotAtAll(WriteMode mode) {
         Path live = directory.resolve("beginning");
-        JournalConfig config = Directories.config(live).withWriteMode(mode);
+        JournalConfig config =
+                Directories.config(live).toBuilder().writeMode(mode).build();
         List<Recovered> found = new ArrayList<>();
         HookedStore store = new HookedStore(ChronicleRecordStore.open(config), step -> {
             Path image = images.resolve("beginning" + taken++);
@@ -116,7 +118,8 @@ class KilledAnywhereTest {
     @EnumSource
     void filesThatWereMadeAheadAreNoDamage(WriteMode mode) throws IOException {
         Path live = directory.resolve("ahead");
-        JournalConfig config = Directories.config(live).withWriteMode(mode);
+        JournalConfig config =
+                Directories.config(live).toBuilder().writeMode(mode).build();
         Path image = images.resolve("ahead");
         try (Journal journal = ChronicleJournal.open(Directories.IDENTITY, config)) {
             for (int index = 1; index <= 8; index++) {
@@ -141,7 +144,8 @@ class KilledAnywhereTest {
     @EnumSource
     void aRollThatWasCutShortCostsNoTimeout(WriteMode mode) throws IOException {
         Path live = directory.resolve("roll");
-        JournalConfig config = Directories.config(live).withWriteMode(mode);
+        JournalConfig config =
+                Directories.config(live).toBuilder().writeMode(mode).build();
         List<Path> moments = new ArrayList<>();
         HookedStore store = new HookedStore(ChronicleRecordStore.open(config), step -> {
             Path image = images.resolve("roll" + moments.size());

@@ -67,7 +67,8 @@ class MappedJournalTest {
     /** So that the other test is known to see what it looks for. */
     @Test
     void withChannelNoFileIsMappedAndNoAppenderWrites() throws IOException {
-        JournalConfig config = JournalConfig.of(directory).withWriteMode(WriteMode.CHANNEL);
+        JournalConfig config =
+                JournalConfig.builder(directory).writeMode(WriteMode.CHANNEL).build();
         try (Journal journal = ChronicleJournal.open(Directories.IDENTITY, config)) {
             write(journal, 5);
             Awaitility.await().until(() -> mappings().isEmpty());
@@ -112,9 +113,9 @@ class MappedJournalTest {
     @Test
     void mappingsAreFewAndEndWithTheirFiles() throws IOException {
         int pooled = 2;
-        JournalConfig config = Directories.config(directory)
-                .withDurability(Durability.PAGE_CACHE)
-                .withPoolSize(pooled * JournalConfig.MIN_SEGMENT_SIZE);
+        JournalConfig config = Directories.config(directory).withDurability(Durability.PAGE_CACHE).toBuilder()
+                .poolSize(pooled * JournalConfig.MIN_SEGMENT_SIZE)
+                .build();
         try (Journal journal = open(config)) {
             write(journal, 100);
             Awaitility.await().until(() -> mappings().size() <= 2 * pooled + 1 + Directories.MADE_AHEAD);

@@ -40,9 +40,10 @@ class ReusedSectorsTest {
     @ParameterizedTest
     @EnumSource
     void theRecordIsTornAndNotDamaged(WriteMode mode) throws IOException {
-        JournalConfig config = Directories.config(directory.resolve("live"))
-                .withDurability(Durability.FSYNC)
-                .withWriteMode(mode);
+        JournalConfig config =
+                Directories.config(directory.resolve("live")).withDurability(Durability.FSYNC).toBuilder()
+                        .writeMode(mode)
+                        .build();
         Path image = directory.resolve("image");
         ChronicleRecordStore store = ChronicleRecordStore.open(config);
         try (RecordJournal journal = new RecordJournal(store, Directories.IDENTITY, config, threads)) {

@@ -128,9 +128,9 @@ class RollingTest {
     @ParameterizedTest
     @EnumSource
     void anAppendAllocatesNothingInSteadyState(WriteMode mode) {
-        JournalConfig config = JournalConfig.of(directory)
-                .withDurability(Durability.PAGE_CACHE)
-                .withWriteMode(mode);
+        JournalConfig config = JournalConfig.of(directory).withDurability(Durability.PAGE_CACHE).toBuilder()
+                .writeMode(mode)
+                .build();
         com.sun.management.ThreadMXBean threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (Journal journal = ChronicleJournal.open(Directories.IDENTITY, config)) {
             RepeatedEntry entry = new RepeatedEntry();

@@ -114,7 +114,9 @@ class ScrubberTest {
 
     @Test
     void aChangedACutAndAMissingSegmentAreFoundAlsoInTheOneBeingWritten() throws IOException {
-        JournalConfig config = Directories.config(directory).withWriteMode(WriteMode.CHANNEL);
+        JournalConfig config = Directories.config(directory).toBuilder()
+                .writeMode(WriteMode.CHANNEL)
+                .build();
         ChronicleRecordStore store = ChronicleRecordStore.open(config);
         try (RecordJournal journal = open(store, config)) {
             append(journal);

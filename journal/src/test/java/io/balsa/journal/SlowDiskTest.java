@@ -57,9 +57,9 @@ class SlowDiskTest {
     void entriesAreRefusedUntilAFileIsReadyAndVotesNever() {
         // A mapped journal also refuses for a moment while its helper allocates space, which would hide the wait for a
         // file.
-        JournalConfig config = Directories.config(directory)
-                .withDurability(Durability.PAGE_CACHE)
-                .withWriteMode(WriteMode.CHANNEL);
+        JournalConfig config = Directories.config(directory).withDurability(Durability.PAGE_CACHE).toBuilder()
+                .writeMode(WriteMode.CHANNEL)
+                .build();
         AtomicInteger told = new AtomicInteger();
         try (RecordJournal journal = new RecordJournal(
                 ChronicleRecordStore.open(config, disk), Directories.IDENTITY, config, new OwnThreads(1))) {
@@ -110,9 +110,10 @@ class SlowDiskTest {
     @ParameterizedTest
     @EnumSource
     void whoeverAsksIsAdmittedInTheEnd(WriteMode mode) {
-        JournalConfig config = Directories.config(directory)
-                .withSizes(JournalConfig.MIN_SEGMENT_SIZE, 64 * 1024, 4096)
-                .withWriteMode(mode);
+        JournalConfig config =
+                Directories.config(directory).withSizes(JournalConfig.MIN_SEGMENT_SIZE, 64 * 1024, 4096).toBuilder()
+                        .writeMode(mode)
+                        .build();
         try (Journal journal = ChronicleJournal.open(new NodeIdentity("files", 0, 3), config)) {
             String payload = "x".repeat(60_000);
             for (int index = 1; index <= 20; index++) {

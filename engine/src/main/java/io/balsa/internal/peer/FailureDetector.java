@@ -182,9 +182,9 @@ public final class FailureDetector {
     public MemberStatus status(int member, long lag, long roundTripNs) {
         Entry entry = find(member);
         if (entry == null || !entry.wasHeard) {
-            return new MemberStatus(member, false, MemberStatus.UNKNOWN, lag, roundTripNs);
+            return new MemberStatus(member, false, MemberStatus.UNKNOWN, lag, roundTripNs, false);
         }
-        return new MemberStatus(member, entry.answers, (nowNs - entry.heardAtNs) / NS_PER_MS, lag, roundTripNs);
+        return new MemberStatus(member, entry.answers, (nowNs - entry.heardAtNs) / NS_PER_MS, lag, roundTripNs, false);
     }
 
     private @Nullable Entry find(int member) {

@@ -30,14 +30,16 @@ final class NodeStatuses {
                 raft.peers(),
                 members(raft, applier.reportedIndex(), failureDetector),
                 context.transport().security(),
-                applier.divergence.status());
+                applier.divergence.status(),
+                false);
     }
 
     private static List<MemberStatus> members(Raft raft, long appliedIndex, FailureDetector failureDetector) {
         int self = raft.envelope().nodeId();
         return raft.membership().all().stream()
                 .map(member -> member.id() == self
-                        ? new MemberStatus(self, true, 0, raft.knownCommitIndex() - appliedIndex)
+                        ? new MemberStatus(
+                                self, true, 0, raft.knownCommitIndex() - appliedIndex, MemberStatus.UNKNOWN, false)
                         : failureDetector.status(
                                 member.id(),
                                 raft.lagOf(member.id()),

@@ -67,7 +67,7 @@ public final class ReplicaAssembly {
     private int replayAcceptance;
     private @Nullable Latencies sharedLatencies;
     private @Nullable TransferWindows windows;
-    private long transferWindowBytes = SnapshotConfig.DEFAULT_TRANSFER_WINDOW_BYTES;
+    private long transferWindowBytes = SnapshotConfig.builder().build().transferWindowBytes();
     private ClientMemory.@Nullable Budget clientBudget;
 
     /** @param initialMembers in force while the journal holds no configuration */

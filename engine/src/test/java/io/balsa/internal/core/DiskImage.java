@@ -123,6 +123,6 @@ final class DiskImage {
                 configurations.add(new Recovered.ConfigurationEntry(index, payload));
             }
         }
-        return new Recovered(incarnation, term, votedFor, first, last(), position, timeMs, runs, configurations);
+        return new Recovered(incarnation, term, votedFor, first, last(), position, timeMs, runs, configurations, null);
     }
 }

@@ -269,7 +269,15 @@ class ReconfigurationTest {
     @Test
     void aNewMemberThatStartsLateIsWaitedFor() {
         RaftConfig patient = Scripted.CONFIG.toBuilder()
-                .changes(new RaftConfig.Changes(60_000 * Scripted.MS, 500 * Scripted.MS, 0, 3000 * Scripted.MS, 0))
+                .changes(new RaftConfig.Changes(
+                        60_000 * Scripted.MS,
+                        500 * Scripted.MS,
+                        0,
+                        3000 * Scripted.MS,
+                        0,
+                        RaftConfig.Changes.USUAL.bootstrapWaitNs(),
+                        RaftConfig.Changes.USUAL.upgradeWaitNs(),
+                        RaftConfig.Changes.USUAL.lostMemberContactNs()))
                 .build();
         Scripted waiting = new Scripted(Scripted.members(3), new StreamJournal(), patient).leadsEstablished();
         MembershipChange adding = MembershipChange.from(waiting.raft.members().configurationIndex())

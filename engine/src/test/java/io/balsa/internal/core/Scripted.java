@@ -38,7 +38,15 @@ public final class Scripted implements JournalEvents, RaftObserver, Surroundings
             .maxUncommittedBytes(1 << 13)
             .tailBytes(1 << 14)
             .tailEntries(1 << 8)
-            .changes(new RaftConfig.Changes(5000 * MS, 500 * MS, 1000 * MS))
+            .changes(new RaftConfig.Changes(
+                    5000 * MS,
+                    500 * MS,
+                    1000 * MS,
+                    500 * MS,
+                    0,
+                    RaftConfig.Changes.USUAL.bootstrapWaitNs(),
+                    RaftConfig.Changes.USUAL.upgradeWaitNs(),
+                    RaftConfig.Changes.USUAL.lostMemberContactNs()))
             .build();
 
     record Sent(int to, Message message) {}

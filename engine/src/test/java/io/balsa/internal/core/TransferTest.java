@@ -186,7 +186,15 @@ class TransferTest {
     void aLeaderWithASlowDiskHandsOverOnceForEachWrite() {
         long limitMs = 300;
         RaftConfig config = Scripted.CONFIG.toBuilder()
-                .changes(new RaftConfig.Changes(MS, MS, 0, MS, limitMs * MS))
+                .changes(new RaftConfig.Changes(
+                        MS,
+                        MS,
+                        0,
+                        MS,
+                        limitMs * MS,
+                        RaftConfig.Changes.USUAL.bootstrapWaitNs(),
+                        RaftConfig.Changes.USUAL.upgradeWaitNs(),
+                        RaftConfig.Changes.USUAL.lostMemberContactNs()))
                 .build();
         Scripted slow = new Scripted(Scripted.members(3), new StreamJournal(), config).leadsEstablished();
         slow.diskIsFast = false;

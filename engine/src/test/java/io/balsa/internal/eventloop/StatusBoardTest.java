@@ -64,6 +64,22 @@ class StatusBoardTest {
 
     static NodeStatus statusOf(long term) {
         return new NodeStatus(
-                1, RoleName.FOLLOWER, term, 0, 0, 1, 0, 0, 0, 0, "none", Membership.of(List.of()), List.of());
+                1,
+                RoleName.FOLLOWER,
+                term,
+                0,
+                0,
+                1,
+                0,
+                0,
+                0,
+                0,
+                "none",
+                Membership.of(List.of()),
+                List.of(),
+                List.of(),
+                NodeStatus.Security.OFF,
+                NodeStatus.Divergence.NONE,
+                false);
     }
 }

@@ -28,7 +28,7 @@ class ConfigurationsTest {
 
     @Test
     void takesTheLatestOfTheRecoveredLog() {
-        Recovered recovered = new Recovered(1, 1, 0, 1, 9, 9, 0, List.of(), List.of(at(2, FOUR), at(7, FIVE)));
+        Recovered recovered = new Recovered(1, 1, 0, 1, 9, 9, 0, List.of(), List.of(at(2, FOUR), at(7, FIVE)), null);
         Configurations found = new Configurations(THREE, recovered);
         assertThat(found.membership()).isEqualTo(FIVE);
         assertThat(found.index()).isEqualTo(7);
@@ -39,7 +39,7 @@ class ConfigurationsTest {
     @Test
     void theFileSaysWhereMembersAreUntilTheyAreChanged() {
         Membership moved = Membership.of(List.of(new Member(1, "new:1", 5), new Member(9, "stranger:1", 1)));
-        Recovered recovered = new Recovered(1, 1, 0, 1, 9, 9, 0, List.of(), List.of(at(1, THREE)));
+        Recovered recovered = new Recovered(1, 1, 0, 1, 9, 9, 0, List.of(), List.of(at(1, THREE)), null);
         Configurations found = new Configurations(moved, recovered);
         assertThat(found.membership().all()).containsExactly(new Member(1, "new:1", 5), THREE.find(2), THREE.find(3));
         found.append(11, FOUR);

@@ -13,7 +13,6 @@ import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.config.LimitsConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.BatchCaller.Place;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
@@ -142,7 +141,7 @@ class BatchCallsTest {
 
     @Test
     void aBatchWhoseAnswerIsLostIsAnsweredByALeaderThatKnowsItFromASnapshot() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         restartAll();
         BatchCaller caller = BatchCaller.at(cluster, Place.CLIENT);
         Node old = cluster.leader();

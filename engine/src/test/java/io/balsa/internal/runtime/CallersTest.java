@@ -14,7 +14,6 @@ import io.balsa.api.Identity;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.config.SecurityConfig.Mode;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.testing.CertifiedClient;
@@ -126,7 +125,7 @@ class CallersTest {
     @Test
     void aSnapshotKeepsCallersAndOwners() {
         SecuredCluster cluster = new SecuredCluster(Mode.REQUIRE);
-        cluster.nodes.keepSnapshots(new SnapshotConfig(1 << 20, 0, 0, 1 << 30));
+        cluster.nodes.keepSnapshots(TestConfigs.snapshots(1 << 20));
         cluster.nodes.keepNotes();
         CertifiedClient alice = cluster.client(client("alice", WRITE));
         cluster.add(cluster.client(client("böb", OPERATE)), 1);

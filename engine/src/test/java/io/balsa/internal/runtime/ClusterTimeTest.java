@@ -2,7 +2,6 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import java.util.List;
@@ -51,7 +50,7 @@ class ClusterTimeTest {
 
     @Test
     void aTimerOutlivesTheLogThatSetIt() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(4096));
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
             cluster.start(node.id);

@@ -9,7 +9,6 @@ import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.codec.CursorChange;
 import io.balsa.config.SecurityConfig.Mode;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.statemachine.Cursors;
@@ -40,7 +39,7 @@ class CursorRightsTest {
 
     @BeforeEach
     void keepSnapshots() {
-        nodes.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        nodes.keepSnapshots(TestConfigs.snapshots(4096));
         nodes.raft = TestConfigs.withUpgradeWait(Duration.ofMillis(100));
         restartAll();
     }

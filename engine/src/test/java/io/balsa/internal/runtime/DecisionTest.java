@@ -6,7 +6,6 @@ import io.balsa.api.MembershipChange;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.SnapshotChunkDecoder;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
@@ -185,7 +184,7 @@ class DecisionTest extends DisputeFixture {
 
     @Test
     void aChosenMemberThatFellBehindTheLogKeepsItsStateAndStopsNoOther() {
-        snapshots = new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1);
+        snapshots = TestConfigs.snapshotsBuilder(1 << 30).maxCursorLagBytes(1).build();
         disputeWithCopy(true);
         endTransfer();
         cluster.network.isolate(2);

@@ -25,11 +25,12 @@ abstract class DisputeFixture {
     /** The result of adding this number is not compared, as if it did not depend on the wrong part of the state. */
     static final long UNRELATED = 7;
 
-    static final SnapshotConfig KEEPS_NO_LOG = new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1);
+    static final SnapshotConfig KEEPS_NO_LOG =
+            TestConfigs.snapshotsBuilder(1 << 30).maxCursorLagBytes(1).build();
 
     final TurnedCluster cluster = new TurnedCluster(size());
     final List<Integer> fenced = new ArrayList<>();
-    SnapshotConfig snapshots = new SnapshotConfig(1 << 30, 0, 0, 1 << 30);
+    SnapshotConfig snapshots = TestConfigs.snapshots(1 << 30);
     boolean hasStateHash;
     long rightSum;
 

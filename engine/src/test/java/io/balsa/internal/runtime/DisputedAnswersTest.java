@@ -7,7 +7,6 @@ import io.balsa.api.CommandFeed;
 import io.balsa.api.Freshness;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.api.Outcome;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.Heard;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
@@ -117,7 +116,8 @@ class DisputedAnswersTest extends DisputeFixture {
 
     @Test
     void aFeedOnAnyNodeGetsOnlyTheTimersOfTheLeadersState() {
-        snapshots = new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1 << 20);
+        snapshots =
+                TestConfigs.snapshotsBuilder(1 << 30).maxCursorLagBytes(1 << 20).build();
         disputeOfThree(true);
         List<Timers> readers = cluster.nodes.values().stream()
                 .map(node -> new Timers(node.calls.feeds().tail(node.loop.appliedIndex() + 1), new ArrayList<>()))

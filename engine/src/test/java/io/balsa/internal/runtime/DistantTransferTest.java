@@ -32,7 +32,15 @@ class DistantTransferTest {
             TestConfigs.raft().toBuilder()
                     .electionTimeoutNs(SECOND_NS / 2)
                     .heartbeatIntervalNs(SECOND_NS / 20)
-                    .changes(new RaftConfig.Changes(LEARNER_TIMEOUT_NS, 10 * SECOND_NS, 0))
+                    .changes(new RaftConfig.Changes(
+                            LEARNER_TIMEOUT_NS,
+                            10 * SECOND_NS,
+                            0,
+                            10 * SECOND_NS,
+                            0,
+                            RaftConfig.Changes.USUAL.bootstrapWaitNs(),
+                            RaftConfig.Changes.USUAL.upgradeWaitNs(),
+                            RaftConfig.Changes.USUAL.lostMemberContactNs()))
                     .build(),
             TestConfigs.limits());
     private final List<Runnable> heldTasks = new ArrayList<>();

@@ -8,7 +8,6 @@ import io.balsa.api.Outcome;
 import io.balsa.api.RaftListener;
 import io.balsa.api.Reason;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
@@ -41,7 +40,7 @@ class DivergenceTest {
                 events.add(new Event(id, divergence));
             }
         };
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         cluster.keepNotes();
         cluster.nodes.values().forEach(node -> node.loop.divergence().start(config));
         write(1_500);

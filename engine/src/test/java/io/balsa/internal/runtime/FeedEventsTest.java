@@ -17,7 +17,6 @@ import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.config.SecurityConfig.Mode;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.restore.RestorePoint;
 import io.balsa.internal.restore.RestorePoint.Target;
@@ -104,7 +103,8 @@ class FeedEventsTest {
 
     @BeforeEach
     void keepSnapshotsAndHearSessions() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1 << 20));
+        cluster.keepSnapshots(
+                TestConfigs.snapshotsBuilder(1 << 30).maxCursorLagBytes(1 << 20).build());
         cluster.hearsSessions = true;
         cluster.keepNotes();
     }

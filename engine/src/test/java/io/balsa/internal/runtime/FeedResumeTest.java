@@ -13,7 +13,6 @@ import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.codec.CursorChange;
 import io.balsa.config.SecurityConfig.Mode;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.runtime.TurnedCluster.Node;
@@ -42,7 +41,8 @@ class FeedResumeTest {
 
     @BeforeEach
     void keepSnapshotsAndHistoryIds() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1 << 20));
+        cluster.keepSnapshots(
+                TestConfigs.snapshotsBuilder(1 << 30).maxCursorLagBytes(1 << 20).build());
         cluster.keepNotes();
     }
 

@@ -11,7 +11,6 @@ import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.Outcome;
 import io.balsa.config.SecurityConfig.Mode;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.client.feed.LogFeed;
@@ -38,7 +37,9 @@ class FeedTest {
     private final TurnedCluster cluster = secured.nodes;
 
     private void keepSnapshots(long maxCursorLag) {
-        cluster.keepSnapshots(new SnapshotConfig(1024, 0, 0, 1 << 30, 0, maxCursorLag));
+        cluster.keepSnapshots(TestConfigs.snapshotsBuilder(1024)
+                .maxCursorLagBytes(maxCursorLag)
+                .build());
         restartAll();
     }
 
@@ -136,7 +137,7 @@ class FeedTest {
 
     @Test
     void aSnapshotWithoutTheRecordEndsTheFeedThatItsLogCouldNotGiveExactly() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         restartAll();
         long last = add(1, 3);
         cluster.turns(5);
@@ -154,7 +155,7 @@ class FeedTest {
 
     @Test
     void theFirstCursorReplacesASnapshotWithoutTheRecord() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         restartAll();
         add(1, 3);
         cluster.nodes.values().forEach(node -> node.loop.wantSnapshot());

@@ -8,7 +8,6 @@ import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
@@ -63,7 +62,7 @@ class FeedWindowTest {
     private long sentBytes;
 
     FeedWindowTest() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         cluster.aroundTransports = inner -> new ForwardingTransport(inner) {
             @Override
             public int poll(TransportHandler handler, int limit) {

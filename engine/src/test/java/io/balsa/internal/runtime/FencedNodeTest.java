@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
@@ -35,7 +34,7 @@ class FencedNodeTest {
 
     @BeforeEach
     void startWithChecks() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         cluster.keepNotes();
         cluster.nodes.values().forEach(node -> node.loop.divergence().start(ON));
         add(1);

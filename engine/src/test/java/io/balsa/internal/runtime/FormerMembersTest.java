@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.MembershipChange;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
@@ -28,7 +27,7 @@ class FormerMembersTest {
 
     @BeforeEach
     void keepEverything() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(4096));
         cluster.keepNotes();
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
 import io.balsa.codec.CursorChange;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.wire.CursorRequest;
@@ -22,7 +21,7 @@ class FullDiskPurgeTest {
 
     @BeforeEach
     void start() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 20, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 20));
         cluster.kill(cluster.leader());
         cluster.start(1);
         node = cluster.leader();

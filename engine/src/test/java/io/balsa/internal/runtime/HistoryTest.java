@@ -10,7 +10,6 @@ import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.RaftListener;
 import io.balsa.config.RaftConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
@@ -51,7 +50,7 @@ class HistoryTest {
 
     @BeforeEach
     void listen() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(4096));
         cluster.listeners = id -> new RaftListener() {
             @Override
             public void onOtherHistory(int nodeId) {

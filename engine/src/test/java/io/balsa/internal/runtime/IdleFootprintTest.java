@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Outcome;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
@@ -161,7 +160,8 @@ class IdleFootprintTest {
     private TurnedCluster newGroup() {
         TurnedCluster group = new TurnedCluster(3, RAFT, LIMITS, pool);
         group.aroundTransports = transport -> new InboxTransport(transport, pool);
-        group.keepSnapshots(new SnapshotConfig(64 << 20, 100, 0, 1 << 30));
+        group.keepSnapshots(
+                TestConfigs.snapshotsBuilder(64 << 20).logToStatePercent(100).build());
         group.keepNotes();
         group.leader();
         return group;

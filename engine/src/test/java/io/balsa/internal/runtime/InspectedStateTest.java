@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.api.StateInspector;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
@@ -80,7 +79,7 @@ class InspectedStateTest {
     }
 
     private void start(IntToLongFunction formats, @Nullable HashBudget budget) {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         cluster.keepNotes();
         for (Node node : cluster.nodes.values()) {
             node.adder.inspector = new Inspector(node, formats.applyAsLong(node.id));

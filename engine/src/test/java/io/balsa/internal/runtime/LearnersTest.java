@@ -7,7 +7,6 @@ import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.wire.Features;
 import java.time.Duration;
@@ -27,7 +26,7 @@ class LearnersTest {
 
     @BeforeEach
     void start() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(4096));
         cluster.keepNotes();
         cluster.turns(LONG);
     }

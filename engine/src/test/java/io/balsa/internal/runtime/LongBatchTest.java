@@ -6,7 +6,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.BatchCaller.Place;
 import io.balsa.internal.runtime.TurnedCluster.Node;
@@ -32,7 +31,7 @@ class LongBatchTest {
 
     @BeforeEach
     void keepSnapshots() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         List.copyOf(cluster.nodes.values()).forEach(this::restart);
     }
 

@@ -3,7 +3,6 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
@@ -236,7 +235,7 @@ class LongTurnsTest {
     /** Replicas are equal where an entry ends. A reader that goes on to another node must not see less there than before. */
     @Test
     void nobodySeesTheStateWhileOnlySomeTimersOfAnEntryHaveFired() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
             cluster.start(node.id);

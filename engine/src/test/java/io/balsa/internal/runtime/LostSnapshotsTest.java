@@ -2,7 +2,6 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.testing.MemorySnapshotStore;
@@ -49,7 +48,7 @@ class LostSnapshotsTest {
     @BeforeEach
     void leaveAMemberBehindTheLog() {
         logger.addHandler(handler);
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
             cluster.start(node.id);

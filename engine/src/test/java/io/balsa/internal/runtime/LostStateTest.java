@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Outcome;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
@@ -45,7 +44,7 @@ class LostStateTest {
 
     private static TurnedCluster withSnapshots(int size) {
         TurnedCluster made = new TurnedCluster(size);
-        made.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        made.keepSnapshots(TestConfigs.snapshots(1 << 30));
         for (Node node : List.copyOf(made.nodes.values())) {
             made.kill(node);
             made.start(node.id);

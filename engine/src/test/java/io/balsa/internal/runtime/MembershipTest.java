@@ -8,7 +8,6 @@ import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.RoleName;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +76,7 @@ class MembershipTest {
 
     @Test
     void aNewMemberGetsASnapshotWhereTheLogIsGone() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(4096));
         restartAll();
         add(400);
         assertThat(cluster.leader().loop.raft().firstIndex()).isGreaterThan(1);
@@ -117,7 +116,7 @@ class MembershipTest {
 
     @Test
     void aMemberThatWasRemovedLearnsItAlsoFromThoseWhoseLogsBeginLater() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(4096));
         Node away = cluster.follower();
         cluster.kill(away);
         restartAll();
@@ -132,7 +131,7 @@ class MembershipTest {
     /** All that it knows is its file. */
     @Test
     void aMemberThatWasRemovedBeforeItFirstHeardALeaderLearnsIt() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(4096));
         Node away = anyMember();
         cluster.kill(away);
         restartAll();
@@ -166,7 +165,7 @@ class MembershipTest {
     /** It has the entry that removes it, and does not know that it was committed. */
     @Test
     void aLeaderThatEndedWhileItRemovedItselfLearnsHowThatCameOut() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(4096));
         restartAll();
         Node leader = cluster.leader();
         var change = leader.cluster.change(change(leader).remove(leader.id), PATIENCE);
@@ -242,7 +241,7 @@ class MembershipTest {
     /** Its snapshots are later than its removal, and nobody else is there to tell it. */
     @Test
     void aMemberThatWasRemovedKnowsItByItself() {
-        cluster.keepSnapshots(new SnapshotConfig(1, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1));
         restartAll();
         Node leader = cluster.leader();
         leader.cluster.change(change(leader).remove(leader.id), PATIENCE);

@@ -8,7 +8,6 @@ import io.balsa.codec.MessagesEncoder;
 import io.balsa.codec.MessagesEncoder.MessageEncoder;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.SessionConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Heard;
@@ -147,7 +146,8 @@ class MessagesTest {
                 usual.maxOpen(),
                 usual.maxCommands(),
                 usual.maxResultBytes(),
-                new SessionConfig.Messages(Long.BYTES - 1, usual.messages().queueBytes()));
+                new SessionConfig.Messages(Long.BYTES - 1, usual.messages().queueBytes()),
+                0);
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
             cluster.start(node.id);
@@ -186,7 +186,7 @@ class MessagesTest {
 
     @Test
     void aNodeThatIsGivenASnapshotIsToldThatItMissedMessages() {
-        cluster.keepSnapshots(new SnapshotConfig(2048, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(2048));
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
             cluster.start(node.id);

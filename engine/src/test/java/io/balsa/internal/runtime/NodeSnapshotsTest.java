@@ -34,7 +34,7 @@ class NodeSnapshotsTest {
 
     @BeforeEach
     void keepSnapshots() {
-        keepSnapshots(new SnapshotConfig(LOG_BYTES, 0, 0, 1 << 30));
+        keepSnapshots(TestConfigs.snapshots(LOG_BYTES));
     }
 
     private void keepSnapshots(SnapshotConfig config) {
@@ -91,7 +91,9 @@ class NodeSnapshotsTest {
     @Test
     void theLogGoesEarlierWhereRoomIsShort() {
         long minFreeBytes = 1000;
-        keepSnapshots(new SnapshotConfig(4 * LOG_BYTES, 0, 0, 1 << 30, minFreeBytes));
+        keepSnapshots(TestConfigs.snapshotsBuilder(4 * LOG_BYTES)
+                .minFreeBytes(minFreeBytes)
+                .build());
         Node node = cluster.follower();
         add(cluster.leader(), 200);
         cluster.turns(2000);

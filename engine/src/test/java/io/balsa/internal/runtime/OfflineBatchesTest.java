@@ -3,7 +3,6 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.spi.EntryFrame;
 import java.io.IOException;
@@ -21,7 +20,7 @@ class OfflineBatchesTest {
 
     @BeforeEach
     void keepSnapshots() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
             cluster.start(node.id);

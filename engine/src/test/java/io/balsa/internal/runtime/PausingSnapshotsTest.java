@@ -7,7 +7,6 @@ import io.balsa.CapturedLog;
 import io.balsa.api.Outcome;
 import io.balsa.api.StateSnapshot;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import java.io.IOException;
@@ -39,7 +38,11 @@ class PausingSnapshotsTest {
 
     @BeforeEach
     void start() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 0, 100, MAX_WAIT_MS * MS));
+        cluster.keepSnapshots(TestConfigs.snapshotsBuilder(1 << 30)
+                .maxCursorLagBytes(0)
+                .cpuPercent(100)
+                .maxPauseWaitNs(MAX_WAIT_MS * MS)
+                .build());
         cluster.background = task -> {
             if (justAsked == 0) {
                 task.run();

@@ -14,7 +14,6 @@ import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.config.SecurityConfig.Mode;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.restore.RestorePoint;
 import io.balsa.internal.restore.RestorePoint.Target;
@@ -47,7 +46,8 @@ class PointInTimeTest {
 
     @BeforeEach
     void keepSnapshotsAndHistoryIds() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0, 1 << 20));
+        cluster.keepSnapshots(
+                TestConfigs.snapshotsBuilder(1 << 30).maxCursorLagBytes(1 << 20).build());
         cluster.hearsSessions = true;
         cluster.keepNotes();
         cluster.nodes.values().forEach(node -> node.journal.ignorePurges(true));

@@ -6,7 +6,6 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Reason;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.membership.Generations;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.wire.Features;
@@ -25,7 +24,7 @@ class ReadmissionTest {
 
     private static TurnedCluster start(int size) {
         TurnedCluster started = new TurnedCluster(size);
-        started.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        started.keepSnapshots(TestConfigs.snapshots(4096));
         started.keepNotes();
         started.turns(LONG);
         return started;

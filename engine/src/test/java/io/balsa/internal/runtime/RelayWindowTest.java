@@ -9,7 +9,6 @@ import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.feed.FeedFetch;
@@ -100,7 +99,7 @@ class RelayWindowTest {
     }
 
     RelayWindowTest() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         cluster.aroundTransports = inner -> {
             links.add(new DistantTransport(inner, () -> cluster.clock.nowNs() / MS));
             return new Watched(links.getLast());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
@@ -47,7 +46,7 @@ class RestoredClusterTest {
     }
 
     private Node withBackup() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 20, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 20));
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
             cluster.start(node.id);

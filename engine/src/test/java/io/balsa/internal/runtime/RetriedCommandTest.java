@@ -3,7 +3,6 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
@@ -27,7 +26,7 @@ class RetriedCommandTest {
 
     @Test
     void itTakesEffectOnceAcrossFiveLeadersAnInstalledSnapshotAndARestartOfAll() {
-        cluster.keepSnapshots(new SnapshotConfig(1024, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1024));
         restartAll();
         answer(add(0));
         long firstIndex = cluster.leader().loop.raft().lastIndex() + 1;

@@ -6,7 +6,6 @@ import io.balsa.api.Outcome;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.RaftConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Heard;
@@ -126,7 +125,7 @@ final class SessionCluster {
 
     SessionCluster(RaftConfig raft) {
         nodes = new TurnedCluster(3, raft, TestConfigs.limits());
-        nodes.keepSnapshots(new SnapshotConfig(1 << 20, 0, 0, 1 << 30));
+        nodes.keepSnapshots(TestConfigs.snapshots(1 << 20));
         nodes.hearsSessions = true;
         restartAll();
     }

@@ -8,7 +8,6 @@ import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.spi.EntryFrame;
@@ -45,7 +44,7 @@ class SessionsTest {
 
     @Test
     void aCommandInALogThatASnapshotReplacesIsSentAgain() {
-        cluster.keepSnapshots(new SnapshotConfig(1024, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1024));
         List.copyOf(cluster.nodes.values()).forEach(this::restart);
         Node old = cluster.leader();
         cluster.openSession(old);
@@ -218,7 +217,7 @@ class SessionsTest {
 
     /** All nodes start from snapshots, in which there are no sessions. */
     private void forgetHowTheLogBegan() {
-        cluster.keepSnapshots(new SnapshotConfig(1024, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1024));
         List.copyOf(cluster.nodes.values()).forEach(this::restart);
         for (int i = 0; i < 50; i++) {
             UnsafeBuffer command = new UnsafeBuffer(Adder.add(0));

@@ -6,7 +6,6 @@ import io.balsa.api.Outcome;
 import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.node.Counter;
@@ -33,7 +32,7 @@ class ShortSnapshotTest {
 
     /** @return the id of a member that misses all commands. The leader has a snapshot of them, and its whole log */
     private int missing(int minLogBytes, int statePadding) {
-        cluster.keepSnapshots(new SnapshotConfig(minLogBytes, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(minLogBytes));
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
             cluster.start(node.id).adder.padding = statePadding;

@@ -9,7 +9,6 @@ import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.SnapshotChunkEncoder;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallEvents;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
@@ -44,7 +43,7 @@ class SlowLinksTest {
     @BeforeEach
     void startWithSlowTransports() {
         cluster.aroundTransports = SlowTransport::new;
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
             cluster.start(node.id);

@@ -36,7 +36,10 @@ class SlowTransferTest {
 
     private final List<Runnable> heldTasks = new ArrayList<>();
     private TurnedCluster cluster = new TurnedCluster(3);
-    private SnapshotConfig config = new SnapshotConfig(2048, 0, 0, RATE, MIN_FREE_BYTES);
+    private SnapshotConfig config = TestConfigs.snapshotsBuilder(2048)
+            .transferRate(RATE)
+            .minFreeBytes(MIN_FREE_BYTES)
+            .build();
     private boolean holdsTasks;
     private int turns;
 
@@ -238,7 +241,7 @@ class SlowTransferTest {
 
     @Test
     void theLogForATransferHasALimit() {
-        config = config.withCatchUp(8192, config.catchUpWindowNs());
+        config = config.toBuilder().maxCatchUpLogBytes(8192).build();
         try (CapturedLog log = new CapturedLog("io.balsa.snapshot")) {
             Node back = returning(12);
             assertHeldUpToTheLimit(back);
@@ -254,7 +257,7 @@ class SlowTransferTest {
 
     @Test
     void theLogForARestoreThatHangsHasALimit() {
-        config = config.withCatchUp(8192, config.catchUpWindowNs());
+        config = config.toBuilder().maxCatchUpLogBytes(8192).build();
         Node back = stalledAfterTransfer();
         assertHeldUpToTheLimit(back);
         runHeldTasks();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Identity;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.config.SecurityConfig.Mode;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.core.Obstacle;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.security.CertificateName;
@@ -95,7 +94,8 @@ class StatusAnswersTest {
 
     @Test
     void freeSpaceAndLostDataAreReported() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30, 1000));
+        cluster.keepSnapshots(
+                TestConfigs.snapshotsBuilder(4096).minFreeBytes(1000).build());
         cluster.keepNotes();
         cluster.turns(3000);
         Node leader = cluster.leader();
@@ -127,7 +127,7 @@ class StatusAnswersTest {
 
     @Test
     void aRepeatedRequestForASnapshotTakesOnlyOne() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30, 0));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         cluster.turns(3000);
         int id = cluster.follower().id;
         cluster.kill(cluster.follower());

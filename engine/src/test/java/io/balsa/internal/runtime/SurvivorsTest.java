@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.OfflineLog;
 import io.balsa.internal.membership.OwnIncarnation;
@@ -45,7 +44,7 @@ class SurvivorsTest {
     /** The best log begins after the others end. */
     @BeforeEach
     void loseTheMajority() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(4096));
         cluster.keepNotes();
         cluster.turns(LONG);
         add(10, WORST);

@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
+import io.balsa.config.SnapshotConfig;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -34,17 +35,22 @@ public final class TestConfigs {
     }
 
     static RaftConfig withUpgradeWait(Duration wait) {
-        RaftConfig.Changes usual = raft().changes();
         return raft().toBuilder()
-                .changes(new RaftConfig.Changes(
-                        usual.learnerTimeoutNs(),
-                        usual.learnerSilenceNs(),
-                        usual.priorityDelayNs(),
-                        usual.learnerStartNs(),
-                        usual.slowDiskNs(),
-                        usual.bootstrapWaitNs(),
-                        wait.toNanos()))
+                .changes(raft().changes().upgradeWaitNs(wait.toNanos()))
                 .build();
+    }
+
+    /** A snapshot after so many bytes of log, whatever the size of the state and the free space. */
+    public static SnapshotConfig snapshots(long minLogBytes) {
+        return snapshotsBuilder(minLogBytes).build();
+    }
+
+    public static SnapshotConfig.Builder snapshotsBuilder(long minLogBytes) {
+        return SnapshotConfig.builder()
+                .minLogBytes(minLogBytes)
+                .logToStatePercent(0)
+                .transferRate(1 << 30)
+                .minFreeBytes(0);
     }
 
     public static LimitsConfig limits() {

@@ -6,7 +6,6 @@ import io.balsa.api.ClockEvent;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.codec.EntryType;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.TimeStamps;
@@ -24,7 +23,7 @@ class TimeResetTest {
 
     @BeforeEach
     void allClocksWereAYearAhead() {
-        cluster.keepSnapshots(new SnapshotConfig(4096, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(4096));
         restartAll();
         cluster.clock.jump(YEAR_MS);
         fill(1);

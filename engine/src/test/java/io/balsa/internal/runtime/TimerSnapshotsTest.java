@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.balsa.api.StateSnapshot;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,7 +33,7 @@ class TimerSnapshotsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theLoopLeavesManyTimersToTheHelper(boolean isStateWrittenByLoop) {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         cluster.background = helperTasks::add;
         cluster.kill(cluster.leader());
         Node node = cluster.start(1);

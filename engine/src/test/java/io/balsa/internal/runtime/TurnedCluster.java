@@ -96,7 +96,8 @@ final class TurnedCluster {
     private final Map<Integer, List<ClockEvent>> clockEvents = new TreeMap<>();
     private final BufferPool pool;
     private final Latencies latencies = new Latencies();
-    private final TransferWindows windows = new TransferWindows(SnapshotConfig.DEFAULT_TRANSFER_WINDOW_BYTES);
+    private final TransferWindows windows =
+            new TransferWindows(SnapshotConfig.builder().build().transferWindowBytes());
     private final int size;
     private AdmissionConfig admission = AdmissionConfig.DEFAULT;
     private int lives;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.StateInspector;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.SessionCluster.Remote;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.StateMachineException;
@@ -63,7 +62,7 @@ class UnverifiedReplayTest {
 
     @BeforeEach
     void sendAMessageThatIsLost() {
-        cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         Node node = restart(() -> 1);
         listener.submit(Adder.add(1));
         listener.isPaused = true;

@@ -3,7 +3,6 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.StateSnapshot;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,7 +24,7 @@ class UrgentSnapshotsTest {
 
     @BeforeEach
     void start() {
-        cluster.keepSnapshots(new SnapshotConfig(LOG_BYTES, 0, 0, 1 << 30));
+        cluster.keepSnapshots(TestConfigs.snapshots(LOG_BYTES));
         cluster.background = tasks::add;
         cluster.kill(cluster.nodes.values().iterator().next());
         cluster.start(1);

@@ -6,7 +6,6 @@ import io.balsa.CapturedLog;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.codec.CheckReportDecoder;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
@@ -177,7 +176,7 @@ class WitnessedStateTest extends DisputeFixture {
 
     @Test
     void snapshotsThatAreDueDoNotDisplaceTheLastOneWithAWitness() {
-        snapshots = new SnapshotConfig(256, 0, 0, 1 << 30);
+        snapshots = TestConfigs.snapshots(256);
         Node paused = leaveThirdBehind(true);
         dropReports(2, 1);
         node(1).adder.corrupt(100);

@@ -1,7 +1,5 @@
 package io.balsa.redis;
 
-import java.util.concurrent.TimeUnit;
-
 /**
  * The settings of {@code balsa.server} for TLS and users.
  *
@@ -20,16 +18,6 @@ public record AccessConfig(
         long authenticationTimeoutNs,
         long maxUserStalenessNs,
         int passwordIterations) {
-    /** The defaults of {@code reference.conf}. */
-    static final AccessConfig DEFAULT = new AccessConfig(
-            ClientCertificates.OPTIONAL,
-            true,
-            256,
-            16 * 1024,
-            TimeUnit.SECONDS.toNanos(10),
-            TimeUnit.SECONDS.toNanos(3),
-            200_000);
-
     /** Whether a TLS client must present a certificate. */
     public enum ClientCertificates {
         OPTIONAL,

@@ -8,20 +8,10 @@ package io.balsa.redis;
  * @param maxSubscriptions bytes that the channels and patterns of one client may take
  */
 public record MemoryConfig(long maxMemory, long maxMemoryClients, long maxSubscriptions) {
-    private static final long USUAL_SUBSCRIPTIONS = 64L << 20;
-
-    /** Both as parts of the heap. */
-    public static final MemoryConfig PARTS = new MemoryConfig(0, 0);
-
     /** Of a hundred parts; what is left is for garbage, for half-filled regions, and for the server itself. */
     private static final int FOR_KEYS = 60;
 
     private static final int FOR_CLIENTS = 25;
-
-    /** With the usual limit of subscriptions. */
-    public MemoryConfig(long maxMemory, long maxMemoryClients) {
-        this(maxMemory, maxMemoryClients, USUAL_SUBSCRIPTIONS);
-    }
 
     /** The same with numbers for what is 0. @param heapBytes that the server has for itself */
     public MemoryConfig of(long heapBytes) {

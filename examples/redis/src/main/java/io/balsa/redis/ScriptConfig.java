@@ -9,11 +9,4 @@ package io.balsa.redis;
  * @param totalMemoryBytes that all running scripts may hold together; 0 for a tenth of the heap
  * @param processors       how many long-running scripts compute at a time; 0 for half of the processors
  */
-public record ScriptConfig(long timeoutNs, long memoryBytes, long cacheBytes, long totalMemoryBytes, int processors) {
-    static final ScriptConfig USUAL = new ScriptConfig(5_000_000_000L, 64L << 20, 32L << 20);
-
-    /** With the default limits for all scripts together. */
-    public ScriptConfig(long timeoutNs, long memoryBytes, long cacheBytes) {
-        this(timeoutNs, memoryBytes, cacheBytes, 0, 0);
-    }
-}
+public record ScriptConfig(long timeoutNs, long memoryBytes, long cacheBytes, long totalMemoryBytes, int processors) {}

@@ -48,8 +48,6 @@ public record ServerConfig(
     private static final int REQUEST_OVERHEAD = 64;
 
     private static final long LEAST_OUTPUT = 64 * 1024;
-    private static final long USUAL_KEEP_ALIVE_NS = 300_000_000_000L;
-    private static final long USUAL_FAREWELL_NS = 250_000_000L;
     /** Clients that do not follow cannot keep a node from closing. */
     private static final long LONGEST_FAREWELL_NS = 2_500_000_000L;
 
@@ -68,79 +66,6 @@ public record ServerConfig(
     /** Most that a node that goes waits for clients that come again. */
     public long longestFarewellNs() {
         return farewellNs == 0 ? 0 : Math.max(farewellNs, LONGEST_FAREWELL_NS);
-    }
-
-    /** With the usual limits of scripts. */
-    public ServerConfig(
-            String address,
-            int port,
-            int maxConnections,
-            int maxPipeline,
-            int maxArguments,
-            int maxValueLength,
-            int maxRequestLength,
-            int maxScan,
-            long outputBufferBytes,
-            long writeTimeoutNs,
-            long idleTimeoutNs,
-            long busyTimeoutNs,
-            long closeTimeoutNs,
-            long keepAliveNs,
-            long farewellNs,
-            MemoryConfig memory) {
-        this(
-                address,
-                port,
-                maxConnections,
-                maxPipeline,
-                maxArguments,
-                maxValueLength,
-                maxRequestLength,
-                maxScan,
-                outputBufferBytes,
-                writeTimeoutNs,
-                idleTimeoutNs,
-                busyTimeoutNs,
-                closeTimeoutNs,
-                keepAliveNs,
-                farewellNs,
-                memory,
-                ScriptConfig.USUAL,
-                AccessConfig.DEFAULT);
-    }
-
-    /** With parts of the heap, the keep-alive of Redis, and the usual farewell. */
-    public ServerConfig(
-            String address,
-            int port,
-            int maxConnections,
-            int maxPipeline,
-            int maxArguments,
-            int maxValueLength,
-            int maxRequestLength,
-            int maxScan,
-            long outputBufferBytes,
-            long writeTimeoutNs,
-            long idleTimeoutNs,
-            long busyTimeoutNs,
-            long closeTimeoutNs) {
-        this(
-                address,
-                port,
-                maxConnections,
-                maxPipeline,
-                maxArguments,
-                maxValueLength,
-                maxRequestLength,
-                maxScan,
-                outputBufferBytes,
-                writeTimeoutNs,
-                idleTimeoutNs,
-                busyTimeoutNs,
-                closeTimeoutNs,
-                USUAL_KEEP_ALIVE_NS,
-                USUAL_FAREWELL_NS,
-                MemoryConfig.PARTS);
     }
 
     /** The same with other shares of the heap; no client may leave more unread than half of what all have. */

@@ -53,7 +53,7 @@ record Topology(NodeStatus status, Roster roster) {
                 return member;
             }
         }
-        return new MemberStatus(id, false, MemberStatus.UNKNOWN, MemberStatus.UNKNOWN);
+        return new MemberStatus(id, false, MemberStatus.UNKNOWN, MemberStatus.UNKNOWN, MemberStatus.UNKNOWN, false);
     }
 
     /** A server on all addresses of its machine is reached where its peers reach it. */

@@ -116,7 +116,7 @@ class ConnectionTest {
 
     @Test
     void whoHoldsMostAndDoesNothingGoesWhenOthersFindNoMemory() throws Exception {
-        try (Served served = new Served(config -> config.with(new MemoryConfig(0, 4 << 20)));
+        try (Served served = new Served(config -> config.with(Served.memory(0, 4 << 20)));
                 Socket first = served.connect();
                 Socket second = served.connect();
                 Socket third = served.connect()) {
@@ -199,7 +199,24 @@ class ConnectionTest {
             int port = taken.getLocalPort();
             ServerConfig config = Served.config();
             ServerConfig same = new ServerConfig(
-                    "0.0.0.0", port, 1, 1, 1, config.maxValueLength(), config.maxRequestLength(), 1, 1, 1, 0, 1, 1);
+                    "0.0.0.0",
+                    port,
+                    1,
+                    1,
+                    1,
+                    config.maxValueLength(),
+                    config.maxRequestLength(),
+                    1,
+                    1,
+                    1,
+                    0,
+                    1,
+                    1,
+                    config.keepAliveNs(),
+                    config.farewellNs(),
+                    config.memory(),
+                    config.scripts(),
+                    config.access());
             assertThatThrownBy(() -> RedisServer.open(same, node, node.store::keyspace))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("cannot listen on 0.0.0.0:" + port);
@@ -309,7 +326,12 @@ class ConnectionTest {
                 config.writeTimeoutNs(),
                 config.idleTimeoutNs(),
                 config.busyTimeoutNs(),
-                config.closeTimeoutNs());
+                config.closeTimeoutNs(),
+                config.keepAliveNs(),
+                config.farewellNs(),
+                config.memory(),
+                config.scripts(),
+                config.access());
     }
 
     private static ServerConfig impatient(ServerConfig config) {
@@ -326,7 +348,12 @@ class ConnectionTest {
                 TimeUnit.MILLISECONDS.toNanos(100),
                 config.idleTimeoutNs(),
                 config.busyTimeoutNs(),
-                config.closeTimeoutNs());
+                config.closeTimeoutNs(),
+                config.keepAliveNs(),
+                config.farewellNs(),
+                config.memory(),
+                config.scripts(),
+                config.access());
     }
 
     private static void greet(Socket socket) throws IOException {

@@ -141,7 +141,12 @@ final class OneNode implements Replicated, AutoCloseable {
                 "memory",
                 membership,
                 List.of(),
-                List.of(new MemberStatus(1, true, 0, 0), new MemberStatus(2, false, MemberStatus.UNKNOWN, 7)));
+                List.of(
+                        new MemberStatus(1, true, 0, 0, MemberStatus.UNKNOWN, false),
+                        new MemberStatus(2, false, MemberStatus.UNKNOWN, 7, MemberStatus.UNKNOWN, false)),
+                NodeStatus.Security.OFF,
+                NodeStatus.Divergence.NONE,
+                false);
     }
 
     @Override

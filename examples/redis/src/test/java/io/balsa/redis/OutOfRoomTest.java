@@ -22,7 +22,7 @@ class OutOfRoomTest {
     private static final long LARGE_ROOM = 10_000_000;
 
     private static Served served() throws IOException {
-        return new Served(config -> config.with(new MemoryConfig(ROOM, 0)));
+        return new Served(config -> config.with(Served.memory(ROOM, 0)));
     }
 
     @Test
@@ -118,7 +118,7 @@ class OutOfRoomTest {
     /** A list was large once, and what is stored has to fit into an answer. */
     @Test
     void smallSetsAreCombinedWhateverWasLargeBefore() throws Exception {
-        try (Served served = new Served(config -> config.with(new MemoryConfig(LARGE_ROOM, 0)))) {
+        try (Served served = new Served(config -> config.with(Served.memory(LARGE_ROOM, 0)))) {
             String push = "eval \"for i = 1, 4 do redis.call('rpush', KEYS[1], string.rep('x', 400000)) end\" 1 large";
             served.say("set other value", push, "del large", "sadd day 1 2 3");
             String days = " day".repeat(30);
@@ -131,7 +131,7 @@ class OutOfRoomTest {
     /** Each may make the value as long as it comes to be, and together they make it no longer. */
     @Test
     void theBitsOfOneValueAreSetInOneTransaction() throws Exception {
-        try (Served served = new Served(config -> config.with(new MemoryConfig(LARGE_ROOM, 0)))) {
+        try (Served served = new Served(config -> config.with(Served.memory(LARGE_ROOM, 0)))) {
             String[] lines = new String[202];
             lines[0] = "multi";
             for (int i = 1; i <= 200; i++) {
@@ -149,7 +149,7 @@ class OutOfRoomTest {
 
     @Test
     void aScriptCountsWithWhatItAdded() throws Exception {
-        try (Served served = new Served(config -> config.with(new MemoryConfig(LARGE_ROOM, 0)))) {
+        try (Served served = new Served(config -> config.with(Served.memory(LARGE_ROOM, 0)))) {
             String bits = "eval \"for i = 1, 200 do redis.call('setbit', KEYS[1], 4000000 - i, 1) end\" 1 users";
             assertThat(served.say(bits, "bitcount users")).isEqualTo("$-1\r\n:200\r\n");
             String values =

@@ -17,7 +17,7 @@ class PublishTest {
 
     @BeforeEach
     void open() throws IOException {
-        served = new Served(config -> config.with(new MemoryConfig(0, 1 << 20)));
+        served = new Served(config -> config.with(Served.memory(0, 1 << 20)));
         listener = served.connect();
     }
 

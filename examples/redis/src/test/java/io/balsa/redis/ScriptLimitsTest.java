@@ -95,7 +95,7 @@ class ScriptLimitsTest {
                 "local t = {} for i = 1, 100000 do t[i] = -i end while true do table.sort(t) end",
             })
     void commandsAndLibraryCallsCountAsTime(String script) throws Exception {
-        try (Served served = serve(new ScriptConfig(TimeUnit.MILLISECONDS.toNanos(100), 64 * MIB, MIB))) {
+        try (Served served = serve(new ScriptConfig(TimeUnit.MILLISECONDS.toNanos(100), 64 * MIB, MIB, 0, 0))) {
             assertThat(served.say(eval(script))).contains("balsa.server.script-timeout");
         }
     }

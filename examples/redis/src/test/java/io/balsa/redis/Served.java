@@ -2,6 +2,7 @@ package io.balsa.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.balsa.config.BalsaConfig;
 import io.balsa.internal.security.Credentials;
 import io.balsa.redis.AccessConfig.ClientCertificates;
 import io.balsa.redis.store.Operation;
@@ -16,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A server over {@link OneNode} on a free port, and raw conversations with it. */
 public final class Served implements AutoCloseable {
+    static final ServerConfig DEFAULTS = BalsaConfig.parse(
+                    "balsa { node.id = 1, cluster { name = c, members = [{ id = 1, address = \"localhost:1\" }] } }",
+                    "test")
+            .section(ServerConfig.class);
+
     public static final int PATIENCE_MS = 20_000;
 
     /** Hashes are cheap, and no limit of time passes during a test. */
@@ -98,7 +104,16 @@ public final class Served implements AutoCloseable {
                 TimeUnit.SECONDS.toNanos(10),
                 0,
                 TimeUnit.MILLISECONDS.toNanos(200),
-                TimeUnit.SECONDS.toNanos(5));
+                TimeUnit.SECONDS.toNanos(5),
+                DEFAULTS.keepAliveNs(),
+                DEFAULTS.farewellNs(),
+                DEFAULTS.memory(),
+                DEFAULTS.scripts(),
+                DEFAULTS.access());
+    }
+
+    static MemoryConfig memory(long maxMemory, long maxMemoryClients) {
+        return new MemoryConfig(maxMemory, maxMemoryClients, DEFAULTS.memory().maxSubscriptions());
     }
 
     private static ServerConfig with(ServerConfig c, AccessConfig access) {

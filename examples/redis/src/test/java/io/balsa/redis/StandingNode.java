@@ -32,17 +32,7 @@ final class StandingNode {
 
     /** Node 1 of three: node 2 was heard two seconds ago, node 3 never. */
     static Node of(RoleName role, int leader, Roster roster) {
-        Membership membership = Membership.of(
-                List.of(new Member(1, "10.0.0.1:9001", 1), new Member(2, "[::1]:9002", 1), new Member(3, "c:9003", 1)));
-        List<PeerStatus> peers = role == RoleName.LEADER
-                ? List.of(new PeerStatus(2, PeerState.REPLICATE, 40, 41), new PeerStatus(3, PeerState.PROBE, 0, 1))
-                : List.of();
-        List<MemberStatus> members = List.of(
-                new MemberStatus(1, true, 0, 0),
-                new MemberStatus(2, true, 2500, 1),
-                new MemberStatus(3, false, MemberStatus.UNKNOWN, MemberStatus.UNKNOWN));
-        NodeStatus status =
-                new NodeStatus(1, role, 1, 1, leader, 1, 41, 41, 41, 41, "memory", membership, peers, members);
+        NodeStatus status = status(role, leader);
         return new Node(
                 new Standing(status),
                 () -> new Keyspace(0, 0, 0),
@@ -54,10 +44,40 @@ final class StandingNode {
                 new ClientMemory(0),
                 new Statistics(),
                 CommandTable.all(),
-                new Scripts(ScriptConfig.USUAL),
+                new Scripts(Served.DEFAULTS.scripts()),
                 new Subscriptions(),
                 new Redirection(new Standing(status), () -> roster),
-                new AccessControl(new Standing(status), AccessConfig.DEFAULT));
+                new AccessControl(new Standing(status), Served.DEFAULTS.access()));
+    }
+
+    private static NodeStatus status(RoleName role, int leader) {
+        Membership membership = Membership.of(
+                List.of(new Member(1, "10.0.0.1:9001", 1), new Member(2, "[::1]:9002", 1), new Member(3, "c:9003", 1)));
+        List<PeerStatus> peers = role == RoleName.LEADER
+                ? List.of(new PeerStatus(2, PeerState.REPLICATE, 40, 41), new PeerStatus(3, PeerState.PROBE, 0, 1))
+                : List.of();
+        List<MemberStatus> members = List.of(
+                new MemberStatus(1, true, 0, 0, MemberStatus.UNKNOWN, false),
+                new MemberStatus(2, true, 2500, 1, MemberStatus.UNKNOWN, false),
+                new MemberStatus(3, false, MemberStatus.UNKNOWN, MemberStatus.UNKNOWN, MemberStatus.UNKNOWN, false));
+        return new NodeStatus(
+                1,
+                role,
+                1,
+                1,
+                leader,
+                1,
+                41,
+                41,
+                41,
+                41,
+                "memory",
+                membership,
+                peers,
+                members,
+                NodeStatus.Security.OFF,
+                NodeStatus.Divergence.NONE,
+                false);
     }
 
     /** A node that does nothing but tell its status. */

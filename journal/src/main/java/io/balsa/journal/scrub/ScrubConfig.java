@@ -11,14 +11,17 @@ import io.balsa.config.SectionReader;
  */
 public record ScrubConfig(long rate, long intervalNs) {
     private static final long MS = 1_000_000;
+    private static final long YEAR_NS = 365 * 86_400_000L * MS;
 
     /** The defaults of {@code reference.conf}. */
-    public static final ScrubConfig DEFAULT = new ScrubConfig(8 << 20, 600_000 * MS);
+    public static final ScrubConfig DEFAULT = read(SectionReader.ofDefaults("journal", "balsa.scrub"));
+
+    private static ScrubConfig read(SectionReader in) {
+        return new ScrubConfig(in.bytes("rate", 0, 1L << 40), in.durationNs("interval", 10 * MS, YEAR_NS));
+    }
 
     /** Reads the section. */
     public static final class Section implements ConfigSection<ScrubConfig> {
-        private static final long YEAR_NS = 365 * 86_400_000L * MS;
-
         @Override
         public String path() {
             return "balsa.scrub";
@@ -31,7 +34,7 @@ public record ScrubConfig(long rate, long intervalNs) {
 
         @Override
         public ScrubConfig read(SectionReader in) {
-            return new ScrubConfig(in.bytes("rate", 0, 1L << 40), in.durationNs("interval", 10 * MS, YEAR_NS));
+            return ScrubConfig.read(in);
         }
     }
 }

@@ -39,10 +39,10 @@ class FilesAheadTest {
     }
 
     private void makeSeveralFiles(Durability durability, WriteMode mode) throws IOException {
-        JournalConfig config = JournalConfig.of(directory)
-                .withSizes(SEGMENT, 4096, 64 * 1024)
-                .withDurability(durability)
-                .withWriteMode(mode);
+        JournalConfig config =
+                JournalConfig.of(directory).withSizes(SEGMENT, 4096, 64 * 1024).withDurability(durability).toBuilder()
+                        .writeMode(mode)
+                        .build();
         pool = new FilePool(directory, config.poolSize(), SEGMENT, GradualDeleter.NONE);
         Syncs syncs = new Syncs(ForceFile.DATA);
         files = new SegmentFiles(directory, syncs, pool);

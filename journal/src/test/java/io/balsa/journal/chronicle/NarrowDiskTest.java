@@ -85,8 +85,9 @@ class NarrowDiskTest {
     @ParameterizedTest
     @CsvSource({"MAPPED, 32768", "MAPPED, 200000", "CHANNEL, 32768"})
     void recordsGetMostOfTheBandwidth(WriteMode mode, int firstSyncs) throws IOException {
-        JournalConfig config =
-                JournalConfig.of(directory).withSizes(SEGMENT, 1 << 20, 4 << 20).withWriteMode(mode);
+        JournalConfig config = JournalConfig.of(directory).withSizes(SEGMENT, 1 << 20, 4 << 20).toBuilder()
+                .writeMode(mode)
+                .build();
         FilePool pool = new FilePool(directory, config.poolSize(), SEGMENT, GradualDeleter.NONE);
         Syncs syncs = new Syncs(disk);
         SegmentFiles segments = new SegmentFiles(directory, syncs, pool);

@@ -38,7 +38,12 @@ public record NodeOptions(
     /** Stands in until the test names a state machine of its own. */
     private static final Supplier<StateMachine> REGISTERS = Registers::new;
     /** Every few commands while the state is small, so that a short test has some too. */
-    private static final SnapshotConfig FREQUENT_SNAPSHOTS = new SnapshotConfig(512, 100, 0, 1 << 30);
+    private static final SnapshotConfig FREQUENT_SNAPSHOTS = SnapshotConfig.builder()
+            .minLogBytes(512)
+            .logToStatePercent(100)
+            .transferRate(1 << 30)
+            .minFreeBytes(0)
+            .build();
 
     /** Short times, small buffers, {@code fsync}, frequent snapshots, and {@link Registers}. */
     public static final NodeOptions DEFAULT = new NodeOptions(
@@ -68,28 +73,8 @@ public record NodeOptions(
             Durability.FSYNC,
             JournalConfig.MIN_RECORD_LENGTH,
             REGISTERS,
-            FREQUENT_SNAPSHOTS);
-
-    /** Of a node that takes snapshots as in {@link #DEFAULT}. */
-    public NodeOptions(
-            RaftConfig raft,
-            LimitsConfig limits,
-            Durability durability,
-            int maxRecordLength,
-            Supplier<StateMachine> stateMachine) {
-        this(raft, limits, durability, maxRecordLength, stateMachine, FREQUENT_SNAPSHOTS);
-    }
-
-    /** With the defaults for sessions. */
-    public NodeOptions(
-            RaftConfig raft,
-            LimitsConfig limits,
-            Durability durability,
-            int maxRecordLength,
-            Supplier<StateMachine> stateMachine,
-            @Nullable SnapshotConfig snapshots) {
-        this(raft, limits, durability, maxRecordLength, stateMachine, snapshots, SessionConfig.DEFAULT);
-    }
+            FREQUENT_SNAPSHOTS,
+            SessionConfig.DEFAULT);
 
     /** A copy with other Raft settings. */
     public NodeOptions raft(RaftConfig other) {

@@ -35,11 +35,6 @@ public record SimulationOptions(
         }
     }
 
-    /** Options that are not {@link #bare}. */
-    public SimulationOptions(Membership members, NodeOptions node, Timing timing, int segmentBytes, String cluster) {
-        this(members, node, timing, segmentBytes, cluster, false);
-    }
-
     /** A healthy cluster of that many voters, with ids from 1. */
     public static SimulationOptions of(int nodes) {
         List<Member> voters = new ArrayList<>();
@@ -47,7 +42,12 @@ public record SimulationOptions(
             voters.add(member(id));
         }
         return new SimulationOptions(
-                Membership.of(voters), NodeOptions.DEFAULT, Timing.DEFAULT, DEFAULT_SEGMENT_BYTES, DEFAULT_CLUSTER);
+                Membership.of(voters),
+                NodeOptions.DEFAULT,
+                Timing.DEFAULT,
+                DEFAULT_SEGMENT_BYTES,
+                DEFAULT_CLUSTER,
+                false);
     }
 
     /** A member at an address of the simulated network. */

@@ -7,7 +7,7 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.NodeStatus.Divergence.State;
-import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.runtime.TestConfigs;
 import io.balsa.node.Counter;
 import io.balsa.simulator.check.Checkers;
 import java.time.Duration;
@@ -24,7 +24,9 @@ class BackfillTest {
     private final Simulation simulation = new Simulation(
             1,
             SimulationOptions.of(3)
-                    .node(NodeOptions.DEFAULT.snapshots(new SnapshotConfig(1024, 0, 0, 1 << 30, 0, 1 << 20))));
+                    .node(NodeOptions.DEFAULT.snapshots(TestConfigs.snapshotsBuilder(1024)
+                            .maxCursorLagBytes(1 << 20)
+                            .build())));
 
     /** The indexes of the commands after the cursor. */
     private final List<Long> held = new ArrayList<>();

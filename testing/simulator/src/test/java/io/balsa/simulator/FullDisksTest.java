@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.MemberStatus;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
-import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.runtime.TestConfigs;
 import io.balsa.simulator.check.Checkers;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,9 @@ class FullDisksTest {
             5,
             SimulationOptions.of(3)
                     .bare()
-                    .node(NodeOptions.DEFAULT.snapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 20))));
+                    .node(NodeOptions.DEFAULT.snapshots(TestConfigs.snapshotsBuilder(1 << 30)
+                            .transferRate(1 << 20)
+                            .build())));
 
     @BeforeEach
     void watch() {

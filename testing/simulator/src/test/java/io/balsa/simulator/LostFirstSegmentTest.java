@@ -2,7 +2,7 @@ package io.balsa.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.runtime.TestConfigs;
 import io.balsa.journal.Durability;
 import io.balsa.simulator.check.Checkers;
 import java.time.Duration;
@@ -15,7 +15,9 @@ class LostFirstSegmentTest {
             SimulationOptions.of(3)
                     .node(NodeOptions.DEFAULT
                             .durability(Durability.PAGE_CACHE)
-                            .snapshots(new SnapshotConfig(1 << 20, 100, 0, 1 << 30))));
+                            .snapshots(TestConfigs.snapshotsBuilder(1 << 20)
+                                    .logToStatePercent(100)
+                                    .build())));
 
     @Test
     void aNodeWhoseOlderSnapshotDoesNotReachItsLogAppliesNothingUntilItHasFetchedAState() {

@@ -6,7 +6,7 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.MembershipChange;
 import io.balsa.codec.RecordHeaderDecoder;
 import io.balsa.codec.RecordType;
-import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.runtime.TestConfigs;
 import io.balsa.node.Counter;
 import io.balsa.simulator.check.Checkers;
 import io.balsa.simulator.machine.DiskFaults;
@@ -62,7 +62,9 @@ class RepairTest {
         return cluster(
                 1,
                 SimulationOptions.of(3)
-                        .node(NodeOptions.DEFAULT.snapshots(new SnapshotConfig(1 << 20, 100, 0, 1 << 30))));
+                        .node(NodeOptions.DEFAULT.snapshots(TestConfigs.snapshotsBuilder(1 << 20)
+                                .logToStatePercent(100)
+                                .build())));
     }
 
     private static Simulation cluster(long seed, SimulationOptions options) {

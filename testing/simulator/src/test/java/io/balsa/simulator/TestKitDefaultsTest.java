@@ -8,7 +8,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
-import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.runtime.TestConfigs;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -198,7 +198,8 @@ class TestKitDefaultsTest {
     void theOrderOfOptionsDoesNotMatter() {
         Supplier<StateMachine> maker = () -> new Counter(CORRECT);
         NodeOptions node = NodeOptions.DEFAULT
-                .snapshots(new SnapshotConfig(100, 0, 0, 1 << 20))
+                .snapshots(
+                        TestConfigs.snapshotsBuilder(100).transferRate(1 << 20).build())
                 .maxRecordLength(64 << 10);
         assertThat(SimulationOptions.of(3)
                         .stateMachine(maker)

@@ -44,9 +44,9 @@ final class CrashingWriter {
         Durability durability = Durability.valueOf(arguments[2]);
         long seed = Long.parseLong(arguments[3]);
         WriteMode[] modes = WriteMode.values();
-        JournalConfig config = Directories.config(Path.of(arguments[0]))
-                .withDurability(durability)
-                .withWriteMode(modes[(int) (seed % modes.length)]);
+        JournalConfig config = Directories.config(Path.of(arguments[0])).withDurability(durability).toBuilder()
+                .writeMode(modes[(int) (seed % modes.length)])
+                .build();
         RecordStore store = ChronicleRecordStore.open(config);
         if (arguments.length > 4) {
             store = new HookedStore(store, new SelfKill(SelfKill.Moment.valueOf(arguments[4]), FIRST_ROLL, seed));

@@ -63,9 +63,10 @@ class FullDiskTest {
     void purgedFilesGiveWayToWhatOthersWrite() throws IOException {
         TestDisk tiny = TestDisk.inMemory(directory.resolve("disk"), 2);
         Path disk = tiny.path();
-        JournalConfig config = Directories.config(disk.resolve("data"))
-                .withDurability(Durability.PAGE_CACHE)
-                .withPrepareLimit(1);
+        JournalConfig config =
+                Directories.config(disk.resolve("data")).withDurability(Durability.PAGE_CACHE).toBuilder()
+                        .prepareLimit(1)
+                        .build();
         try (Journal journal = ChronicleJournal.open(Directories.IDENTITY, config)) {
             int last = 0;
             while (last < 50) {

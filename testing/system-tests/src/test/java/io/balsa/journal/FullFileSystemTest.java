@@ -174,7 +174,7 @@ class FullFileSystemTest {
     @ParameterizedTest
     @CsvSource({"FSYNC,MAPPED", "PAGE_CACHE,MAPPED", "FSYNC,CHANNEL"})
     void itRestartsVotesAndSnapshotsWithoutAFreeBlock(Durability durability, WriteMode mode) throws Exception {
-        config = config.withDurability(durability).withWriteMode(mode);
+        config = config.withDurability(durability).toBuilder().writeMode(mode).build();
         for (int term = 1; term <= 2; term++) {
             journal.close();
             disk.fill();

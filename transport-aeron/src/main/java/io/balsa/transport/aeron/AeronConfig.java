@@ -43,15 +43,6 @@ public record AeronConfig(
                 .enforce();
     }
 
-    /**
-     * A configuration without TLS.
-     *
-     * @throws io.balsa.config.ConfigException when a datagram would be longer than what Aeron sends in one piece
-     */
-    public AeronConfig(DriverConfig driver, UdpConfig udp, LinkConfig links) {
-        this(driver, udp, links, HandshakeConfig.DEFAULT, SecurityConfig.OFF);
-    }
-
     /** @hidden Internal, not part of the API. */
     @Override
     public SecurityConfig security() {
@@ -137,8 +128,6 @@ public record AeronConfig(
             long openTimeoutNs,
             long closeTimeoutNs,
             int bytesPerPoll) {
-        private static final int DEFAULT_BYTES_PER_POLL = 1024 * 1024;
-
         public DriverConfig {
             new Rules(PATH)
                     .require(
@@ -147,28 +136,6 @@ public record AeronConfig(
                             "driver.directory",
                             "driver.mode")
                     .enforce();
-        }
-
-        /** With the default of {@code bytesPerPoll}. */
-        public DriverConfig(
-                DriverMode mode,
-                String directory,
-                DriverIdle idle,
-                boolean sparse,
-                long conductEveryNs,
-                int receivesPerPoll,
-                long openTimeoutNs,
-                long closeTimeoutNs) {
-            this(
-                    mode,
-                    directory,
-                    idle,
-                    sparse,
-                    conductEveryNs,
-                    receivesPerPoll,
-                    openTimeoutNs,
-                    closeTimeoutNs,
-                    DEFAULT_BYTES_PER_POLL);
         }
     }
 
@@ -216,24 +183,6 @@ public record AeronConfig(
                             "udp.receive-window",
                             "udp.loopback-mtu")
                     .enforce();
-        }
-
-        /** With offload. */
-        public UdpConfig(
-                String bindAddress,
-                int mtu,
-                int loopbackMtu,
-                int receiveWindow,
-                int receiveBuffer,
-                int sendBuffer,
-                boolean congestionControl) {
-            this(bindAddress, mtu, loopbackMtu, receiveWindow, receiveBuffer, sendBuffer, congestionControl, true);
-        }
-
-        /** With congestion control and offload. */
-        public UdpConfig(
-                String bindAddress, int mtu, int loopbackMtu, int receiveWindow, int receiveBuffer, int sendBuffer) {
-            this(bindAddress, mtu, loopbackMtu, receiveWindow, receiveBuffer, sendBuffer, true);
         }
 
         private static boolean isAligned(int mtu) {
@@ -290,8 +239,6 @@ public record AeronConfig(
          */
         static final long SHORTEST_LIVENESS_NS = 500_000_000;
 
-        private static final long DEFAULT_RESOLVE_TIMEOUT_NS = 120_000_000_000L;
-
         public LinkConfig {
             new Rules(PATH)
                     .require(
@@ -300,28 +247,6 @@ public record AeronConfig(
                             "links.retry-min",
                             "links.retry-max")
                     .enforce();
-        }
-
-        /** With the default of {@code resolveTimeoutNs}. */
-        public LinkConfig(
-                int termLength,
-                int clientTermLength,
-                int maxFrameLength,
-                int fragmentsPerPoll,
-                long livenessTimeoutNs,
-                long retryMinNs,
-                long retryMaxNs,
-                long resolveEveryNs) {
-            this(
-                    termLength,
-                    clientTermLength,
-                    maxFrameLength,
-                    fragmentsPerPoll,
-                    livenessTimeoutNs,
-                    retryMinNs,
-                    retryMaxNs,
-                    resolveEveryNs,
-                    DEFAULT_RESOLVE_TIMEOUT_NS);
         }
 
         /** The configured timeout, or the shortest at which a living link is not taken for dead. */
@@ -338,7 +263,5 @@ public record AeronConfig(
      * @param maxBytes what a peer may send before it is authenticated
      * @param timeoutNs how long a handshake may take
      */
-    public record HandshakeConfig(int max, int maxPerHost, int maxBytes, long timeoutNs) {
-        static final HandshakeConfig DEFAULT = new HandshakeConfig(64, 32, 32 * 1024, 5_000_000_000L);
-    }
+    public record HandshakeConfig(int max, int maxPerHost, int maxBytes, long timeoutNs) {}
 }

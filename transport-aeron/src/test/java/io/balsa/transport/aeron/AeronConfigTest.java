@@ -36,12 +36,6 @@ class AeronConfigTest extends ReferenceKeys {
     }
 
     @Test
-    void aConfigurationBuiltFromItsPartsHasTheDefaultsOfTheOtherKeys() {
-        AeronConfig read = AeronConfig.defaults();
-        assertThat(new AeronConfig(read.driver(), read.udp(), read.links())).isEqualTo(read);
-    }
-
-    @Test
     void aCopyOfAllComponentsKeepsTheInternalSettings() {
         AeronConfig read = AeronConfig.of("");
         AeronConfig copy = new AeronConfig(read.driver(), read.udp(), read.links(), read.handshakes(), read.security());

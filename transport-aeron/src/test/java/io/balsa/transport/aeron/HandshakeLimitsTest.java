@@ -176,13 +176,6 @@ class HandshakeLimitsTest {
         }
     }
 
-    @Test
-    void theReleasedConstructorGivesTheDefaultLimits() {
-        AeronConfig defaults = AeronConfig.defaults();
-        assertThat(new AeronConfig(defaults.driver(), defaults.udp(), defaults.links()).handshakes())
-                .isEqualTo(defaults.handshakes());
-    }
-
     private static long images(Path drivers) {
         return LiveDirectory.files(drivers).stream()
                 .filter(file -> file.resolveSibling("").endsWith("images"))

@@ -187,17 +187,7 @@ public final class Shard implements Loop {
      * only once: a host that has lost its data starts no replica until it is readmitted, and then only joins.
      */
     private static RaftConfig ofGroups(RaftConfig config) {
-        RaftConfig.Changes changes = config.changes();
-        return config.toBuilder()
-                .changes(new RaftConfig.Changes(
-                        changes.learnerTimeoutNs(),
-                        changes.learnerSilenceNs(),
-                        changes.priorityDelayNs(),
-                        changes.learnerStartNs(),
-                        changes.slowDiskNs(),
-                        0,
-                        changes.upgradeWaitNs()))
-                .build();
+        return config.toBuilder().changes(config.changes().bootstrapWaitNs(0)).build();
     }
 
     /** Sets what wakes the shard when it sleeps. Before the first round. */

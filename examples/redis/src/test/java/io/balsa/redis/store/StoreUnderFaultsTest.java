@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Command;
 import io.balsa.api.Outcome;
-import io.balsa.config.SnapshotConfig;
+import io.balsa.internal.runtime.TestConfigs;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.NodeOptions;
@@ -33,7 +33,7 @@ class StoreUnderFaultsTest {
     private static final int CLOCKS_DIFFER_MS = 3_000;
     private static final NodeOptions NODE = NodeOptions.DEFAULT
             .stateMachine(() -> new KeyValueStore(1 << 16, 100))
-            .snapshots(new SnapshotConfig(4 << 10, 0, 0, 1 << 30));
+            .snapshots(TestConfigs.snapshots(4 << 10));
 
     private final Random chance = new Random();
     /** What was applied, by index. */

@@ -69,9 +69,15 @@ public final class PlanOnHosts implements Run.Hosts {
     /** As on nodes, a healthy leader stays unless the plan has priorities. */
     private static NodeOptions withoutPreferredLeaders(NodeOptions options) {
         RaftConfig.Changes usual = options.raft().changes();
-        RaftConfig.Changes changes = new RaftConfig.Changes(usual.learnerTimeoutNs(), usual.learnerSilenceNs(), 0)
-                .bootstrapWaitNs(usual.bootstrapWaitNs())
-                .upgradeWaitNs(usual.upgradeWaitNs());
+        RaftConfig.Changes changes = new RaftConfig.Changes(
+                usual.learnerTimeoutNs(),
+                usual.learnerSilenceNs(),
+                0,
+                usual.learnerSilenceNs(),
+                0,
+                usual.bootstrapWaitNs(),
+                usual.upgradeWaitNs(),
+                usual.lostMemberContactNs());
         return options.raft(options.raft().toBuilder().changes(changes).build());
     }
 

@@ -181,7 +181,7 @@ public final class Operator {
                             .toList();
                     return missing.isEmpty()
                             ? null
-                            : new MembershipChange(now.index(), List.of(), List.of(), missing, List.of());
+                            : new MembershipChange(now.index(), List.of(), List.of(), missing, List.of(), List.of());
                 })
                 .attempt(Integer.MAX_VALUE);
     }
@@ -230,7 +230,12 @@ public final class Operator {
 
     private static MembershipChange change(long index, List<Integer> added, List<Integer> removed) {
         return new MembershipChange(
-                index, added.stream().map(SimulationOptions::member).toList(), removed);
+                index,
+                added.stream().map(SimulationOptions::member).toList(),
+                removed,
+                List.of(),
+                List.of(),
+                List.of());
     }
 
     private boolean ask(Function<Node, ClusterCall> question, Consumer<ClusterOutcome> then) {

@@ -250,13 +250,23 @@ public final class Parameters {
 
     private @Nullable SnapshotConfig snapshots() {
         int logBytes = get(Parameter.SNAPSHOT_LOG_BYTES);
-        int catchUpBytes = get(Parameter.CATCH_UP_BYTES);
-        if (logBytes > 0 && catchUpBytes > 0) {
-            return new SnapshotConfig(logBytes, 0, 0, get(Parameter.SNAPSHOT_RATE), 0, 0)
-                    .withCatchUp(catchUpBytes, CATCH_UP_WINDOW_NS);
+        if (logBytes == 0) {
+            return null;
         }
-        long cursorLag = get(Parameter.FEED) == 2 ? logBytes : Integer.MAX_VALUE;
-        return logBytes == 0 ? null : new SnapshotConfig(logBytes, 0, 0, get(Parameter.SNAPSHOT_RATE), 0, cursorLag);
+        SnapshotConfig.Builder config = SnapshotConfig.builder()
+                .minLogBytes(logBytes)
+                .logToStatePercent(0)
+                .transferRate(get(Parameter.SNAPSHOT_RATE))
+                .minFreeBytes(0);
+        int catchUpBytes = get(Parameter.CATCH_UP_BYTES);
+        if (catchUpBytes > 0) {
+            return config.maxCursorLagBytes(0)
+                    .maxCatchUpLogBytes(catchUpBytes)
+                    .catchUpWindowNs(CATCH_UP_WINDOW_NS)
+                    .build();
+        }
+        return config.maxCursorLagBytes(get(Parameter.FEED) == 2 ? logBytes : Integer.MAX_VALUE)
+                .build();
     }
 
     /** The heartbeat interval is a part of that election timeout, which its own may exceed. */
@@ -282,21 +292,17 @@ public final class Parameters {
 
     /** A leader gives way for its slow disk only in plans that name a priority delay, which are those about who leads. */
     private RaftConfig.Changes changes(long electionNs) {
-        long learnerNs = get(Parameter.DEFAULT_LIMITS) != 0
-                ? RaftConfig.Changes.USUAL.learnerTimeoutNs()
-                : LEARNER_TIMEOUTS * electionNs;
-        RaftConfig.Changes usual = new RaftConfig.Changes(
-                        learnerNs, LEARNER_SILENCES * electionNs, PRIORITY_DELAYS * electionNs)
-                .bootstrapWaitNs(get(Parameter.BOOTSTRAP_WAIT_TIMES) * electionNs);
-        return get(Parameter.PRIORITY_DELAY_MS) == 0
-                ? usual
-                : new RaftConfig.Changes(
-                        usual.learnerTimeoutNs(),
-                        usual.learnerSilenceNs(),
-                        ns(Parameter.PRIORITY_DELAY_MS),
-                        usual.learnerStartNs(),
-                        RaftConfig.Changes.USUAL.slowDiskNs(),
-                        usual.bootstrapWaitNs());
+        RaftConfig.Changes usual = RaftConfig.Changes.USUAL;
+        boolean namesDelay = get(Parameter.PRIORITY_DELAY_MS) != 0;
+        return new RaftConfig.Changes(
+                get(Parameter.DEFAULT_LIMITS) != 0 ? usual.learnerTimeoutNs() : LEARNER_TIMEOUTS * electionNs,
+                LEARNER_SILENCES * electionNs,
+                namesDelay ? ns(Parameter.PRIORITY_DELAY_MS) : PRIORITY_DELAYS * electionNs,
+                LEARNER_SILENCES * electionNs,
+                namesDelay ? usual.slowDiskNs() : 0,
+                get(Parameter.BOOTSTRAP_WAIT_TIMES) * electionNs,
+                usual.upgradeWaitNs(),
+                usual.lostMemberContactNs());
     }
 
     /** As drawn, or more: a file whose longest command could never be appended is refused. */

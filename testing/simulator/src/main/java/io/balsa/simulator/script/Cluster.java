@@ -57,8 +57,12 @@ final class Cluster {
 
     /** @param logBytes after which a node takes one by itself; 0: only when the scenario says so */
     private static SimulationOptions withSnapshots(SimulationOptions options, int bytes, int logBytes) {
-        SnapshotConfig config =
-                new SnapshotConfig(logBytes == 0 ? Long.MAX_VALUE : logBytes, 0, 0, SNAPSHOT_BYTES_PER_SECOND);
+        SnapshotConfig config = SnapshotConfig.builder()
+                .minLogBytes(logBytes == 0 ? Long.MAX_VALUE : logBytes)
+                .logToStatePercent(0)
+                .transferRate(SNAPSHOT_BYTES_PER_SECOND)
+                .minFreeBytes(0)
+                .build();
         return options.segmentBytes(SMALL_SEGMENT_BYTES)
                 .node(options.node().snapshots(config).stateMachine(() -> new TimedRegisters(bytes)));
     }

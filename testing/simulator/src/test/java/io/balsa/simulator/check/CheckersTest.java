@@ -349,7 +349,7 @@ class CheckersTest {
 
     private static Recovered recovered(long last) {
         List<Recovered.TermRun> runs = last == 0 ? List.of() : List.of(new Recovered.TermRun(1, 1));
-        return new Recovered(1, 0, 0, 1, last, 0, 0, runs, List.of());
+        return new Recovered(1, 0, 0, 1, last, 0, 0, runs, List.of(), null);
     }
 
     private static Recovered damaged(long last, long floorIndex) {

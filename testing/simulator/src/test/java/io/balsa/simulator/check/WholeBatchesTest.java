@@ -149,7 +149,7 @@ class WholeBatchesTest {
     }
 
     private static Recovered recovered(long last) {
-        return new Recovered(1, 0, 0, 1, last, 0, 0, List.of(new Recovered.TermRun(1, 1)), List.of());
+        return new Recovered(1, 0, 0, 1, last, 0, 0, List.of(new Recovered.TermRun(1, 1)), List.of(), null);
     }
 
     private static void requireViolation(String text, ThrowingCallable call) {

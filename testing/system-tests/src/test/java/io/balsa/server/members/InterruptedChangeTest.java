@@ -136,7 +136,10 @@ class InterruptedChangeTest {
         return new MembershipChange(
                 settled(client).index(),
                 coming.stream().map(node -> member(cluster, node)).toList(),
-                going.stream().map(NodeProcess::id).toList());
+                going.stream().map(NodeProcess::id).toList(),
+                List.of(),
+                List.of(),
+                List.of());
     }
 
     private void awaitStep(RaftClient client, Step step, CompletableFuture<ClusterOutcome> outcome)

@@ -15,7 +15,7 @@ class HeapSharesTest {
     @Test
     void retainedResultsFitBesideKeysClientsAndScripts() {
         long heap = Runtime.getRuntime().maxMemory();
-        MemoryConfig server = MemoryConfig.PARTS.of(heap);
+        MemoryConfig server = new MemoryConfig(0, 0, 0).of(heap);
 
         assertThat(resultBytes(CONFIG))
                 .isPositive()

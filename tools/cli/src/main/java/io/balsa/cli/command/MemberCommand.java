@@ -66,7 +66,9 @@ final class MemberCommand {
         return change(
                 cluster,
                 from,
-                areLearners ? new MembershipChange(0, List.of(), List.of(), named.members(), List.of()) : named);
+                areLearners
+                        ? new MembershipChange(0, List.of(), List.of(), named.members(), List.of(), List.of())
+                        : named);
     }
 
     @Command(description = "Promotes learners to voters, once they have caught up.", mixinStandardHelpOptions = true)
@@ -199,7 +201,7 @@ final class MemberCommand {
         ClusterCall.Call call = (connection, present) -> {
             long index = from.index < 0 ? present.index() : from.index;
             var change = new MembershipChange(
-                    index, wanted.members(), wanted.removed(), wanted.learners(), wanted.promoted());
+                    index, wanted.members(), wanted.removed(), wanted.learners(), wanted.promoted(), List.of());
             return nodes(connection).changeMembers(change, cluster.timeout()).join();
         };
         return cluster.change(call, ClusterCall.SEE_MEMBER_LIST);
