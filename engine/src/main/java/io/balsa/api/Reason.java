@@ -69,7 +69,9 @@ public enum Reason {
      * A node was lost while this query took much of its time or memory, or two nodes in turn fell silent while they had it. So it was not sent to
      * another. It, or another query at that time, may take longer than the election timeout, or fill the heap. The logs of those nodes say so.
      */
-    NODES_STALLED(28);
+    NODES_STALLED(28),
+    /** The client found only nodes of a release before 0.9.0. Its log names both wire versions. */
+    NODE_TOO_OLD(29);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];
 
@@ -126,7 +128,8 @@ public enum Reason {
                     STREAM_BROKEN,
                     GROUP_STOPPED,
                     GROUP_DELETED,
-                    NODES_STALLED -> false;
+                    NODES_STALLED,
+                    NODE_TOO_OLD -> false;
         };
     }
 

@@ -8,7 +8,7 @@ package io.balsa.node;
 public enum DropReason {
     /** Shorter than its envelope. */
     SHORT,
-    /** Another schema, or a version of it that never was. */
+    /** Another schema, or a version of it that is too old. */
     SCHEMA,
     /** Another cluster or group. */
     CLUSTER,

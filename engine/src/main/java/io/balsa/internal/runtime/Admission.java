@@ -21,6 +21,7 @@ import io.balsa.internal.request.Requester;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReceivedFrame.Speaker;
+import io.balsa.internal.wire.TooOldPeers;
 import io.balsa.node.DropReason;
 import io.balsa.node.LoopCounters;
 import io.balsa.spi.Plausible;
@@ -69,6 +70,9 @@ public final class Admission {
     private final Events events;
     private final MemberVersions versions = new MemberVersions();
     private @Nullable ClusterVersion clusterVersion;
+    /** Made on demand, because a host has very many loops. */
+    private @Nullable TooOldPeers tooOld;
+
     private int[] memberIds = new int[0];
 
     public Admission(Envelope envelope, LoopCounters counters, Events events) {
@@ -233,6 +237,10 @@ public final class Admission {
     private boolean isForThisGroup(DirectBuffer frame, int offset, int length) {
         if (!received.wrap(frame, offset, length)) {
             return refuse(DropReason.SHORT);
+        }
+        if (received.isTooOld()) {
+            tooOld = tooOld == null ? new TooOldPeers() : tooOld;
+            tooOld.onRefused("node", envelope.nodeId(), received);
         }
         if (!received.isOfSchema()) {
             return refuse(DropReason.SCHEMA);

@@ -87,9 +87,14 @@ public final class ReceivedFrame {
         return true;
     }
 
-    /** Whether it has this schema, in any version that there is. */
+    /** Whether it has this schema, in a version that this release talks to. */
     public boolean isOfSchema() {
-        return header.schemaId() == MessageHeaderDecoder.SCHEMA_ID && header.version() >= 1;
+        return header.schemaId() == MessageHeaderDecoder.SCHEMA_ID && header.version() >= Envelope.OLDEST_VERSION;
+    }
+
+    /** Whether it comes from a release before {@link Envelope#OLDEST_VERSION}. Only its envelope may be read then. */
+    public boolean isTooOld() {
+        return header.schemaId() == MessageHeaderDecoder.SCHEMA_ID && header.version() >= 1 && !isOfSchema();
     }
 
     /** Whether it comes from the cluster and group of this envelope. */

@@ -73,7 +73,6 @@ public final class StatusFrames {
         ReceivedFrame header = new ReceivedFrame();
         return header.wrap(frame, offset, length)
                 && header.isOfSchema()
-                && header.version() >= Features.STATUS
                 && header.sender() == 0
                 && header.blockLength() >= SHORTEST_REQUEST_BLOCK
                 && length >= Envelope.LENGTH + Math.min(header.blockLength(), StatusRequestDecoder.BLOCK_LENGTH);
@@ -140,7 +139,6 @@ public final class StatusFrames {
         if (!header.wrap(frame, offset, length)
                 || !header.isOfSchema()
                 || header.template() != StatusReplyDecoder.TEMPLATE_ID
-                || header.version() < Features.STATUS
                 || header.blockLength() < StatusReplyDecoder.BLOCK_LENGTH) {
             return null;
         }

@@ -2,6 +2,7 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.CapturedLog;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.Refusal;
@@ -174,17 +175,24 @@ class AdmissionTest {
 
     @Test
     void blocksThatDoNotFitAreDropped() {
-        header.blockLength(VoteReplyEncoder.historyEncodingOffset() - 1);
+        header.blockLength(VoteReplyEncoder.BLOCK_LENGTH - 1);
         assertDropped(DropReason.MALFORMED);
-        header.version(VoteReplyEncoder.historySinceVersion()).blockLength(VoteReplyEncoder.syncNsEncodingOffset() - 1);
-        assertThat(admit()).isNegative();
-        header.version(VoteReplyEncoder.syncNsSinceVersion())
-                .blockLength(VoteReplyEncoder.storesBatchesEncodingOffset() - 1);
-        assertThat(admit()).isNegative();
-        header.version(VoteReplyEncoder.storesBatchesSinceVersion()).blockLength(VoteReplyEncoder.BLOCK_LENGTH - 1);
-        assertThat(admit()).isNegative();
         header.blockLength(VoteReplyEncoder.BLOCK_LENGTH + 1);
         assertThat(admit()).isNegative();
+    }
+
+    @Test
+    void sendersThatAreTooOldAreDroppedAndCannotFloodTheLog() {
+        header.version(Envelope.OLDEST_VERSION - 1);
+        assertDropped(DropReason.SCHEMA);
+        try (CapturedLog log = new CapturedLog("io.balsa.node")) {
+            for (int sender = 3; sender < 1_000; sender++) {
+                header.sender(sender);
+                assertThat(admit()).isNegative();
+            }
+            assertThat(log.containing("refuses node 3:")).isEmpty();
+            assertThat(log.containing("it has wire version 17")).hasSize(63);
+        }
     }
 
     @Test
@@ -243,7 +251,7 @@ class AdmissionTest {
                 .templateId(templateId)
                 .blockLength(blockLength)
                 .schemaId(MessageHeaderEncoder.SCHEMA_ID)
-                .version(1)
+                .version(Envelope.OLDEST_VERSION)
                 .clusterId(IDENTITY.clusterId())
                 .groupId(0)
                 .sender(3)

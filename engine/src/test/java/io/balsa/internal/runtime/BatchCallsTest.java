@@ -114,19 +114,6 @@ class BatchCallsTest {
         assertThat(log()).anyMatch(EntryFrame::isBatch).allMatch(entry -> entry.length() <= 100);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void commandsTravelAloneWhileMembersOfAnEarlierReleaseTakeNoBatches(Place place) {
-        cluster.aroundTransports = EarlierRelease.speaking(5);
-        restartAll();
-        BatchCaller caller = BatchCaller.at(cluster, place);
-        caller.submitAll(SUBMIT, 20);
-        caller.submitAll(PLAIN, 20);
-
-        caller.assertAllApplied();
-        assertThat(log()).noneMatch(EntryFrame::isBatch);
-    }
-
     @Test
     void aLostBatchIsSentAgainAndTakesEffectBeforeThoseBehindIt() {
         useLimits(TestConfigs.limitsBuilder().commandsPerTurn(2));

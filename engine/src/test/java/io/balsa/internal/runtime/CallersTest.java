@@ -3,13 +3,10 @@ package io.balsa.internal.runtime;
 import static io.balsa.api.Identity.Role.OPERATE;
 import static io.balsa.api.Identity.Role.READ;
 import static io.balsa.api.Identity.Role.WRITE;
-import static io.balsa.internal.runtime.SecuredCluster.TIMEOUT;
 import static io.balsa.testing.CertifiedClient.client;
 import static io.balsa.testing.CertifiedClient.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.api.ClusterOutcome;
-import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Identity;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
@@ -149,24 +146,6 @@ class CallersTest {
     }
 
     @Test
-    void callersAreNotWrittenWhileAMemberIsOlder() {
-        SecuredCluster cluster = new SecuredCluster(Mode.PREFER);
-        Node old = restartFollowerAsVersion(cluster, 6);
-        CertifiedClient alice = cluster.client(client("alice", WRITE));
-
-        assertThat(cluster.add(alice, 1).asLong()).isEqualTo(1);
-        assertThat(cluster.nodes.leader().adder.caller).isNull();
-        assertThat(cluster.add(cluster.client(client("rita", READ)), 1))
-                .isEqualTo(new Outcome.NotAppended(Reason.WRITE_ROLE_NEEDED));
-
-        cluster.nodes.kill(old);
-        cluster.nodes.start(old.id);
-        cluster.nodes.leader();
-        cluster.add(alice, 1);
-        assertAllSee(cluster, 2, ALICE);
-    }
-
-    @Test
     void whereTlsIsRequiredAnAbsentMemberDoesNotHideCallers() {
         SecuredCluster cluster = new SecuredCluster(Mode.REQUIRE);
         cluster.nodes.kill(Objects.requireNonNull(cluster.nodes.nodes.get(3)));
@@ -174,30 +153,6 @@ class CallersTest {
         cluster.add(cluster.client(client("alice", WRITE)), 1);
 
         assertAllSee(cluster, 1, ALICE);
-    }
-
-    @Test
-    void anOlderNodeIsNotAddedOnceCallersAreWritten() {
-        SecuredCluster cluster = new SecuredCluster(Mode.PREFER);
-        Node leader = cluster.nodes.leader();
-        cluster.await(leader.add(1));
-        cluster.nodes.aroundTransports = EarlierRelease.speaking(6);
-        cluster.nodes.join(4);
-
-        assertThat(cluster.await(leader.cluster.change(cluster.change().put(TurnedCluster.member(4)), TIMEOUT)))
-                .isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE));
-    }
-
-    private static Node restartFollowerAsVersion(SecuredCluster cluster, int version) {
-        cluster.nodes.beginLogWith(version);
-        Node follower = cluster.nodes.follower();
-        cluster.nodes.kill(follower);
-        cluster.nodes.aroundTransports = EarlierRelease.speaking(version);
-        Node old = cluster.nodes.start(follower.id);
-        cluster.nodes.aroundTransports = transport -> transport;
-        cluster.nodes.leader();
-        cluster.pass(200);
-        return old;
     }
 
     private static void assertAllSee(SecuredCluster cluster, long sum, Identity caller) {

@@ -13,6 +13,7 @@ import io.balsa.codec.EntryType;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.UnknownEntryException;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rule 80: the log and snapshots have the wire version that every member supports. */
 class ClusterVersionTest {
     private static final int OWN = MessageHeaderEncoder.SCHEMA_VERSION;
-    private static final int EARLIER = Features.CLUSTER_VERSION - 1;
+    private static final int EARLIER = Envelope.OLDEST_VERSION;
     private static final int WAIT_MS = 2_000;
     private static final Duration LONG = Duration.ofSeconds(10);
 
@@ -92,7 +93,7 @@ class ClusterVersionTest {
 
     @Test
     void aResultFromBeforeItRoseIsNoLossAfterARecovery() throws IOException {
-        beginUpgrade();
+        nodes.beginLogWith(Features.CLUSTER_VERSION - 1);
         SessionCluster.Remote client = cluster.client();
         client.submit(Adder.add(1));
         client.isPaused = true;
@@ -115,7 +116,7 @@ class ClusterVersionTest {
 
     @Test
     void aSnapshotMayHavePagesOnlyOnceItHasRisen() {
-        beginUpgrade();
+        nodes.beginLogWith(Features.STORED_PAGES - 1);
         hold(true);
         restart(3, OWN);
         cluster.pass(2 * WAIT_MS);
@@ -153,23 +154,6 @@ class ClusterVersionTest {
         return calls.getFirst();
     }
 
-    /** A member of that release would stop at the first schema, for example. */
-    @Test
-    void aLogOfAnEarlierReleaseGetsNoLaterFeatureUntilEveryMemberWasHeard() {
-        restart(3, Features.SCHEMAS - 1);
-        nodes.leader();
-        cluster.pass(200);
-        stop(3);
-        restart(1, OWN);
-        restart(2, OWN);
-        cluster.pass(3 * WAIT_MS);
-        assertThat(nodes.leader().loop.clusterVersion()).isLessThan(Features.SCHEMAS);
-
-        restart(3, OWN);
-        cluster.pass(WAIT_MS / 2);
-        assertVersion(EARLIER);
-    }
-
     @Test
     void itWaitsForAMemberThatIsDownBecauseThatMayBeRolledBack() {
         beginUpgrade();
@@ -202,14 +186,14 @@ class ClusterVersionTest {
         assertVersion(OWN);
     }
 
-    /** The earlier release has stored no version, but its sessions prove one. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aRestartedLeaderWithAMemberDownResetsTheTimeAndAddsALearnerAndACursor(boolean isStored) {
-        if (!isStored) {
+    void aRestartedLeaderWithAMemberDownResetsTheTimeAndAddsALearnerAndACursor(boolean isUpgraded) {
+        if (!isUpgraded) {
             beginUpgrade();
         }
         nodes.clock.jump(Duration.ofDays(2).toMillis());
+        cluster.pass(500);
         nodes.outcome(nodes.leader().calls.call(CallForms.PLAIN, new UnsafeBuffer(Adder.add(1)), 0, Long.BYTES));
         cluster.snapshotAll();
         stop(3);
@@ -228,7 +212,7 @@ class ClusterVersionTest {
                 MembershipChange.from(leader.loop.raft().members().configurationIndex());
         assertThat(cluster.await(leader.cluster.change(change.putLearner(TurnedCluster.member(4)), LONG)))
                 .isInstanceOf(ClusterOutcome.Done.class);
-        assertVersion(isStored ? OWN : EARLIER);
+        assertVersion(isUpgraded ? OWN : EARLIER);
     }
 
     @Test

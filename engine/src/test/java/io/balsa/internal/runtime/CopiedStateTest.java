@@ -7,7 +7,6 @@ import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -198,39 +197,5 @@ class CopiedStateTest extends DisputeFixture {
         }
 
         assertThat(node(3).count(Counter.SNAPSHOTS_INSTALLED)).isPositive();
-    }
-
-    @Test
-    void aMemberOfTheEarlierReleaseMayBeACopyAndSoDoesNotVote() {
-        cluster.beginLogWith(9);
-        dispute(true);
-        cluster.aroundTransports = EarlierRelease.speaking(9);
-
-        copyTo(3);
-        write(1);
-
-        assertDisputeStays();
-    }
-
-    @Test
-    void aMemberOfTheEarlierReleaseIsShownOnlyDifferencesThatAreDecided() {
-        cluster.beginLogWith(9);
-        begin(true);
-        cluster.aroundTransports = EarlierRelease.speaking(9);
-        restart(2);
-        cluster.aroundTransports = UnaryOperator.identity();
-        write(1);
-        cluster.turns(300);
-        assertThat(node(2).loop.status().divergence().checkedIndex())
-                .isEqualTo(node(2).loop.appliedIndex());
-        cluster.kill(node(3));
-        node(2).adder.corrupt(100);
-
-        write(1);
-
-        assertThat(stateOf(1)).isEqualTo(State.DISPUTED);
-        assertThat(stateOf(2)).isEqualTo(State.NONE);
-        start(3);
-        cluster.until("the repair", () -> stateOf(2) == State.REPAIRED);
     }
 }

@@ -16,7 +16,6 @@ import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -358,13 +357,8 @@ class DecisionTest extends DisputeFixture {
 
     @Test
     void itIsRefusedDuringAnUpgrade() {
-        cluster.beginLogWith(13);
         dispute(true);
-        cluster.aroundTransports = EarlierRelease.speaking(13);
         copyTo(3);
-        assertRefused(2, "member 3 runs a release before 0.4.0");
-
-        cluster.aroundTransports = UnaryOperator.identity();
         cluster.kill(node(3));
         cluster.start(3).adder.codeVersion = 2;
         assertRefused(3, "checks are off");

@@ -11,7 +11,6 @@ import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import io.balsa.node.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,8 +19,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 86: voters become learners, alone or in a switch of sites. */
 class DemotionTest {
@@ -197,21 +194,6 @@ class DemotionTest {
 
         cluster.kill(cluster.follower());
         assertRefused(ClusterRefusal.NO_MAJORITY, change -> change.demote(cluster.leader().id));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void thereIsNoDemotionBesideAnEarlierReleaseThatRunsOrIsDown(boolean runs) {
-        cluster.beginAnewWith(Features.DEMOTION - 1);
-        Node earlier = cluster.follower();
-        cluster.kill(earlier);
-        if (runs) {
-            cluster.aroundTransports = EarlierRelease.speaking(Features.DEMOTION - 1);
-            cluster.start(earlier.id);
-        }
-        cluster.turns(3_000);
-
-        assertRefused(ClusterRefusal.EARLIER_RELEASE, change -> change.demote(earlier.id));
     }
 
     @Test

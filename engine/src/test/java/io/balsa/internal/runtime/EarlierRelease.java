@@ -18,12 +18,12 @@ public final class EarlierRelease {
     }
 
     /** As {@link #speaking}, and also to clients. */
-    static UnaryOperator<Transport> answering(int version) {
+    public static UnaryOperator<Transport> answering(int version) {
         return naming(version, Set.of("send", "reply"));
     }
 
     /** The same for a client's frames. */
-    static ClientTransport asking(int version, ClientTransport transport) {
+    public static ClientTransport asking(int version, ClientTransport transport) {
         if (version == MessageHeaderEncoder.SCHEMA_VERSION) {
             return transport;
         }

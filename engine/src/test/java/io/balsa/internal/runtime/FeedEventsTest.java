@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
-import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.api.Identity;
@@ -259,21 +258,6 @@ class FeedEventsTest {
         assertThat(reader.toEnd().inputs).endsWith("command -1").noneMatch(input -> input.startsWith("timer"));
         fire(MANY);
         assertThat(reader.toEnd().inputs).containsSequence(timers(MANY));
-    }
-
-    @Test
-    void anEarlierReleaseAmongTheMembersRefusesEventsButNotCommands() {
-        cluster.aroundTransports = EarlierRelease.speaking(11);
-        restartAll();
-        add(1);
-        Reader reader = new Reader(local().tail(1));
-
-        assertThatThrownBy(reader::toEnd)
-                .isInstanceOf(FeedException.class)
-                .hasMessageContaining("without events in the feed; upgrade it first");
-
-        secured.until("a command", () -> reader.feed.poll(reader, Duration.ZERO) > 0);
-        assertThat(reader.inputs).containsExactly("command 1");
     }
 
     @Test

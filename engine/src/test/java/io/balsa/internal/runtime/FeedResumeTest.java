@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -443,31 +442,6 @@ class FeedResumeTest {
         assertThat(send(delayed)).isEqualTo(Verdict.OTHER_OWNER);
 
         secured.await(later.commit());
-    }
-
-    @Test
-    void cursorsGetOwnersOnlyOnceEveryMemberIsUpgraded() {
-        cluster.aroundTransports = EarlierRelease.speaking(9);
-        restartAll();
-        add(1, 3);
-        CommandFeed first = after(3, local().tail("x"));
-        after(3, local().tail("x"));
-        secured.await(first.commit());
-        snapshotAll();
-        cluster.aroundTransports = UnaryOperator.identity();
-        restartAll();
-        add(4, 4);
-        cluster.turns(30);
-
-        CommandFeed owner = after(1, local().tail("x"));
-
-        assertThat(send(new CursorRequest(CursorChange.MOVE, "x", owner.position())))
-                .isEqualTo(Verdict.OTHER_OWNER);
-        assertThat(send(new CursorRequest(CursorChange.OPEN, "x", CursorRequest.KEEP)))
-                .isEqualTo(Verdict.DONE);
-        assertCursorLost(owner);
-        assertThat(send(new CursorRequest(CursorChange.MOVE, "x", owner.position())))
-                .isEqualTo(Verdict.DONE);
     }
 
     @Test

@@ -343,24 +343,6 @@ class FeedTest {
     }
 
     @Test
-    void aMemberThatAnEarlierReleaseSentOnlyASnapshotReadsThroughTheOthers() {
-        cluster.aroundTransports = EarlierRelease.speaking(9);
-        keepSnapshots(1 << 20);
-        CommandFeed first = opened(cluster.leader().calls.feeds().tail("c", CommandFeed.END));
-        Node away = cluster.follower();
-        cluster.kill(away);
-        add(1, 60);
-        read(first, 60);
-        cluster.outcome(first.commit());
-        add(61, 160);
-        Node back = cluster.start(away.id);
-        cluster.until("a snapshot", () -> back.count(Counter.SNAPSHOTS_INSTALLED) > 0);
-
-        assertThat(back.loop.raft().firstIndex()).isGreaterThan(first.position());
-        assertThat(read(back.calls.feeds().tail("c"), 100)).isEqualTo(numbers(61, 160));
-    }
-
-    @Test
     void aReaderOfARestoredClusterIsTold() throws IOException {
         cluster.keepNotes();
         keepSnapshots(1 << 20);
@@ -395,21 +377,6 @@ class FeedTest {
             opened(leader.calls.feeds().tail("c" + i));
         }
         assertThatThrownBy(() -> opened(leader.calls.feeds().tail("more"))).hasMessageContaining("delete one");
-    }
-
-    @Test
-    void noCursorIsWrittenWhileAMemberRunsAnEarlierRelease() {
-        cluster.beginLogWith(7);
-        Node old = cluster.follower();
-        cluster.kill(old);
-        cluster.aroundTransports = EarlierRelease.speaking(7);
-        cluster.start(old.id);
-        add(1, 1);
-        cluster.turns(30);
-        Node leader = cluster.leader();
-
-        assertThatThrownBy(() -> opened(leader.calls.feeds().tail("a"))).hasMessageContaining("upgrade it first");
-        assertThat(read(leader.calls.feeds().tail(1), 1)).containsExactly(1L);
     }
 
     @Test

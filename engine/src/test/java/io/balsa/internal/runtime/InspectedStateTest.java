@@ -47,27 +47,6 @@ class InspectedStateTest {
     }
 
     @Test
-    void aMemberThatKnowsNoFormatsIsSentNoSuchHashes() {
-        cluster.beginLogWith(9);
-        start(_ -> 7, null);
-        int id = cluster.follower().id;
-        cluster.kill(cluster.follower());
-        cluster.aroundTransports = EarlierRelease.speaking(9);
-        Node old = cluster.start(id);
-        // With the same format it compares whatever hashes it receives, as that release does.
-        old.adder.inspector = new Inspector(old, 7);
-        old.adder.corrupt(100);
-        write(1);
-        old.loop.divergence().start(CONFIG);
-
-        write(5);
-
-        assertThat(old.loop.status().divergence().checkedIndex()).isPositive();
-        assertThat(cluster.nodes.values())
-                .allMatch(node -> node.loop.divergence().state() == State.NONE);
-    }
-
-    @Test
     void loopsThatShareABudgetStayWithinItAndAllGetTurns() {
         hashCostNs = 9 * MS;
         start(_ -> 7, new HashBudget(CONFIG));

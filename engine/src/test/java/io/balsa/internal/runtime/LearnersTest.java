@@ -8,7 +8,6 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -169,21 +168,5 @@ class LearnersTest {
         assertRefused(ClusterRefusal.VOTES_ALREADY, change -> change.putLearner(TurnedCluster.member(1)));
         assertRefused(ClusterRefusal.NO_VOTER, change -> change.remove(1, 2, 3));
         assertRefused(ClusterRefusal.ADDRESS_TAKEN, change -> change.put(new Member(5, FOUR.address(), 1)));
-    }
-
-    @Test
-    void thereIsNoLearnerBesideAnEarlierRelease() {
-        cluster.beginAnewWith(Features.GENERATIONS - 1);
-        cluster.turns(LONG);
-        Node follower = cluster.follower();
-        cluster.aroundTransports = EarlierRelease.speaking(Features.GENERATIONS - 1);
-        cluster.join(4);
-        assertRefused(ClusterRefusal.EARLIER_RELEASE, change -> change.putLearner(FOUR));
-        cluster.kill(follower);
-        cluster.start(follower.id);
-        cluster.aroundTransports = UnaryOperator.identity();
-        cluster.join(5);
-        cluster.turns(LONG);
-        assertRefused(ClusterRefusal.EARLIER_RELEASE, change -> change.putLearner(TurnedCluster.member(5)));
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.CommandFeed;
-import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.Outcome;
 import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.runtime.TurnedCluster.Node;
@@ -129,21 +128,5 @@ class LogFeedTest {
         assertThat(adder.sum()).isEqualTo(7);
         assertThat(service.sessions()).isEqualTo(1);
         assertThat(service.nextTimerMs()).isLessThan(Long.MAX_VALUE);
-    }
-
-    @Test
-    void aMemberOfAnEarlierReleaseIsRefused() {
-        cluster.nodes.aroundTransports = EarlierRelease.answering(11);
-        cluster.restartAll();
-        SessionCluster.Remote client = cluster.client();
-        client.submit(Adder.add(1));
-
-        for (SessionCluster.Remote remote : List.of(client, cluster.reader(cluster.nodes.follower()))) {
-            CommandFeed feed = remote.calls.feeds().tail(1);
-            assertThatThrownBy(() -> read(feed, 1))
-                    .isInstanceOf(FeedException.class)
-                    .hasMessageContaining("upgrade all members");
-            cluster.until("a command", () -> feed.poll(command -> {}, Duration.ZERO) > 0);
-        }
     }
 }

@@ -451,7 +451,6 @@ class LostResultsTest {
     /** Below cluster version 18 a recovery uses the numbers of lost messages again. */
     @Test
     void aClosingClientIsToldOfLostMessagesInAClusterThatRecordsNoForks() throws IOException {
-        nodes.aroundTransports = EarlierRelease.speaking(17);
         nodes.beginAnewWith(17);
         Remote closing = cluster.keptAlive();
         long session = closing.session().id();
@@ -488,9 +487,8 @@ class LostResultsTest {
         assertThat(client.losses.getFirst().includes(later)).isFalse();
     }
 
-    /** The client of 0.7.0 needs no change for it. */
     @ParameterizedTest
-    @ValueSource(ints = {17, 18})
+    @ValueSource(ints = {18, 19})
     void aGatewayThatResumesAfterLostMessagesIsToldAndGetsAllNewOnes(int clientVersion) throws IOException {
         cluster.clientVersion = clientVersion;
         Remote before = cluster.keptAlive();
@@ -614,10 +612,8 @@ class LostResultsTest {
     }
 
     /** The cluster's version stays that of 0.7.0, whose members would not advance the numbers of messages. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aClusterThatRecordsNoForksIsJudgedByItsTerms(boolean answersAsEarlier) throws IOException {
-        nodes.aroundTransports = answersAsEarlier ? EarlierRelease.answering(17) : EarlierRelease.speaking(17);
+    @Test
+    void aClusterThatRecordsNoForksIsJudgedByItsTerms() throws IOException {
         nodes.beginAnewWith(17);
         Remote lucky = cluster.keptAlive();
         Remote unlucky = cluster.client();

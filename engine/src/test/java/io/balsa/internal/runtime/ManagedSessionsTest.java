@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -220,35 +219,6 @@ class ManagedSessionsTest {
         cluster.client().submit(broadcastAndEnd(1, session.id())).asLong();
 
         assertThat(cluster.resume(session, 0).session()).isNotEqualTo(session);
-    }
-
-    @Test
-    void itBeginsOnceTheLastMemberIsUpgradedWithoutANewSession() {
-        nodes.beginLogWith(Features.MANAGED_SESSIONS - 1);
-        Node old = nodes.follower();
-        nodes.kill(old);
-        nodes.aroundTransports = EarlierRelease.speaking(Features.MANAGED_SESSIONS - 1);
-        old = nodes.start(old.id);
-        cluster.pass(300);
-        Remote client = cluster.keptAlive();
-        Name session = client.session();
-        client.submit(broadcastAndEnd(1, session.id())).asLong();
-        assertListed();
-        assertEvents(session, OPENED);
-
-        // A leader that has never heard the old member must not take it for a new one.
-        nodes.aroundTransports = UnaryOperator.identity();
-        cluster.restartAll();
-        nodes.kill(Objects.requireNonNull(nodes.nodes.get(old.id)));
-        client.submit(Adder.add(1)).asLong();
-        assertListed();
-
-        nodes.start(old.id);
-        cluster.pass(UPGRADE_WAIT.toMillis() + 300);
-        assertListed(session);
-        client.submit(broadcastAndEnd(2, 0)).asLong();
-        cluster.pass(200);
-        assertThat(client.heard.numbers).containsExactly(GREETING, 2L);
     }
 
     @Test

@@ -27,26 +27,27 @@ abstract class OrderFixture {
     final ReplicatedStateMachine caller;
     private final CallForms forms;
 
-    /** @param isMixed whether node 3 runs the release before the order */
-    OrderFixture(boolean isRemote, boolean isMixed) {
-        this(isRemote, isMixed ? Features.ORDER - 1 : Features.STRICT_ORDER, SessionConfig.DEFAULT);
+    OrderFixture(boolean isRemote) {
+        this(isRemote, false, SessionConfig.DEFAULT);
     }
 
-    /** @param version the wire version of node 3 */
-    OrderFixture(boolean isRemote, int version, SessionConfig sessions) {
+    /** @param isBeforeOrder whether the log begins as the release before the order wrote it, until node 3 starts */
+    OrderFixture(boolean isRemote, boolean isBeforeOrder, SessionConfig sessions) {
         cluster.nodes.sessionConfig = sessions;
         cluster.nodes.aroundTransports = losses;
         cluster.restartAll();
-        if (version < Features.STRICT_ORDER) {
-            cluster.nodes.beginLogWith(version);
+        if (isBeforeOrder) {
+            cluster.nodes.beginLogWith(Features.ORDER - 1);
         }
         cluster.nodes.kill(cluster.nodes.nodes.values().stream().toList().getLast());
         leader = cluster.nodes.leader();
         forms = isRemote ? cluster.client().calls : cluster.nodes.follower().calls;
         caller = new CallMethods(forms);
-        cluster.nodes.aroundTransports = version < Features.STRICT_ORDER ? EarlierRelease.speaking(version) : losses;
-        cluster.nodes.start(3);
-        cluster.nodes.aroundTransports = losses;
+        if (isBeforeOrder) {
+            cluster.nodes.assumeVersion(3, Features.ORDER - 1);
+        } else {
+            cluster.nodes.start(3);
+        }
         cluster.nodes.leader();
         assertThat(cluster.await(caller.submit(Adder.add(0))).isApplied()).isTrue();
     }

@@ -2,8 +2,8 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.config.SessionConfig;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(booleans = {false, true})
 class OrderUpgradeTest extends OrderFixture {
     OrderUpgradeTest(boolean isRemote) {
-        super(isRemote, true);
+        super(isRemote, true, SessionConfig.DEFAULT);
     }
 
     @Test
@@ -25,7 +25,6 @@ class OrderUpgradeTest extends OrderFixture {
         assertThat(applied()).containsExactly(2L, 1L);
         long session = leader.adder.session;
 
-        cluster.nodes.kill(Objects.requireNonNull(cluster.nodes.nodes.get(3)));
         cluster.nodes.start(3);
         cluster.pass(1_100);
         cluster.await(send(caller, 0, LONG));

@@ -6,7 +6,6 @@ import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.codec.MessageHeaderDecoder;
-import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.codec.MessagesDecoder;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.CallEvents;
@@ -17,7 +16,6 @@ import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.ClientTransport;
 import io.balsa.testing.MemoryNetwork;
 import java.lang.reflect.Proxy;
@@ -49,7 +47,6 @@ class OrderedDeliveryTest {
             new PendingCalls(TestConfigs.limits(), cluster.clock::nowNs, 7, CallEvents.logged());
     private @Nullable ClientLoop client;
     private IntPredicate losesTemplate = _ -> false;
-    private int wireVersion = Features.ORDERED_DELIVERY;
 
     private static final class Recorder implements MessageListener {
         /** Ten times the index, plus the kind of event. */
@@ -114,10 +111,8 @@ class OrderedDeliveryTest {
         assertThat(recorder.gaps).isZero();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Features.ORDERED_DELIVERY - 1, Features.ORDERED_DELIVERY})
-    void aSessionWithATimeoutMissesNothingInAFailover(int version) {
-        wireVersion = version;
+    @Test
+    void aSessionWithATimeoutMissesNothingInAFailover() {
         startClient(new SessionTerms(60_000, null, 0), 1 << 20);
         runWithFailover(pending.forms(), new Random(1));
         assertThat(recorder.gaps).isZero();
@@ -277,7 +272,6 @@ class OrderedDeliveryTest {
 
     private ClientTransport.FrameHandler filtered(ClientTransport.FrameHandler handler) {
         return (frame, offset, length) -> {
-            new MessageHeaderEncoder().wrap(new UnsafeBuffer(frame), offset).version(wireVersion);
             if (!losesTemplate.test(
                     new MessageHeaderDecoder().wrap(frame, offset).templateId())) {
                 handler.onFrame(frame, offset, length);

@@ -185,23 +185,6 @@ class PausingSnapshotsTest {
     }
 
     @Test
-    void aMemberOfAnEarlierReleaseIsNotAwaited() {
-        cluster.beginAnewWith(13);
-        start();
-        Node old = cluster.follower();
-        cluster.kill(old);
-        cluster.aroundTransports = EarlierRelease.speaking(13);
-        Node restarted = cluster.start(old.id);
-        add(1);
-        cluster.kill(restarted);
-
-        cluster.leader().loop.wantSnapshot();
-        cluster.turns(10);
-
-        assertThat(writers).hasSize(1);
-    }
-
-    @Test
     void aFetchedStateIsInstalledAfterThePause() {
         Node leader = cluster.leader();
         Node behind = cluster.follower();

@@ -4,8 +4,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.api.ClusterOutcome;
-import io.balsa.api.ClusterRefusal;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.CommandFeed.LogChangedException;
@@ -18,7 +16,6 @@ import io.balsa.internal.client.CallForms;
 import io.balsa.internal.restore.RestorePoint;
 import io.balsa.internal.restore.RestorePoint.Target;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.LogSource;
 import io.balsa.testing.CertifiedClient;
 import io.balsa.testing.MemoryNetwork;
@@ -246,19 +243,6 @@ class PointInTimeTest {
         }
         assertSums(3);
         cluster.until("the timers", () -> cluster.leader().adder.sum() == 323);
-    }
-
-    @Test
-    void aMemberThatCannotReadTheKeptLogIsNotAdded() throws IOException {
-        long target = add(1);
-        restore(source(), target);
-        cluster.aroundTransports = EarlierRelease.speaking(Features.KEPT_LOG - 1);
-        cluster.join(4);
-
-        MembershipChange change = secured.change().put(TurnedCluster.member(4));
-
-        assertThat(secured.await(cluster.leader().cluster.change(change, SecuredCluster.TIMEOUT)))
-                .isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE));
     }
 
     @Test

@@ -7,19 +7,16 @@ import io.balsa.api.Reason;
 import io.balsa.node.Counter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
-/** Each release is refused with a reason that it knows. */
+/** A cluster in which no majority has room on its disk. */
 class ReadOnlyClusterTest {
-    @ParameterizedTest
-    @CsvSource({"8, BUSY", "9, DISK_FULL"})
-    void aForwardedCommandIsRefusedDefinitely(int version, Reason reason) {
+    @Test
+    void aForwardedCommandIsRefusedDefinitely() {
         TurnedCluster cluster = new TurnedCluster(3);
         List<TurnedCluster.Node> all = List.copyOf(cluster.nodes.values());
         List<TurnedCluster.Node> full = all.subList(0, 2);
         cluster.kill(all.getLast());
-        cluster.aroundTransports = EarlierRelease.speaking(version);
         TurnedCluster.Node sender = cluster.start(3);
 
         sender.loop.raft().members().declineLeadership();
@@ -31,7 +28,7 @@ class ReadOnlyClusterTest {
         CompletableFuture<Outcome> outcome = sender.add(1);
         cluster.until("an outcome", outcome::isDone);
 
-        assertThat(outcome.join()).isEqualTo(new Outcome.NotAppended(reason));
+        assertThat(outcome.join()).isEqualTo(new Outcome.NotAppended(Reason.DISK_FULL));
         assertThat(leader.count(Counter.DISK_FULL)).isOne();
     }
 }

@@ -8,7 +8,6 @@ import io.balsa.api.MembershipChange;
 import io.balsa.api.Reason;
 import io.balsa.internal.membership.Generations;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -229,25 +228,5 @@ class ReadmissionTest {
         assertThat(readmit(member)).isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.READMITTED_TOO_OFTEN));
         cluster.kill(leading());
         add(1);
-    }
-
-    @Test
-    void nobodyIsReadmittedBesideAnEarlierReleaseAndNoneJoinsAfterwards() {
-        cluster.beginAnewWith(Features.GENERATIONS - 1);
-        cluster.turns(LONG);
-        int lost = followers().getFirst();
-        int other = followers().getLast();
-        cluster.aroundTransports = EarlierRelease.speaking(Features.GENERATIONS - 1);
-        restart(other);
-        cluster.join(4);
-        cluster.aroundTransports = transport -> transport;
-        cluster.turns(LONG);
-        assertThat(readmit(lost)).isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE));
-        restart(other);
-        cluster.turns(LONG);
-        ClusterOutcome.Done done = (ClusterOutcome.Done) readmit(lost);
-        MembershipChange change = MembershipChange.from(done.index()).put(TurnedCluster.member(4));
-        assertThat(cluster.outcome(leading().cluster.change(change, PATIENCE)))
-                .isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE));
     }
 }

@@ -7,30 +7,25 @@ import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandStream;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
-import io.balsa.config.SessionConfig;
-import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing in a typed stream is applied after a rejected command, also beside older members. */
-@ParameterizedClass(name = "remote client: {0}, wire version of node 3: {1}")
-@CsvSource({"false, 14", "true, 14", "false, 13", "true, 13", "true, 10"})
+/** Nothing in a typed stream is applied after a rejected command. */
+@ParameterizedClass(name = "remote client: {0}")
+@ValueSource(booleans = {false, true})
 class RejectionsTest extends OrderFixture {
     private static final Outcome BROKEN = new Outcome.NotAppended(Reason.STREAM_BROKEN);
 
     private final CommandStream stream = caller.newStream();
-    private final int version;
 
-    RejectionsTest(boolean isRemote, int version) {
-        super(isRemote, version, SessionConfig.DEFAULT);
-        this.version = version;
+    RejectionsTest(boolean isRemote) {
+        super(isRemote);
         stream.breakOnRejection();
     }
 
@@ -111,14 +106,7 @@ class RejectionsTest extends OrderFixture {
     }
 
     @Test
-    void commandsArePipelinedOnceEveryMemberIsUpgraded() {
-        assertThat(commandsInFlight()).isEqualTo(version < Features.STRICT_ORDER ? 1 : 3);
-
-        cluster.nodes.kill(Objects.requireNonNull(cluster.nodes.nodes.get(3)));
-        cluster.nodes.start(3);
-        cluster.pass(1_100);
-        awaitApplied(batch(0, 0, 0));
-
+    void commandsArePipelined() {
         assertThat(commandsInFlight()).isEqualTo(3);
         assertOnlyThePrefixIsApplied(() -> {});
     }

@@ -55,18 +55,6 @@ class RemoteClientsTest {
         }
     }
 
-    /** Its hello ends before the session whose messages are wanted. */
-    @Test
-    void aClientOfAnEarlierReleaseIsWelcomeAndHearsNoMessages() {
-        Client client = new Client(cluster.leader());
-        client.sayHello(5, ClientHelloEncoder.sessionEncodingOffset(), 2);
-        cluster.until("a welcome", () -> client.hears("welcome 5 from"));
-        client.sayHello(6, ClientHelloEncoder.sessionEncodingOffset(), MessageHeaderEncoder.SCHEMA_VERSION);
-        cluster.until("a welcome", () -> client.hears("welcome 6 from"));
-        cluster.turns(50);
-        assertThat(client.hasHeard(2)).isTrue();
-    }
-
     @Test
     void aClientIsToldOfANewLeaderWithoutAsking() {
         Node old = cluster.leader();

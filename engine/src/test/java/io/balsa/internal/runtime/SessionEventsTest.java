@@ -21,7 +21,6 @@ import io.balsa.testing.CertifiedClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -234,35 +233,11 @@ class SessionEventsTest {
     }
 
     @Test
-    void aLaterLeaderWaitsForAnOlderMemberThatIsDown() {
-        nodes.beginLogWith(7);
-        nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
-        nodes.leader();
-        nodes.aroundTransports = EarlierRelease.speaking(7);
-        Node old = nodes.start(3);
-        cluster.pass(300);
-        nodes.kill(old);
-        nodes.aroundTransports = UnaryOperator.identity();
-        cluster.restartAll();
-        nodes.leader();
-
-        Remote waiting = cluster.keptAlive();
-        Name plain = cluster.client().session();
-        cluster.pass(SESSION_MS);
-        assertThat(nodes.leader().sessions.events).isEmpty();
-
-        nodes.start(3);
-        assertEvents(waiting.session(), OPENED);
-        assertEvents(plain, OPENED);
-    }
-
-    @Test
     void eventsWaitForEveryMemberAndThenBeginWithTheOpenSessions() {
         nodes.beginLogWith(7);
         nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
         nodes.leader();
-        nodes.aroundTransports = EarlierRelease.speaking(7);
-        Node old = nodes.start(3);
+        nodes.assumeVersion(3, 7);
         cluster.pass(300);
         Name before = cluster.client().session();
         Remote closed = cluster.client();
@@ -270,8 +245,6 @@ class SessionEventsTest {
         closed.close();
         assertEvents(before);
 
-        nodes.kill(old);
-        nodes.aroundTransports = UnaryOperator.identity();
         nodes.start(3);
         cluster.pass(300);
         Name after = cluster.keptAlive().session();

@@ -10,7 +10,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
+import io.balsa.internal.wire.Envelope;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(booleans = {false, true})
 class SessionOrderTest extends OrderFixture {
     SessionOrderTest(boolean isRemote) {
-        super(isRemote, false);
+        super(isRemote);
     }
 
     @Test
@@ -113,7 +113,7 @@ class SessionOrderTest extends OrderFixture {
 
     @Test
     void anOlderMemberIsNotAddedEvenAfterARestartFromSnapshots() {
-        cluster.nodes.aroundTransports = EarlierRelease.speaking(Features.ORDER - 1);
+        cluster.nodes.aroundTransports = EarlierRelease.speaking(Envelope.OLDEST_VERSION);
         cluster.nodes.join(4);
         cluster.nodes.aroundTransports = losses;
         assertOlderMemberIsRefused();

@@ -8,7 +8,6 @@ import io.balsa.api.Outcome;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -25,10 +24,7 @@ class SharedSessionTest extends OrderFixture {
     private static final Duration PROMPTLY = Duration.ofMillis(200);
 
     SharedSessionTest(boolean isRemote) {
-        super(
-                isRemote,
-                Features.STRICT_ORDER,
-                new SessionConfig(Duration.ofHours(1).toNanos(), 16, MAX_COMMANDS, 1 << 16));
+        super(isRemote, false, new SessionConfig(Duration.ofHours(1).toNanos(), 16, MAX_COMMANDS, 1 << 16));
     }
 
     private void assertAStreamGoesOn() {

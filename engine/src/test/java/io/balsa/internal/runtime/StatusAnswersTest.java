@@ -184,17 +184,16 @@ class StatusAnswersTest {
     }
 
     @Test
-    void aRequestOfAnEarlierReleaseNamesNoGroup() {
+    void aRequestNamesItsGroupAndIsOfASupportedRelease() {
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
         StatusFrames.writeRequest(frame, NAMELESS, NONCE, 7);
+        assertThat(StatusFrames.isRequest(frame, 0, StatusFrames.REQUEST_LENGTH))
+                .isTrue();
         assertThat(StatusFrames.groupOf(frame, 0)).isEqualTo(7);
 
-        new MessageHeaderEncoder().wrap(frame, 0).blockLength(Long.BYTES).version(14);
-
-        assertThat(StatusFrames.isRequest(frame, 0, Envelope.LENGTH + Long.BYTES))
-                .isTrue();
-        assertThat(StatusFrames.nonceOf(frame, 0)).isEqualTo(NONCE);
-        assertThat(StatusFrames.groupOf(frame, 0)).isZero();
+        new MessageHeaderEncoder().wrap(frame, 0).version(Envelope.OLDEST_VERSION - 1);
+        assertThat(StatusFrames.isRequest(frame, 0, StatusFrames.REQUEST_LENGTH))
+                .isFalse();
     }
 
     private List<String> ask(Node node, @Nullable CertificateName certificate) {

@@ -18,11 +18,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 61: the applied commands of a stream are a prefix of those submitted. */
-@ParameterizedClass(name = "remote client: {0}, mixed cluster: {1}")
-@CsvSource({"false, false", "false, true", "true, false", "true, true"})
+@ParameterizedClass(name = "remote client: {0}")
+@ValueSource(booleans = {false, true})
 class StreamsTest extends OrderFixture {
     private static final Outcome BROKEN = new Outcome.NotAppended(Reason.STREAM_BROKEN);
 
@@ -45,8 +45,8 @@ class StreamsTest extends OrderFixture {
         }
     };
 
-    StreamsTest(boolean isRemote, boolean isMixed) {
-        super(isRemote, isMixed);
+    StreamsTest(boolean isRemote) {
+        super(isRemote);
     }
 
     private boolean submit(long number) {

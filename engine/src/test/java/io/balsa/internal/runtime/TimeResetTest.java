@@ -8,7 +8,6 @@ import io.balsa.api.ClusterRefusal;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.spi.EntryFrame;
-import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -188,19 +187,6 @@ class TimeResetTest {
         assertThat(next.loop.raft().entryAt(next.loop.raft().lastIndex(), opening))
                 .isTrue();
         assertThat(opening.type()).isEqualTo(EntryType.TIME_ERA);
-    }
-
-    @Test
-    void itIsRefusedWhileAMemberRunsAnEarlierRelease() {
-        cluster.beginAnewWith(4);
-        Node leader = cluster.leader();
-        Node old = cluster.follower();
-        cluster.kill(old);
-        cluster.aroundTransports = EarlierRelease.speaking(4);
-        cluster.start(old.id);
-        cluster.turns(200);
-        assertThat(reset(false)).isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE));
-        assertThat(TimeStamps.era(leader.loop.raft().lastTimeStamp())).isZero();
     }
 
     @Test

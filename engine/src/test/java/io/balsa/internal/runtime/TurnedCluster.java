@@ -244,6 +244,11 @@ final class TurnedCluster {
         nodes.values().forEach(node -> node.loop.parts.version.imitate(version));
     }
 
+    /** The running nodes take a member that is down for one of that version, so that the leader writes a log as that release did. */
+    void assumeVersion(int member, int version) {
+        nodes.values().forEach(node -> node.loop.parts.version.members.onHeard(member, version));
+    }
+
     /** All nodes start anew with empty directories, and then as {@link #beginLogWith}. */
     void beginAnewWith(int version) {
         List<Node> all = List.copyOf(nodes.values());

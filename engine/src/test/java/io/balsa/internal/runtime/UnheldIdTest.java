@@ -13,7 +13,6 @@ import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -32,14 +31,14 @@ class UnheldIdTest {
     UnheldIdTest(boolean isRemote) {
         TurnedCluster nodes = cluster.nodes;
         nodes.sessionConfig = new SessionConfig(Duration.ofHours(1).toNanos(), 16, MAX_COMMANDS, 1 << 16);
-        nodes.aroundTransports = EarlierRelease.speaking(Features.STRICT_ORDER - 1);
         cluster.restartAll();
+        nodes.beginLogWith(Features.STRICT_ORDER - 1);
+        nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
         nodes.leader();
+        nodes.assumeVersion(3, Features.STRICT_ORDER - 1);
         nodes.turns(100);
         nodes.openSession(nodes.leader());
-        nodes.aroundTransports = UnaryOperator.identity();
         cluster.restartAll();
-        nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
         cluster.await(new CallMethods(nodes.leader().calls).submit(Adder.add(0), LONG));
         cluster.snapshotAll();
         cluster.restartAll();

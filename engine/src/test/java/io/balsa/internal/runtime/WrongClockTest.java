@@ -7,7 +7,6 @@ import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
 import io.balsa.spi.TimeStamps;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,19 +160,6 @@ class WrongClockTest {
 
         assertThat(cluster.clockEvents(leader.id)).containsExactly(ClockEvent.SKEWED);
         assertThat(leader.count(Counter.CLOCK_SKEW_MS)).isBetween(YEAR_MS - 50, YEAR_MS + 50);
-    }
-
-    @Test
-    void membersOfAnEarlierReleaseReportNothingAndTheLeaderGoesByItsOwnClock() {
-        cluster.aroundTransports = EarlierRelease.speaking(4);
-        for (Node node : List.copyOf(cluster.nodes.values())) {
-            cluster.kill(node);
-            cluster.start(node.id);
-        }
-        Node leader = cluster.leader();
-        cluster.skewMs.put(leader.id, YEAR_MS);
-        write(leader);
-        assertThat(logAheadMs(leader)).isBetween(YEAR_MS - 50, YEAR_MS);
     }
 
     @Test

@@ -94,6 +94,12 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     public void onFrame(DirectBuffer frame, int offset, int length) {
         if (!received.wrap(frame, offset, length)) {
             dropped++;
+        } else if (received.isTooOld()) {
+            dropped++;
+            if (connection.isFrom(received.sender())) {
+                pendingCalls.withoutLeader(Reason.NODE_TOO_OLD);
+                connection.refuseVersion(received.sender(), received.version(), nowNs);
+            }
         } else if (!isForUs()) {
             dropped++;
             if (otherCluster.isFound(received, frame, length) && connection.isFrom(received.sender())) {

@@ -306,6 +306,14 @@ final class NodeConnection implements Sender.Listener {
         return refuses;
     }
 
+    /** Leaves a node whose release is too old. */
+    void refuseVersion(int nodeId, int spoken, long nowNs) {
+        if (logsOutages()) {
+            unreached.onTooOld(nodeId, search.aimedAt(), spoken);
+        }
+        lose(nowNs);
+    }
+
     /** The node answered a hello of this connection. */
     void onWelcome(WelcomeDecoder welcome, long origin, Lineage lineage, long nowNs) {
         if (state == State.GREETING) {
@@ -484,8 +492,12 @@ final class NodeConnection implements Sender.Listener {
         return isAtLeader() ? 1 : Math.max(least, 1 + search.concurrentSearches() / FAST_SEARCHES);
     }
 
+    private boolean logsOutages() {
+        return !(transport instanceof SharedLinks shared) || shared.logsOutages();
+    }
+
     private int abandon(long nowNs) {
-        if (!(transport instanceof SharedLinks shared) || shared.logsOutages()) {
+        if (logsOutages()) {
             unreached.onTimeout(transport, search.hasFailed(search.aimedAt()), nowNs);
         }
         requests.onSilence(Long.MAX_VALUE);

@@ -2,6 +2,7 @@ package io.balsa.internal.client.remote;
 
 import io.balsa.internal.client.link.CurrentLink;
 import io.balsa.internal.client.link.Link;
+import io.balsa.internal.wire.TooOldPeers;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.WarmUpAwareLogger;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ final class UnreachedNotice {
 
     private boolean isFailing;
     private boolean isLogged;
+    private boolean isTooOldLogged;
     private long sinceNs;
     /** The leader that followers name, and that the client has failed to reach; 0 for none. */
     private int leaderId;
@@ -40,6 +42,16 @@ final class UnreachedNotice {
                     "this client cannot reach the leader, member " + leaderId + " at " + link
                             + ", although another member answers. It goes on trying. Check that UDP passes both"
                             + " ways between the client and that address");
+        }
+    }
+
+    /** Only the first is logged: each search meets such a node again, also while others serve the client. */
+    void onTooOld(int nodeId, String address, int version) {
+        if (!isTooOldLogged) {
+            isTooOldLogged = true;
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    TooOldPeers.refusal("this client", "member " + nodeId + " at " + address, version));
         }
     }
 

@@ -13,6 +13,7 @@ import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
+import io.balsa.internal.wire.TooOldPeers;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -110,8 +111,13 @@ public final class StatusCall<T> {
         return true;
     }
 
-    /** @return whether the frame is the answer */
+    /** @return whether the frame is the answer. One of a release that is too old fails the future with an {@link IllegalStateException} */
     public boolean onFrame(ReceivedFrame header, DirectBuffer frame, int offset, int length, Executor completer) {
+        if (header.isTooOld()) {
+            String refusal = TooOldPeers.refusal("this client", "member " + header.sender(), header.version());
+            completer.execute(() -> answer.completeExceptionally(new IllegalStateException(refusal)));
+            return true;
+        }
         T value = header.isOfSchema() ? reader.read(header, frame, offset, length) : null;
         if (value != null) {
             completer.execute(() -> answer.complete(value));

@@ -19,6 +19,7 @@ import io.balsa.internal.wire.FrameReceiver;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.SilentMembers;
 import io.balsa.internal.wire.StatusFrames;
+import io.balsa.internal.wire.TooOldPeers;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
@@ -40,6 +41,7 @@ final class HostRouter implements FrameReceiver {
     private final GroupSleepDecoder asleep = new GroupSleepDecoder();
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
 
+    private final TooOldPeers tooOld = new TooOldPeers();
     private final Shard shard;
     private final HostStatusAnswers status;
     private final LogEndAnswers logEnds;
@@ -74,6 +76,7 @@ final class HostRouter implements FrameReceiver {
     @Override
     public void onPeerFrame(DirectBuffer frame, int offset, int length) {
         boolean isTaken = header.wrap(frame, offset, length)
+                && !refusesVersion()
                 && switch (header.template()) {
                     case HostHeartbeatDecoder.TEMPLATE_ID ->
                         isFromHost() && shard.hosts.onHeartbeat(header, frame, length);
@@ -100,6 +103,14 @@ final class HostRouter implements FrameReceiver {
         if (header.wrap(frame, offset, length) && isFromHost() && shard.hosts.onPartialFrame(header)) {
             toGroup(GroupTransport.PEER_PROGRESS, frame, offset, Math.min(length, FRAME_HEAD_LENGTH));
         }
+    }
+
+    /** For all groups together, so that none of them wakes or logs. */
+    private boolean refusesVersion() {
+        if (header.isTooOld()) {
+            tooOld.onRefused("host", shard.hosts.self(), header);
+        }
+        return header.isTooOld();
     }
 
     private boolean isFromHost() {
@@ -189,6 +200,8 @@ final class HostRouter implements FrameReceiver {
             status.onRequest(link, StatusFrames.nonceOf(frame, offset), StatusFrames.groupOf(frame, offset));
         } else if (!header.wrap(frame, offset, length)) {
             fromClientToGroup(link, frame, offset, length);
+        } else if (refusesVersion()) {
+            dropped++;
         } else if (header.template() == LogEndsRequestDecoder.TEMPLATE_ID) {
             logEnds.onRequest(link, header, frame, length);
         } else if (header.template() == HostReportRequestDecoder.TEMPLATE_ID) {

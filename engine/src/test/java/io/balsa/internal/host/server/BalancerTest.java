@@ -11,9 +11,7 @@ import io.balsa.api.StateSnapshot;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.host.catalogue.Catalogue;
-import io.balsa.internal.runtime.EarlierRelease;
 import io.balsa.internal.runtime.LoopView;
-import io.balsa.internal.wire.Features;
 import io.balsa.testing.MemoryNetwork;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -21,7 +19,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -69,24 +66,6 @@ class BalancerTest {
                                 .allMatch(replica -> replica != null
                                         && replica.loop() != null
                                         && replica.loop().raft().membership().find(evacuated) == null)));
-    }
-
-    @Test
-    void anAbsentHostStopsAnEvacuationWhileTheClusterVersionAllowsNoMoves() {
-        hosts = new TurnedHosts(5, SETTINGS);
-        hosts.aroundTransports = EarlierRelease.speaking(Features.HOST_BALANCE - 1);
-        IntStream.rangeClosed(1, 5).forEach(hosts::kill);
-        IntStream.rangeClosed(1, 5).forEach(hosts::start);
-        hosts.until("the catalogue has begun", () -> hosts.host(1).shard.clusterVersion() > 0);
-        hosts.pass(200);
-        assertThat(hosts.host(1).shard.clusterVersion()).isLessThan(Features.HOST_BALANCE);
-        hosts.aroundTransports = UnaryOperator.identity();
-        IntStream.rangeClosed(1, 5).forEach(hosts::kill);
-        IntStream.rangeClosed(1, 3).forEach(hosts::start);
-        hosts.until("the catalogue is replayed", () -> hosts.host(1).shard.clusterVersion() > 0);
-        hosts.pass(3_000);
-
-        assertThatThrownBy(() -> evacuate(3)).hasMessageContaining("start or upgrade the hosts [4, 5]");
     }
 
     @Test

@@ -8,7 +8,6 @@ import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.GroupSleepDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.host.catalogue.Catalogue;
-import io.balsa.internal.runtime.EarlierRelease;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,28 +112,6 @@ class ErasureTest {
         assertThat(isErased(3)).isFalse();
         hosts.start(4);
         awaitErasure(3);
-    }
-
-    @Test
-    void aReplicaIsKeptUntilItsGroupHasALeaderThatCanProveItsRemoval() {
-        hosts = new TurnedHosts(5, "", true);
-        hosts.aroundTransports = EarlierRelease.speaking(13);
-        hosts.kill(1);
-        hosts.start(1);
-        createGroup();
-        assertThat(replica(1).leads()).isTrue();
-        move(3, 4);
-        hosts.pass(3_000);
-        assertThat(catalogue().moves().hasLeft(GROUP, 3)).isTrue();
-        assertThat(isErased(3)).isFalse();
-        assertThat(hosts.host(3).summary().stopped()).isEmpty();
-
-        move(4, 3);
-        hosts.until("it is back", () -> catalogue().moves().hasLeft(GROUP, 4));
-        assertThat(add(3)).isEqualTo(2);
-        hosts.kill(1);
-
-        awaitErasure(4);
     }
 
     private void endMoveWrongly(int source) {

@@ -9,7 +9,6 @@ import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.internal.host.catalogue.Catalogue;
-import io.balsa.internal.runtime.EarlierRelease;
 import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
 import java.util.List;
@@ -102,26 +101,6 @@ class FailingHostTest {
                         .hosts())
                 .containsOnly(1, 2, 3);
         assertThat(catalogue().replicasOn(4)).isZero();
-    }
-
-    @Test
-    void noReplicaMovesForBalanceToAHostThatCannotReportWhatItHasApplied() {
-        hosts.aroundTransports = EarlierRelease.speaking(13);
-        // An older host can join only while the upgrade is incomplete, so each founder must hear an older one.
-        for (int id : List.of(2, 3)) {
-            hosts.kill(id);
-            hosts.start(id);
-        }
-        createGroups();
-        add(4, false);
-        hosts.pass(4_000);
-        assertThat(catalogue().replicasOn(4)).isZero();
-
-        hosts.await(hosts.host(1).catalogue().evacuate(3));
-
-        hosts.until(
-                "all have moved", () -> hosts.await(hosts.host(1).catalogue().evacuate(3)) == 0);
-        assertEveryGroupWritesWith(1, 2, 4);
     }
 
     private void assertEveryGroupWritesWith(Integer... voters) {

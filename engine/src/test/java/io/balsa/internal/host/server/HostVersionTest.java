@@ -10,7 +10,7 @@ import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.runtime.EarlierRelease;
 import io.balsa.internal.runtime.LoopView;
-import io.balsa.internal.wire.Features;
+import io.balsa.internal.wire.Envelope;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -20,12 +20,13 @@ import org.junit.jupiter.api.Test;
 /** Rule 80 on hosts: the catalogue raises the version, and the groups follow. */
 class HostVersionTest {
     private static final int OWN = MessageHeaderEncoder.SCHEMA_VERSION;
+    private static final int EARLIER = Envelope.OLDEST_VERSION;
 
     private final TurnedHosts hosts = new TurnedHosts(3, "balsa.raft.upgrade-wait = 2s");
 
     @BeforeEach
     void beginWithAnOlderHost() {
-        hosts.aroundTransports = EarlierRelease.speaking(Features.CLUSTER_VERSION - 1);
+        hosts.aroundTransports = EarlierRelease.speaking(EARLIER);
         restartAll();
         hosts.aroundTransports = UnaryOperator.identity();
         create("g1", List.of(1, 2, 3));
@@ -63,7 +64,7 @@ class HostVersionTest {
 
     @Test
     void sleepingGroupsFollowTheCatalogue() {
-        assertThat(storedOn(1)).containsExactly(0, 0);
+        assertThat(storedOn(1)).containsExactly(EARLIER, EARLIER);
 
         restartAll();
         hosts.pass(3_000);
@@ -89,7 +90,7 @@ class HostVersionTest {
         hosts.pass(15_000);
 
         assertThat(requireNonNull(hosts.host(1).shard.find(2)).failure()).isNotNull();
-        assertThat(loop(2, Catalogue.GROUP_ID).service().clusterVersion()).isZero();
+        assertThat(loop(2, Catalogue.GROUP_ID).service().clusterVersion()).isEqualTo(EARLIER);
         assertThat(HostStatusAnswersTest.statusOf(hosts, 1)).anyMatch(line -> line.matches("holding_version_.:g2"));
         assertThat(HostStatusAnswersTest.statusOf(hosts, 2)).contains("holding_version:0");
     }
@@ -104,7 +105,7 @@ class HostVersionTest {
         hosts.pass(4_000);
         create("g3", List.of(1, 2, 3));
         hosts.await(hosts.host(1).submit(3, ADD)).asLong();
-        assertThat(storedOn(host)).containsExactly(0, 0, 0, 0);
+        assertThat(storedOn(host)).containsExactly(EARLIER, EARLIER, EARLIER, EARLIER);
 
         hold(host, 2, false);
         hosts.pass(2_000);

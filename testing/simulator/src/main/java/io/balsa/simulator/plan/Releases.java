@@ -1,6 +1,7 @@
 package io.balsa.simulator.plan;
 
 import io.balsa.config.RaftConfig;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.NodeOptions;
@@ -12,8 +13,8 @@ import java.time.Duration;
 import org.agrona.collections.IntHashSet;
 
 /**
- * Which nodes run an earlier release ({@link Parameter#FIRST_VERSION}). Such a node runs the present code, but names the older version in its frames
- * and in a new log, and never raises it.
+ * Which nodes run an earlier release ({@link Parameter#FIRST_VERSION}). Such a node runs the present code, but names that version in a new log
+ * and never raises it. Its frames name that version too, or the oldest that a live member may have.
  */
 final class Releases implements NodeObserver {
     private static final long NEVER_NS = Duration.ofDays(1).toNanos();
@@ -35,7 +36,7 @@ final class Releases implements NodeObserver {
         simulation.observe(this);
         simulation.network().rewriteWith(message -> {
             if (old.contains(message.from())) {
-                WireVersions.rewrite(message.frame(), firstVersion);
+                WireVersions.rewrite(message.frame(), Math.max(Envelope.OLDEST_VERSION, firstVersion));
             }
         });
     }

@@ -19,6 +19,7 @@ import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
@@ -109,6 +110,10 @@ public final class StatusProbe implements AutoCloseable {
             info = await(call, false);
         }
         askedAtNs = System.nanoTime();
+        if (answer.isCompletedExceptionally()) {
+            return new Inquiry(
+                    Outcome.REFUSED, null, String.valueOf(answer.exceptionNow().getMessage()));
+        }
         if (info == null) {
             Reason refusal = link.transport().refusal();
             return refusal == null
@@ -137,7 +142,7 @@ public final class StatusProbe implements AutoCloseable {
                 link.transport().send(hello, 0, hello.capacity());
             }
         }
-        return answer.isDone() ? new NodeInfo(answer.join()) : null;
+        return answer.state() == Future.State.SUCCESS ? new NodeInfo(answer.join()) : null;
     }
 
     /** @return the time that counts as waiting */

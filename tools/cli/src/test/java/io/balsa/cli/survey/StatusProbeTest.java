@@ -10,7 +10,6 @@ import io.balsa.codec.WelcomeEncoder;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.testing.SilentClientTransport;
-import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,14 +20,10 @@ class StatusProbeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"app", ""})
-    void anEarlierReleaseIsIdentifiedWhetherOrNotItsClusterIsKnown(String cluster) {
+    void aReleaseThatIsTooOldIsRefusedWithBothVersions(String cluster) {
         try (StatusProbe probe = new StatusProbe(new ReleasedNode(), "node:1", new NodeIdentity(cluster, 3, 0))) {
-            assertThat(probe.ask().info())
-                    .isEqualTo(new NodeInfo(Map.of(
-                            "kind", StatusProbe.EARLIER_RELEASE,
-                            "cluster_name", "app",
-                            "group_id", "3",
-                            "node_id", "2")));
+            assertThat(probe.ask().toString())
+                    .contains("REFUSED", "member 2: it has wire version 4, and this release has ");
         }
     }
 
