@@ -67,9 +67,6 @@ def on_files(files, config):
         files.append(File.generated(config, name, inclusion=InclusionLevel.NOT_IN_NAV, **source))
 
     files.remove(files.get_file_from_path("README.md"))
-    for file in files.documentation_pages():
-        if is_pointer(file.content_string):
-            file.inclusion = InclusionLevel.NOT_IN_NAV
     for path, name in MOVED_PAGES.items():
         add(name, abs_src_path=str(path))
     pages = [Path(file.abs_src_path) for file in files.documentation_pages()]
@@ -101,8 +98,6 @@ def on_page_markdown(markdown, page, **_):
     for item in (page, *page.ancestors):
         if item.title in BOOSTS:
             page.meta["search"] = {"boost": BOOSTS[item.title]}
-    if is_pointer(markdown):
-        page.meta["search"] = {"exclude": True}
     return LIST_ITEM.sub(indent_by_four, LINK.sub(relink, markdown))
 
 
@@ -133,11 +128,6 @@ def uri(path):
     if is_source(path):
         return f"source/{path.relative_to(ROOT).as_posix()}.md"
     return path.relative_to(DOCS).as_posix()
-
-
-def is_pointer(markdown):
-    """Whether a page only points to its new place, because an earlier release names its path."""
-    return markdown.partition("\n")[0].endswith(" (moved)")
 
 
 def is_source(path):

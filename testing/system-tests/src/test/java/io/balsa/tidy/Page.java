@@ -3,7 +3,6 @@ package io.balsa.tidy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,11 +25,6 @@ record Page(Path file, String text) {
         return Stream.concat(beside, Repository.filesUnder(docs, ".md").stream())
                 .map(file -> new Page(file, Repository.read(file)))
                 .toList();
-    }
-
-    /** Whether the page only points to its new place, because an earlier release names its path. */
-    boolean isPointer() {
-        return text.lines().findFirst().orElse("").endsWith(" (moved)");
     }
 
     /** What stands between single backticks, but for the changelog's lists of what is gone. */
@@ -66,14 +60,6 @@ record Page(Path file, String text) {
     /** What follows {@code ./balsa}, in examples and in the text. */
     Stream<String> commands() {
         return find(COMMAND, text).map(String::strip);
-    }
-
-    /** The text from that heading to the next one. */
-    Optional<Page> section(String anchor) {
-        return Stream.of(text.split("(?m)^(?=#+ )"))
-                .map(part -> new Page(file, part))
-                .filter(part -> part.hasSection(anchor))
-                .findFirst();
     }
 
     /** Whether a link can lead to that section, by its heading as GitHub writes it. */
