@@ -7,7 +7,6 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -33,7 +32,6 @@ final class PublicClasses {
 
     private final ApiSources sources;
     private final List<Class<?>> listed;
-    private final List<Class<?>> apiTypes = new ArrayList<>();
     private final Set<String> names = new TreeSet<>();
     private final Set<String> api = new TreeSet<>();
     private final Set<String> demands = new TreeSet<>();
@@ -54,11 +52,6 @@ final class PublicClasses {
     /** The names that Javadoc shows. */
     Collection<String> api() {
         return api;
-    }
-
-    /** The released types that Javadoc shows, nested ones included. */
-    List<Class<?>> apiTypes() {
-        return apiTypes;
     }
 
     /** The methods that an implementation of an interface or an abstract class must have. */
@@ -105,7 +98,6 @@ final class PublicClasses {
         }
         if (isApi(type)) {
             api.add(type.getName());
-            apiTypes.add(type);
         }
         for (Constructor<?> constructor : type.getConstructors()) {
             addCallable(type, "new", constructor, void.class);
@@ -120,10 +112,17 @@ final class PublicClasses {
         for (Field field : type.getFields()) {
             addField(type, field);
         }
-        if (Shapes.isExtensible(type)) {
+        if (isExtensible(type)) {
             addProtected(type);
         }
         Arrays.stream(type.getDeclaredClasses()).filter(PublicClasses::isPublic).forEach(this::add);
+    }
+
+    /** Whether a class of another package can extend or implement it. */
+    private static boolean isExtensible(Class<?> type) {
+        boolean hasConstructor = Arrays.stream(type.getDeclaredConstructors())
+                .anyMatch(constructor -> (constructor.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0);
+        return !type.isSealed() && !Modifier.isFinal(type.getModifiers()) && (type.isInterface() || hasConstructor);
     }
 
     /** What a subclass can call or override, also where the type only inherits it. */
@@ -163,7 +162,7 @@ final class PublicClasses {
                 .collect(Collectors.joining(", "));
         String line = type.getName() + "." + name + "(" + parameters + ") " + result.getTypeName() + access(callable);
         addMember(type, callable, line, callable.toGenericString());
-        if (Modifier.isAbstract(callable.getModifiers()) && Shapes.isExtensible(type)) {
+        if (Modifier.isAbstract(callable.getModifiers()) && isExtensible(type)) {
             demands.add(line);
         }
     }

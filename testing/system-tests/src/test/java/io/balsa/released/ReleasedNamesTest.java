@@ -66,7 +66,6 @@ class ReleasedNamesTest {
                 "");
         WireFields.of(ROOT.resolve("engine/src/main/sbe/balsa.xml")).forEach(field -> PRESENT.add("wire " + field));
         PRESENT.addAll(ExportedMetrics.read(folder, released));
-        PRESENT.addAll(new Shapes(classes.apiTypes()).newSince(List.of()));
         PUBLISHED.addAll(PRESENT);
         classes.api().forEach(name -> PUBLISHED.add("class " + name));
         classes.names().forEach(name -> PRESENT.add("class " + name));

@@ -23,7 +23,6 @@ record Removal(String name, String release) {
         String[] words = name.split(" ");
         return switch (words[0]) {
             case "class" -> topLevel(PublicClasses.typeOf(name.substring("class ".length())));
-            case "shape" -> topLevel(words[1]);
             case "key" -> words[1].substring("balsa.".length());
             case "metric" -> words[2].replaceFirst("\\{.*", "");
             case "wire" -> words[3].replaceFirst("#.*", "");
