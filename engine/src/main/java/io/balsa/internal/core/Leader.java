@@ -137,6 +137,15 @@ final class Leader extends Role {
         return space.fits(EntryFrame.frameLength(length)) ? appendUnlessBusy(type, payload, offset, length) : Raft.BUSY;
     }
 
+    /**
+     * Appends the entry that raises an old log to that version. Like the opening entry it may use the closed share of the reserves, because the
+     * writes that free space wait for it. The time stands still, or sessions that follow it would expire by the outage of the upgrade.
+     */
+    long appendMigration(int version) {
+        state.log.origin(0, version, state.log.clusterTimeMs());
+        return appendUnlessBusy(EntryType.CLUSTER_VERSION, nothing, 0, 0);
+    }
+
     /** As {@link DiskSpace#appendCursorChange}. */
     long appendCursorChange(boolean isDeletion, DirectBuffer payload, int offset, int length) {
         if (!space.fitsCursor(isDeletion, EntryFrame.frameLength(length))) {

@@ -282,6 +282,11 @@ public final class Raft implements RaftView {
         return index;
     }
 
+    /** As {@link Leader#appendMigration}, when this node {@linkplain #isActiveLeader leads}. Returns as {@link #append} does. */
+    public long appendMigration(int version) {
+        return isActiveLeader() ? roles.leader.appendMigration(version) : NOT_LEADER;
+    }
+
     /** The highest {@linkplain io.balsa.spi.TimeStamps time stamp} that this log ever held. The next entry has no lower one. */
     public long lastTimeStamp() {
         return state.log.timeStamp();
@@ -322,9 +327,14 @@ public final class Raft implements RaftView {
     }
 
     /** Whether this node leads, and is neither handing over nor fenced. */
+    public boolean isActiveLeader() {
+        return role == roles.leader && !roles.leader.transfer().isUnderWay() && !state.isFenced;
+    }
+
+    /** Whether this node is the {@linkplain #isActiveLeader active leader} of a log that needs no migration (Rule 80). */
     @Override
     public boolean takesCommands() {
-        return role == roles.leader && !roles.leader.transfer().isUnderWay() && !state.isFenced;
+        return isActiveLeader() && state.surroundings.isMigrated();
     }
 
     /** Who is a member and who leads, and how that is changed. */

@@ -161,7 +161,7 @@ final class Reconfiguration {
             prepare(wanted);
         }
         Configurations present = state.configurations;
-        if (!isCommitted()) {
+        if (!isCommitted() || !state.surroundings.isMigrated()) {
             return;
         }
         if (present.index() == settledIndex) {

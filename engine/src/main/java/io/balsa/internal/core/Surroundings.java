@@ -47,6 +47,11 @@ public interface Surroundings {
         return MessageHeaderEncoder.SCHEMA_VERSION;
     }
 
+    /** Whether the log is known to have a version whose forms this release writes. Until then a leader takes no commands (Rule 80). */
+    default boolean isMigrated() {
+        return true;
+    }
+
     /** Whether a new leader records that sessions have not aged since the last entry (Rule 77). */
     default boolean sessionsFollowTime() {
         return false;

@@ -121,7 +121,7 @@ public final class ClusterRequests implements LoopPart {
             lost(from);
         } else if (change == null) {
             unknown(from, Reason.FAILED);
-        } else if (version.isReplaying(featureOf(request.kind()))) {
+        } else if (!version.isMigrated() && writes(request.kind())) {
             lost(from);
         } else if (request.kind() == ClusterRequestKind.CHANGE
                 || request.kind() == ClusterRequestKind.CHANGE_OF_LEARNERS
@@ -140,14 +140,8 @@ public final class ClusterRequests implements LoopPart {
         }
     }
 
-    private static int featureOf(ClusterRequestKind kind) {
-        return switch (kind) {
-            case CHANGE_OF_LEARNERS, READMIT -> Features.GENERATIONS;
-            case CHANGE_WITH_DEMOTION -> Features.DEMOTION;
-            case RESET_TIME -> Features.TIME_RESETS;
-            case HOLD_UPGRADE -> Features.UPGRADES;
-            default -> 0;
-        };
+    private static boolean writes(ClusterRequestKind kind) {
+        return kind != ClusterRequestKind.MEMBERS && kind != ClusterRequestKind.TRANSFER;
     }
 
     private void change(TrackedRequest from, MembershipChange change) {
@@ -238,7 +232,7 @@ public final class ClusterRequests implements LoopPart {
 
     private void lookAtLeader(TrackedRequest waiting, Raft raft) {
         int leader = raft.leaderId();
-        if (leader == 0 || context.isLeader() && !raft.takesCommands()) {
+        if (leader == 0 || context.isLeader() && !raft.isActiveLeader()) {
             return;
         }
         if (!context.isLeader() && (successor == 0 || successor == leader)) {

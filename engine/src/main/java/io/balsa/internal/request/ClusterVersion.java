@@ -13,9 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The wire version that every member supports, which decides what a leader may write to the log (Rule 80). The log begins with it, and a
- * leader raises it by an entry. Loop thread.
+ * leader raises it by an entry.
+ *
+ * <p>Stored data can have any earlier version. A leader migrates it to {@link #MIGRATED} before it takes a write, so no leader writes the forms
+ * of those versions. Loop thread.
  */
 public final class ClusterVersion {
+    /** The version of 0.9.0. No process of an earlier version takes part, so raising a log to it needs no member's consent. */
+    public static final int MIGRATED = 18;
+
     private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
     private static final int OWN = MessageHeaderEncoder.SCHEMA_VERSION;
 
@@ -40,7 +46,9 @@ public final class ClusterVersion {
     private int running;
 
     private long runningSinceNs;
-    private long raisedTerm;
+
+    /** Of the entry that this leader has appended last. The next one waits until it is applied. */
+    private long raisedIndex;
 
     public ClusterVersion(LoopContext context, Service service, MemberVersions members) {
         this.members = members;
@@ -69,7 +77,7 @@ public final class ClusterVersion {
         isHeldElsewhere = condition;
     }
 
-    /** For tests and the simulator: a log that this node begins looks as if the release of that version had begun it. */
+    /** For tests and the simulator: a log that this node begins looks as if the release of that version had begun it, and it migrates none. */
     public void imitate(int version) {
         imitated = version;
     }
@@ -79,9 +87,26 @@ public final class ClusterVersion {
         if (imitated != 0) {
             return imitated;
         }
-        founded = Math.min(members.lowest(raft, OWN), catalogue == null ? OWN : catalogue.getAsInt());
+        int common = Math.min(members.lowest(raft, OWN), catalogue == null ? OWN : catalogue.getAsInt());
+        founded = Math.max(common, MIGRATED);
         foundedTerm = raft.term();
         return founded;
+    }
+
+    /** Whether a leader may take writes. It is false also while the entries that hold the version are not applied yet. */
+    public boolean isMigrated() {
+        return service.clusterVersion() >= MIGRATED || foundedTerm == raft.term() || imitated != 0;
+    }
+
+    /** Whether this leader has to append the entry that migrates its log. */
+    boolean isMigrationDue() {
+        // A member of an earlier release can have opened sessions before it was refused.
+        boolean lacksExpiry = service.sessions() > 0 && !service.hasLeaderExpiry() && imitated == 0;
+        return (!isMigrated() || lacksExpiry) && mayAppend();
+    }
+
+    private boolean mayAppend() {
+        return raft.isActiveLeader() && service.reachedTerm() == raft.term() && raisedIndex <= service.reachedIndex();
     }
 
     /** Whether the log may have the entries of a {@linkplain Features feature}. */
@@ -118,34 +143,27 @@ public final class ClusterVersion {
         return members.lowest(raft, OWN) < feature;
     }
 
-    /** Whether a feature seems to be missing only because this leader has not applied the earlier terms. */
-    boolean isReplaying(int feature) {
-        return !has(feature) && service.reachedTerm() != raft.term() && !isAnyMemberBefore(feature);
-    }
-
     /** Once a turn. @param isHeld whether the end of the log has the operator's hold */
     void poll(boolean isHeld) {
         int version = inForce();
         raft.members().requireVersion(version);
         raft.members().logBatchAgreement(version >= Features.BATCH_AGREEMENT);
-        // A member of an earlier release can have opened sessions before it was refused.
-        boolean lacksExpiry = service.sessions() > 0 && !service.hasLeaderExpiry();
-        if (service.clusterVersion() == OWN && !lacksExpiry) {
-            return;
-        }
-        int next = Math.max(service.clusterVersion(), supported());
-        boolean isDue = next > service.clusterVersion() ? !isHeld : lacksExpiry;
-        if (isDue
-                && next >= Features.CLUSTER_VERSION
-                && raft.takesCommands()
-                && service.reachedTerm() == raft.term()
-                && raisedTerm != raft.term()
-                && !isHeldElsewhere.getAsBoolean()) {
-            raft.origin(0, next, context.clock().stampMs());
-            if (raft.append(EntryType.CLUSTER_VERSION, BufferPool.emptyBuffer(), 0, 0) > 0) {
-                raisedTerm = raft.term();
-                raft.members().requireVersion(next);
+        raisedIndex = service.reachedTerm() == raft.term() ? raisedIndex : 0;
+        if (isMigrationDue()) {
+            raisedIndex = raft.appendMigration(Math.max(service.clusterVersion(), MIGRATED));
+        } else if (service.clusterVersion() < OWN) {
+            int next = supported();
+            if (next > service.clusterVersion() && !isHeld && !isHeldElsewhere.getAsBoolean()) {
+                raise(next);
             }
+        }
+    }
+
+    private void raise(int next) {
+        if (next >= MIGRATED && mayAppend()) {
+            raft.origin(0, next, context.clock().stampMs());
+            raisedIndex = raft.append(EntryType.CLUSTER_VERSION, BufferPool.emptyBuffer(), 0, 0);
+            raft.members().requireVersion(raisedIndex > 0 ? next : 0);
         }
     }
 

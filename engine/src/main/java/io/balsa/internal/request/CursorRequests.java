@@ -41,7 +41,7 @@ final class CursorRequests {
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (request == null) {
             answers.notAppended(from, Reason.FAILED);
-        } else if (!hasAppliedEarlierTerms()) {
+        } else if (!hasAppliedEarlierTerms() || (!version.isMigrated() && request.change() != CursorChange.LIST)) {
             // The state may lack cursors. The sender asks again.
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (request.change() == CursorChange.LIST) {

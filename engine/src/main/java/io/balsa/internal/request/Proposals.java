@@ -416,7 +416,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     /** @param diskFull the refusal for a lack of space that the sender knows */
     private void changeSession(Reason diskFull, DirectBuffer payload, int offset, int length) {
         boolean isOlderSender = from.kind != Requester.LOCAL && version < Features.STRICT_ORDER;
-        Reason refusal = context.isLeader()
+        Reason refusal = context.isLeader() && clusterVersion.isMigrated()
                 ? sessions.prepare(from.kind != Requester.CLIENT, payload, offset, length)
                 : Reason.NOT_LEADER;
         if (refusal != null) {
@@ -474,6 +474,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     @Override
     public boolean isIdle() {
         return pending.firstIndex() > raft.lastIndex()
+                && !clusterVersion.isMigrationDue()
                 && (!cluster.hasUpgrades() || upgrades().isIdle());
     }
 

@@ -322,6 +322,11 @@ final class LoopParts {
         }
 
         @Override
+        public boolean isMigrated() {
+            return version.isMigrated();
+        }
+
+        @Override
         public boolean sessionsFollowTime() {
             return version.sessionsFollowTime();
         }

@@ -62,7 +62,7 @@ final class Resignation {
         if (isStopping && !isResigning) {
             // It won an election that had begun before it was told to stop.
             resign();
-        } else if (isResigning && context.raft().takesCommands() && !isInVain()) {
+        } else if (isResigning && context.raft().isActiveLeader() && !isInVain()) {
             // The member that could take over had to catch up first.
             context.raft().members().transfer(Members.ANYBODY);
         }
@@ -84,7 +84,7 @@ final class Resignation {
     boolean refusesCalls() {
         Raft raft = context.raft();
         if (!isStopping || raft.role() == RoleName.LEADER) {
-            return isStopping && raft.takesCommands();
+            return isStopping && raft.isActiveLeader();
         }
         long sinceLedNs = context.clock().nowNs() - ledAtNs;
         return !hasLed
@@ -109,7 +109,7 @@ final class Resignation {
     boolean isOver() {
         Raft raft = context.raft();
         if (raft.role() == RoleName.LEADER) {
-            return isResigning ? isAbandoned() || raft.takesCommands() && isInVain() : raft.takesCommands();
+            return isResigning ? isAbandoned() || raft.isActiveLeader() && isInVain() : raft.isActiveLeader();
         }
         return !hasLed
                 || context.clock().nowNs() - neededAtNs >= context.raftConfig().heartbeatIntervalNs();

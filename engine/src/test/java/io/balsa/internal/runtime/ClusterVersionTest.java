@@ -14,7 +14,6 @@ import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.UnknownEntryException;
 import java.io.IOException;
 import java.time.Duration;
@@ -93,10 +92,11 @@ class ClusterVersionTest {
 
     @Test
     void aResultFromBeforeItRoseIsNoLossAfterARecovery() throws IOException {
-        nodes.beginLogWith(Features.CLUSTER_VERSION - 1);
+        nodes.beginLogWith(EARLIER - 1);
         SessionCluster.Remote client = cluster.client();
         client.submit(Adder.add(1));
         client.isPaused = true;
+        nodes.installThisRelease();
         cluster.restartAll();
         cluster.until("the version", () -> nodes.leader().loop.service().clusterVersion() == OWN);
 
@@ -116,14 +116,15 @@ class ClusterVersionTest {
 
     @Test
     void aSnapshotMayHavePagesOnlyOnceItHasRisen() {
-        nodes.beginLogWith(Features.STORED_PAGES - 1);
-        hold(true);
-        restart(3, OWN);
-        cluster.pass(2 * WAIT_MS);
+        nodes.beginLogWith(15);
+        nodes.leader();
+        cluster.pass(100);
         assertThat(nodes.nodes.values()).noneMatch(ClusterVersionTest::allowsPages);
 
-        hold(false);
-        cluster.pass(2 * WAIT_MS);
+        nodes.installThisRelease();
+        cluster.restartAll();
+        nodes.leader();
+        cluster.pass(100);
         assertThat(nodes.nodes.values()).allMatch(ClusterVersionTest::allowsPages);
     }
 

@@ -10,6 +10,7 @@ import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.RepliesDecoder;
+import io.balsa.codec.SessionChange;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.SessionCluster.Remote;
 import io.balsa.internal.runtime.TurnedCluster.Node;
@@ -146,21 +147,13 @@ class CommandIdsTest {
 
     @Test
     void anIdOfAnotherClusterDoesNotMatchASessionFromBeforeTheUpgrade() {
+        OldLog old = new OldLog(cluster);
         nodes.beginLogWith(7);
-        nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
-        nodes.leader();
-        nodes.assumeVersion(3, 7);
-        cluster.pass(300);
-        Remote client = cluster.client();
-        CommandId id = client.answer(client.calls.session().reserveId(TIMEOUT_NS));
-        nodes.start(3);
-        cluster.pass(300);
+        CommandId id = new CommandId(old.openSession(SessionChange.OPEN), 1, 0);
+        old.submit(id.session(), id.number(), Adder.add(5));
+        old.upgrade(1, 2, 3);
         CommandId foreign = new CommandId(id.session(), id.number(), id.check() + 1);
 
-        assertThat(whatBecameOf(foreign)).isEqualTo(FORGOTTEN);
-        assertThat(cluster.await(client.calls.commands(CallForms.SUBMIT).submit(id, Adder.add(5), TIMEOUT_NS))
-                        .asLong())
-                .isEqualTo(5);
         assertThat(whatBecameOf(foreign)).isEqualTo(FORGOTTEN);
         assertThat(whatBecameOf(id).asLong()).isEqualTo(5);
     }

@@ -9,7 +9,6 @@ import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,26 +27,18 @@ abstract class OrderFixture {
     private final CallForms forms;
 
     OrderFixture(boolean isRemote) {
-        this(isRemote, false, SessionConfig.DEFAULT);
+        this(isRemote, SessionConfig.DEFAULT);
     }
 
-    /** @param isBeforeOrder whether the log begins as the release before the order wrote it, until node 3 starts */
-    OrderFixture(boolean isRemote, boolean isBeforeOrder, SessionConfig sessions) {
+    OrderFixture(boolean isRemote, SessionConfig sessions) {
         cluster.nodes.sessionConfig = sessions;
         cluster.nodes.aroundTransports = losses;
         cluster.restartAll();
-        if (isBeforeOrder) {
-            cluster.nodes.beginLogWith(Features.ORDER - 1);
-        }
         cluster.nodes.kill(cluster.nodes.nodes.values().stream().toList().getLast());
         leader = cluster.nodes.leader();
         forms = isRemote ? cluster.client().calls : cluster.nodes.follower().calls;
         caller = new CallMethods(forms);
-        if (isBeforeOrder) {
-            cluster.nodes.assumeVersion(3, Features.ORDER - 1);
-        } else {
-            cluster.nodes.start(3);
-        }
+        cluster.nodes.start(3);
         cluster.nodes.leader();
         assertThat(cluster.await(caller.submit(Adder.add(0))).isApplied()).isTrue();
     }

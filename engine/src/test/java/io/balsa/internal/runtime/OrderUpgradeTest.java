@@ -2,39 +2,54 @@ package io.balsa.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.config.SessionConfig;
-import java.util.List;
+import io.balsa.api.Outcome;
+import io.balsa.codec.SessionChange;
+import io.balsa.codec.SessionEntryEncoder;
+import io.balsa.codec.SessionTermsEncoder;
+import io.balsa.internal.client.CallForms;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The order is switched on through the log, once every member supports it. */
-@ParameterizedClass(name = "remote client: {0}")
-@ValueSource(booleans = {false, true})
-class OrderUpgradeTest extends OrderFixture {
-    OrderUpgradeTest(boolean isRemote) {
-        super(isRemote, true, SessionConfig.DEFAULT);
+/** A session from before the order of commands, in a log that is migrated. */
+class OrderUpgradeTest {
+    private final SessionCluster cluster = new SessionCluster();
+    private final TurnedCluster nodes = cluster.nodes;
+    private long session;
+
+    @BeforeEach
+    void migrateALogWithOvertakenCommands() {
+        OldLog old = new OldLog(cluster);
+        nodes.beginLogWith(10);
+        session = old.openSession(SessionChange.BEGIN);
+        old.submit(session, 2, Adder.add(2));
+        old.submit(session, 1, Adder.add(1));
+        old.upgrade(1, 2, 3);
     }
 
     @Test
-    void anOpenSessionBecomesOrderedAfterTheUpgradeAndTheOlderLogReplaysAsItWas() {
-        cluster.pass(1_100);
-        cluster.await(send(caller, 0, LONG));
-        losses.requestsToDrop = 1;
-        awaitApplied(List.of(send(caller, 1, LONG), send(caller, 2, LONG)));
-        assertThat(applied()).containsExactly(2L, 1L);
-        long session = leader.adder.session;
-
-        cluster.nodes.start(3);
-        cluster.pass(1_100);
-        cluster.await(send(caller, 0, LONG));
-        losses.requestsToDrop = 1;
-        awaitApplied(List.of(send(caller, 3, LONG), send(caller, 4, LONG)));
-        assertThat(applied()).containsExactly(2L, 1L, 3L, 4L);
-        assertThat(leader.adder.session).isEqualTo(session);
+    void theOlderLogReplaysAsItWas() {
+        cluster.await(nodes.leader().add(3)).asLong();
+        assertThat(nodes.leader().adder.added).containsExactly(2L, 1L, 3L);
 
         cluster.restartAll();
-        cluster.nodes.leader();
-        assertThat(applied()).containsExactly(2L, 1L, 3L, 4L);
+        nodes.leader();
+        cluster.pass(50);
+        assertThat(nodes.leader().adder.added).containsExactly(2L, 1L, 3L);
+    }
+
+    /** A client of 0.9.0 sends these for a session that it has opened before the migration. */
+    @ParameterizedTest
+    @EnumSource(names = {"ORDER", "STRICT"})
+    void aLeaderStillGrantsTheRequestsForAHigherOrder(SessionChange change) {
+        UnsafeBuffer request =
+                new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH + SessionTermsEncoder.BLOCK_LENGTH]);
+        new SessionEntryEncoder().wrap(request, 0).session(session).change(change);
+
+        Outcome outcome = cluster.await(cluster.client().calls.call(CallForms.SESSION, request, 0, request.capacity()));
+
+        assertThat(outcome.isApplied()).isTrue();
     }
 }

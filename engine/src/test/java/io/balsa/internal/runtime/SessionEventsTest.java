@@ -10,6 +10,7 @@ import io.balsa.api.Identity.Role;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.codec.CursorChange;
+import io.balsa.codec.SessionChange;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Heard;
@@ -233,27 +234,24 @@ class SessionEventsTest {
     }
 
     @Test
-    void eventsWaitForEveryMemberAndThenBeginWithTheOpenSessions() {
+    void eventsBeginWithTheOpenSessionsOfALogThatIsMigrated() {
+        OldLog old = new OldLog(cluster);
         nodes.beginLogWith(7);
-        nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
-        nodes.leader();
-        nodes.assumeVersion(3, 7);
-        cluster.pass(300);
-        Name before = cluster.client().session();
-        Remote closed = cluster.client();
-        Name neverClosed = closed.session();
-        closed.close();
-        assertEvents(before);
+        long first = old.openSession(SessionChange.OPEN);
+        long second = old.openSession(SessionChange.OPEN);
+        assertEvents(new Name(first, 0));
 
-        nodes.start(3);
-        cluster.pass(300);
+        old.upgrade(1, 2, 3);
+        nodes.leader();
+        assertEvents(new Name(first, 0), OPENED);
+        long migration = nodes.leader().loop.raft().lastIndex();
         Name after = cluster.keptAlive().session();
 
-        assertEvents(before, OPENED);
+        assertEvents(after, OPENED);
         assertThat(nodes.leader().sessions.events)
                 .containsExactly(
-                        new SessionRecorder.Event(before.id(), OPENED, after.id()),
-                        new SessionRecorder.Event(neverClosed.id(), OPENED, after.id()),
+                        new SessionRecorder.Event(first, OPENED, migration),
+                        new SessionRecorder.Event(second, OPENED, migration),
                         new SessionRecorder.Event(after.id(), OPENED, after.id()));
     }
 }

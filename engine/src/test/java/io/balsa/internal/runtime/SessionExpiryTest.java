@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.codec.EntryType;
+import io.balsa.codec.SessionChange;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.CallMethods;
@@ -15,7 +16,6 @@ import io.balsa.internal.client.SessionCalls.Name;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.runtime.SessionCluster.Remote;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.EntryFrame;
 import java.time.Duration;
 import java.util.List;
@@ -201,61 +201,34 @@ class SessionExpiryTest {
     }
 
     @Test
-    void untilTheVersionIsRaisedSessionsFollowTheClusterTime() {
-        nodes.beginLogWith(Features.LEADER_EXPIRY - 1);
-        Name session = cluster.client().session();
-
+    void sessionsThatTheClusterTimeHasEndedInAnOldLogEndThereAtAReplay() {
+        OldLog old = new OldLog(cluster);
+        nodes.beginLogWith(15);
+        long session = old.openSession(SessionChange.BEGIN_MANAGED);
         nodes.clock.jump(TWO_HOURS_MS);
-        cluster.pass(50);
+        cluster.pass(500);
+        old.append(EntryType.NO_OP, 0, 0, new UnsafeBuffer(new byte[0]));
 
-        assertThat(nodes.leader().sessions.of(session.id())).containsExactly(OPENED, "EXPIRED");
+        old.upgrade(1, 2, 3);
+        nodes.openSession(nodes.leader());
+
+        assertThat(nodes.leader().sessions.of(session)).containsExactly(OPENED, "EXPIRED");
     }
 
     @Test
     void aStepThatAnEarlierReleaseHasLoggedStillEndsNoSession() {
-        nodes.beginLogWith(Features.LEADER_EXPIRY - 1);
-        Name session = cluster.client().session();
+        OldLog old = new OldLog(cluster);
+        nodes.beginLogWith(15);
+        Name session = new Name(old.openSession(SessionChange.BEGIN_MANAGED), 0);
         Raft leader = nodes.leader().loop.raft();
 
         leader.origin(0, 1, leader.lastTimeStamp() + TWO_HOURS_MS);
         leader.append(EntryType.CLOCK_STEP, new UnsafeBuffer(new byte[0]), 0, 0);
         cluster.pass(50);
-        cluster.restartAll();
+        old.upgrade(1, 2, 3);
         cluster.pass(500);
 
         assertThat(nodes.leader().loop.parts.applier.clusterTimeMs()).isEqualTo(leader.lastTimeStamp());
         assertThat(isOpen(session)).isTrue();
-    }
-
-    /** 0.5.0 does not count that time, so its data must open with its sessions. */
-    @Test
-    void theTimeForWhichAClusterOfThePreviousReleaseWasDownEndsNoSession() {
-        nodes.beginLogWith(Features.LEADER_EXPIRY - 1);
-        Remote client = cluster.client();
-        Name session = client.session();
-        cluster.snapshotAll();
-
-        List.copyOf(nodes.nodes.values()).forEach(nodes::kill);
-        nodes.clock.jump(TWO_HOURS_MS);
-        IntStream.rangeClosed(1, 2).forEach(nodes::start);
-        client.submit(Adder.add(1)).asLong();
-
-        assertThat(nodes.leader().loop.service().hasLeaderExpiry()).isFalse();
-        assertThat(isOpen(session)).isTrue();
-    }
-
-    @Test
-    void theSessionsOfAnUpgradedClusterAreLeftToTheLeaderWithTheVersion() {
-        SessionCluster upgraded = new SessionCluster(TestConfigs.withUpgradeWait(Duration.ofSeconds(1)));
-        upgraded.nodes.beginLogWith(Features.LEADER_EXPIRY - 1);
-        Remote client = upgraded.client();
-        Name session = client.session();
-        assertThat(upgraded.nodes.leader().loop.service().hasLeaderExpiry()).isFalse();
-        upgraded.pass(1_500);
-
-        upgraded.nodes.clock.jump(TWO_HOURS_MS);
-
-        client.submit(Adder.add(1)).asLong();
-        assertThat(client.session()).isEqualTo(session);
     }
 }

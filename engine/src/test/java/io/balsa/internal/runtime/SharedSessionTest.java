@@ -24,7 +24,7 @@ class SharedSessionTest extends OrderFixture {
     private static final Duration PROMPTLY = Duration.ofMillis(200);
 
     SharedSessionTest(boolean isRemote) {
-        super(isRemote, false, new SessionConfig(Duration.ofHours(1).toNanos(), 16, MAX_COMMANDS, 1 << 16));
+        super(isRemote, new SessionConfig(Duration.ofHours(1).toNanos(), 16, MAX_COMMANDS, 1 << 16));
     }
 
     private void assertAStreamGoesOn() {

@@ -238,15 +238,15 @@ final class TurnedCluster {
         return this;
     }
 
-    /** Before the first turn: the log begins as if that wire version's release had written its first entry. */
+    /** Before the first turn: the log begins as if that wire version's release had written its first entry, and no node migrates it. */
     void beginLogWith(int version) {
         firstVersion = version;
         nodes.values().forEach(node -> node.loop.parts.version.imitate(version));
     }
 
-    /** The running nodes take a member that is down for one of that version, so that the leader writes a log as that release did. */
-    void assumeVersion(int member, int version) {
-        nodes.values().forEach(node -> node.loop.parts.version.members.onHeard(member, version));
+    /** Nodes that start from now on are of this release again, and migrate the log that {@link #beginLogWith} has begun. */
+    void installThisRelease() {
+        firstVersion = 0;
     }
 
     /** All nodes start anew with empty directories, and then as {@link #beginLogWith}. */

@@ -33,6 +33,7 @@ public final class Node {
     private final Host host;
     private final Storage storage;
     private Membership initialMembers;
+    private @Nullable NodeLoop imitatingLoop;
     private NodeOptions options;
 
     Node(Simulation simulation, int id, Membership initialMembers, EventQueue time, Chance chance) {
@@ -544,12 +545,22 @@ public final class Node {
     }
 
     /**
-     * A log that its present process begins looks as if the release of that wire version had begun it.
+     * A log that its present process begins looks as if the release of that wire version had begun it, and that process migrates none.
      *
      * @hidden Internal, not part of the API.
      */
     public void imitateVersion(int version) {
         new HostedLoop(Objects.requireNonNull(loop())).clusterVersion().imitate(version);
+        imitatingLoop = loop();
+    }
+
+    /**
+     * Whether its present process was told to {@linkplain #imitateVersion imitate} an earlier release.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean isImitating() {
+        return imitatingLoop != null && imitatingLoop.equals(loop());
     }
 
     private @Nullable NodeLoop loop() {

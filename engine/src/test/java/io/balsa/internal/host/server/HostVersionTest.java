@@ -51,6 +51,10 @@ class HostVersionTest {
     }
 
     private List<Integer> storedOn(int host) {
+        return storedOn(hosts, host);
+    }
+
+    private static List<Integer> storedOn(TurnedHosts hosts, int host) {
         return hosts.host(host).shard.replicas().stream()
                 .map(replica -> requireNonNull(replica.loop()).service().clusterVersion())
                 .toList();
@@ -71,6 +75,32 @@ class HostVersionTest {
 
         hosts.untilAsleep();
         assertThat(storedOn(1)).containsExactly(OWN, OWN);
+    }
+
+    @Test
+    void everyOldGroupIsMigratedUnderAHoldWithAHostDown() {
+        TurnedHosts old = new TurnedHosts(3, "");
+        old.firstVersion = 16;
+        for (int host = 1; host <= 3; host++) {
+            old.kill(host);
+            old.start(host);
+        }
+        for (int group = 1; group <= 2; group++) {
+            old.await(old.host(1).catalogue().create("g" + group, "count", 1_000_000, 3, List.of(1, 2, 3)));
+            old.pass(1_500);
+            old.await(old.host(1).submit(group, ADD)).asLong();
+        }
+        old.await(new ClusterCalls(old.await(old.host(1).shard.handle(2)).calls())
+                .holdUpgrade(true, Duration.ofSeconds(5)));
+        assertThat(storedOn(old, 1)).containsExactly(16, 16, 16);
+
+        old.firstVersion = 0;
+        List.of(1, 2, 3).forEach(old::kill);
+        List.of(1, 2).forEach(old::start);
+        old.pass(10_000);
+
+        assertThat(storedOn(old, 1)).containsExactly(EARLIER, EARLIER, EARLIER);
+        assertThat(old.await(old.host(2).submit(2, ADD)).asLong()).isEqualTo(2);
     }
 
     /** That is when the operator needs the way back. */

@@ -19,6 +19,8 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.internal.runtime.HostedLoop;
+import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.spi.Journal;
 import io.balsa.spi.Transport;
 import io.balsa.testing.MemoryDisk;
@@ -67,6 +69,9 @@ final class TurnedHosts {
     /** Wraps the journal of each replica that is created from now on, by the id of its group. */
     BiFunction<Integer, Journal, Journal> aroundJournals = (groupId, journal) -> journal;
 
+    /** Unless 0, replicas that start from now on begin a log with that cluster version, and migrate none. */
+    int firstVersion;
+
     /** Turns the clients. */
     Runnable afterRound = () -> {};
 
@@ -74,6 +79,11 @@ final class TurnedHosts {
         @Override
         public Journal observe(GroupSpec group, Journal journal) {
             return aroundJournals.apply(group.id(), journal);
+        }
+
+        @Override
+        public void onStarted(Replica replica, NodeLoop loop) {
+            new HostedLoop(loop).clusterVersion().imitate(firstVersion);
         }
     };
 

@@ -6,6 +6,7 @@ import io.balsa.simulator.frame.WireVersions;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.OptionalInt;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,9 @@ final class Ledger {
         final long resumedSession;
 
         final int versionSet;
+        /** The highest that this entry or an earlier one of its log has set. */
+        int logVersion;
+
         final boolean isCommand;
         final boolean isConfiguration;
         final int payload;
@@ -121,5 +125,12 @@ final class Ledger {
         }
         int payload = hashOf(frame.buffer(), frame.offset(), frame.length());
         newest[index] = new Entry(newest[index], frame, previousTerm, new Hashes(hashOf(frame), payload), batch);
+        Entry added = Objects.requireNonNull(newest[index]);
+        added.logVersion = Math.max(added.versionSet, versionAt(index - 1, previousTerm));
+    }
+
+    /** The cluster's version of the log that ends with that entry; 0 for none. */
+    int versionAt(long index, long term) {
+        return index > 0 && find(index, term) instanceof Entry entry ? entry.logVersion : 0;
     }
 }

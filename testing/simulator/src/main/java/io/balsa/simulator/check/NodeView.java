@@ -75,7 +75,7 @@ final class NodeView {
         /** A transfer can begin or end in a turn that sends nothing: a host's leader gives one up and falls asleep at once. */
         private static boolean takesCommands(Node node) {
             Raft raft = node.raft();
-            return raft != null && raft.takesCommands();
+            return raft != null && raft.isActiveLeader();
         }
 
         /** Whether that is still what can be seen. */

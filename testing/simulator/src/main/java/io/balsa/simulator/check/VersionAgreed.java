@@ -16,7 +16,8 @@ import org.agrona.collections.Int2ObjectHashMap;
 
 /**
  * Rule 80: a leader raises the cluster's version only without a hold, and after it has heard every member run the new release for the wait. A replica
- * has that version exactly if it has applied the entry, and from then on it counts no older member. It judges from what the operator did, from the
+ * has that version exactly if it has applied the entry, and from then on it counts no older member. In a log below
+ * version 18, a leader of this release writes nothing between its opening entry and the one that migrates the log. It judges from what the operator did, from the
  * frames that nodes took, and from the entries that leaders wrote.
  */
 final class VersionAgreed extends Checker {
@@ -83,6 +84,9 @@ final class VersionAgreed extends Checker {
             return;
         }
         int version = WireVersions.versionSetBy(entry);
+        if (!node.isImitating() && cluster.ledger().find(entry.index(), entry.term()) == null) {
+            requireMigrated(view, entry);
+        }
         mayHaveExpiry |= version >= Features.LEADER_EXPIRY;
         require(mayHaveExpiry || !WireVersions.isExpiry(entry), view, "writes an entry that old members cannot read");
         if (version == WireVersions.CURRENT && !raises.containsKey(new LogEnd(entry.term(), entry.index()))) {
@@ -90,6 +94,22 @@ final class VersionAgreed extends Checker {
             if (entry.index() > 1 && raisedIndex() == Long.MAX_VALUE) {
                 requireWait(view, node);
             }
+        }
+    }
+
+    private void requireMigrated(NodeView view, EntryFrame entry) {
+        long previousTerm = view.journal().written().log().termAt(entry.index() - 1);
+        if (previousTerm != entry.term()) {
+            return;
+        }
+        int before = cluster.ledger().versionAt(entry.index() - 1, previousTerm);
+        if (before < WireVersions.MIGRATED) {
+            count.judge();
+            cluster.judgements.reach("a leader migrates an old log");
+            require(
+                    WireVersions.versionSetBy(entry) == WireVersions.MIGRATED,
+                    view,
+                    "writes an entry of type " + entry.type() + " to a log of cluster version " + before);
         }
     }
 

@@ -10,6 +10,9 @@ public final class WireVersions {
     /** Of this release. */
     public static final int CURRENT = MessageHeaderEncoder.SCHEMA_VERSION;
 
+    /** What a leader of this release raises an older log to. */
+    public static final int MIGRATED = 18;
+
     private WireVersions() {}
 
     /** Makes a frame pass for one of another release. */
