@@ -54,9 +54,7 @@ public interface CommandFeed extends AutoCloseable {
      * @return the number of commands and events delivered
      * @throws GapException also if the events at the position are no longer recorded
      */
-    default int pollWithEvents(EventHandler handler, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no events");
-    }
+    int pollWithEvents(EventHandler handler, Duration timeout);
 
     /**
      * The index to resume from: every command below it has been delivered or skipped. {@link #END} until the cluster has answered, for a feed
@@ -74,9 +72,7 @@ public interface CommandFeed extends AutoCloseable {
      *
      * @throws IllegalStateException while the position is {@link #END}
      */
-    default Checkpoint checkpoint() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no checkpoints");
-    }
+    Checkpoint checkpoint();
 
     /**
      * Sets how long the feed waits while its node or client has no contact with a leader. After that, {@link #poll} throws
@@ -85,9 +81,7 @@ public interface CommandFeed extends AutoCloseable {
      *
      * @param timeout positive
      */
-    default void leaderTimeout(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no leader timeout");
-    }
+    void leaderTimeout(Duration timeout);
 
     /**
      * Continues at another index, earlier or later. The cursor stays where it is, except after a {@link LogChangedException}.

@@ -83,21 +83,16 @@ public interface ReplicatedStateMachine {
      * @return false if there is no space for all of them; then none is submitted, and the handler is not called
      * @throws IllegalArgumentException if the lengths do not add up, a command is too long, or the batch can never fit in the queue
      */
-    default boolean submitAll(
-            DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not submit many commands at once");
-    }
+    boolean submitAll(DirectBuffer commands, int offset, int length, long firstCorrelationId, OutcomeHandler handler);
 
     /** As {@link #submitAll(DirectBuffer, int, int, long, OutcomeHandler)}, with a timeout. */
-    default boolean submitAll(
+    boolean submitAll(
             DirectBuffer commands,
             int offset,
             int length,
             Duration timeout,
             long firstCorrelationId,
-            OutcomeHandler handler) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not submit many commands at once");
-    }
+            OutcomeHandler handler);
 
     /**
      * As {@link #submit(DirectBuffer, int, int, long, OutcomeHandler)}, but zero-copy: the caller encodes the command directly into the
@@ -108,15 +103,10 @@ public interface ReplicatedStateMachine {
      * @throws IllegalArgumentException when the length is negative or above the limit
      * @throws IllegalStateException when the claim is still open
      */
-    default boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not take claims");
-    }
+    boolean tryClaim(int length, long correlationId, OutcomeHandler handler, CommandClaim claim);
 
     /** As {@link #tryClaim(int, long, OutcomeHandler, CommandClaim)}, with a timeout. */
-    default boolean tryClaim(
-            int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not take claims");
-    }
+    boolean tryClaim(int length, Duration timeout, long correlationId, OutcomeHandler handler, CommandClaim claim);
 
     /**
      * Resolves an unknown outcome: {@link Outcome.Applied} with the command's result; {@link Outcome.NotAppended} if it was not applied and
@@ -126,9 +116,7 @@ public interface ReplicatedStateMachine {
      * @param timeout after it the future completes with {@code outcome} itself; ask again then
      * @return completed with the outcome, never exceptionally
      */
-    default CompletableFuture<Outcome> whatBecameOf(Outcome.Unknown outcome, Duration timeout) {
-        return CompletableFuture.completedFuture(new Outcome.Unknown(Reason.FORGOTTEN));
-    }
+    CompletableFuture<Outcome> whatBecameOf(Outcome.Unknown outcome, Duration timeout);
 
     /**
      * As {@link #whatBecameOf(Outcome.Unknown, Duration)}, by the id of the command. Any node or client of the cluster may ask; with TLS
@@ -136,9 +124,7 @@ public interface ReplicatedStateMachine {
      *
      * @param timeout after it the outcome is {@link Outcome.Unknown} with another reason than {@link Reason#FORGOTTEN}; ask again then
      */
-    default CompletableFuture<Outcome> whatBecameOf(CommandId id, Duration timeout) {
-        return CompletableFuture.completedFuture(id.unknown(Reason.FORGOTTEN));
-    }
+    CompletableFuture<Outcome> whatBecameOf(CommandId id, Duration timeout);
 
     /**
      * Reserves the id of one command, so that it can be stored before the command is submitted. The cluster keeps the outcome of such a
@@ -149,40 +135,28 @@ public interface ReplicatedStateMachine {
      * @return fails with a {@link java.util.concurrent.TimeoutException} if no session opens in time, and with an
      *     {@link IllegalStateException} if this object is closed or fenced, or its certificate lacks the role {@code write}
      */
-    default CompletableFuture<CommandId> reserveId(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not reserve ids");
-    }
+    CompletableFuture<CommandId> reserveId(Duration timeout);
 
     /**
      * As {@link #submit(byte[], Duration)}, under an id that this object {@linkplain #reserveId reserved}. If the id was used before or is
      * not reserved any more, nothing is sent, and the outcome is {@link Outcome.Unknown} with {@link Reason#FAILED}: ask what became of it.
      */
-    default CompletableFuture<Outcome> submit(CommandId id, byte[] command, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not reserve ids");
-    }
+    CompletableFuture<Outcome> submit(CommandId id, byte[] command, Duration timeout);
 
     /** As {@link #submit(CommandId, byte[], Duration)}, and blocks as {@link #submitAndWait(byte[], Duration)} does. */
-    default Outcome submitAndWait(CommandId id, byte[] command, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not reserve ids");
-    }
+    Outcome submitAndWait(CommandId id, byte[] command, Duration timeout);
 
     /** As {@link #submit(CommandId, byte[], Duration)}, with a handler. */
-    default boolean submit(CommandId id, byte[] command, Duration timeout, long correlationId, OutcomeHandler handler) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not reserve ids");
-    }
+    boolean submit(CommandId id, byte[] command, Duration timeout, long correlationId, OutcomeHandler handler);
 
     /**
      * A view whose commands have no session, and so no deduplication or order. They cost a little less and are never retried: if the leader is lost
      * while they are in flight, their outcome stays unknown.
      */
-    default ReplicatedStateMachine withoutSession() {
-        return this;
-    }
+    ReplicatedStateMachine withoutSession();
 
     /** A new view whose commands are applied in order and without gaps. */
-    default CommandStream newStream() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no streams");
-    }
+    CommandStream newStream();
 
     /**
      * A linearizable read: the answer reflects every command whose outcome any caller knew before this call began. It changes nothing, and
@@ -212,23 +186,10 @@ public interface ReplicatedStateMachine {
      * @param freshness how up to date the state must be
      * @return as {@link #query(byte[])}
      */
-    default CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout) {
-        CompletableFuture<Outcome> newest = query(query, timeout);
-        if (freshness.index() == 0) {
-            return newest;
-        }
-        return newest.thenApply(outcome -> outcome instanceof Outcome.Applied read && read.index() < freshness.index()
-                ? new Outcome.NotAppended(Reason.FAILED)
-                : outcome);
-    }
+    CompletableFuture<Outcome> query(byte[] query, Freshness freshness, Duration timeout);
 
     /** As {@link #query(byte[], Freshness, Duration)}. */
-    default CompletableFuture<Outcome> query(
-            DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
-        byte[] bytes = new byte[length];
-        query.getBytes(offset, bytes);
-        return query(bytes, freshness, timeout);
-    }
+    CompletableFuture<Outcome> query(DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout);
 
     /** As {@link #query(byte[], Freshness, Duration)}, and blocks as {@link #submitAndWait(byte[], Duration)} does. */
     default Outcome queryAndWait(byte[] query, Freshness freshness, Duration timeout) {
@@ -236,21 +197,17 @@ public interface ReplicatedStateMachine {
     }
 
     /** As {@link #queryAndWait(byte[], Freshness, Duration)}. */
-    default Outcome queryAndWait(DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout) {
-        return query(query, offset, length, freshness, timeout).join();
-    }
+    Outcome queryAndWait(DirectBuffer query, int offset, int length, Freshness freshness, Duration timeout);
 
     /** As {@link #query(byte[], Freshness, Duration)}, with a handler and without allocation. */
-    default boolean query(
+    boolean query(
             DirectBuffer query,
             int offset,
             int length,
             Freshness freshness,
             Duration timeout,
             long correlationId,
-            OutcomeHandler handler) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not take stale reads with a handler");
-    }
+            OutcomeHandler handler);
 
     /** As {@link #query(byte[])}, and blocks as {@link #submitAndWait(byte[], Duration)} does. */
     default Outcome queryAndWait(byte[] query, Duration timeout) {
@@ -273,14 +230,10 @@ public interface ReplicatedStateMachine {
      *
      * @param from the lowest index to deliver: 1 for all commands, or {@link CommandFeed#END} for new ones only
      */
-    default CommandFeed tail(long from) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
-    }
+    CommandFeed tail(long from);
 
     /** As {@link #tail(long)}, but in any other log than the checkpoint's, polling throws a {@link CommandFeed.LogChangedException}. */
-    default CommandFeed tail(CommandFeed.Checkpoint from) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
-    }
+    CommandFeed tail(CommandFeed.Checkpoint from);
 
     /**
      * As {@link #tail(long)}, from where a named cursor was last {@linkplain CommandFeed#commit() committed}. A new cursor begins at index 1.
@@ -289,40 +242,30 @@ public interface ReplicatedStateMachine {
      *
      * @param cursor 1 to 128 ASCII letters, digits and {@code . _ - : /}
      */
-    default CommandFeed tail(String cursor) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
-    }
+    CommandFeed tail(String cursor);
 
     /**
      * As {@link #tail(String)}, but first sets the cursor to {@code from}. An index does not identify its log. So if it lies beyond a recovery or
      * restore, and the cursor has not been used since then, polling throws a {@link CommandFeed.LogChangedException}.
      */
-    default CommandFeed tail(String cursor, long from) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
-    }
+    CommandFeed tail(String cursor, long from);
 
     /** As {@link #tail(CommandFeed.Checkpoint)}, and sets the cursor there. For a reader that stores its checkpoint with its own data. */
-    default CommandFeed tail(String cursor, CommandFeed.Checkpoint from) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
-    }
+    CommandFeed tail(String cursor, CommandFeed.Checkpoint from);
 
     /**
      * Fetches the named cursors from the leader, each with the index at which it resumes.
      *
      * @return completed exceptionally, with a {@link CommandFeed.FeedException}, if there is no answer in time
      */
-    default CompletableFuture<Map<String, Long>> cursors(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
-    }
+    CompletableFuture<Map<String, Long>> cursors(Duration timeout);
 
     /**
      * Deletes a named cursor, if it exists, and so releases the log that it holds.
      *
      * @return as {@link CommandFeed#commit(long)}
      */
-    default CompletableFuture<Void> deleteCursor(String cursor, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no feed");
-    }
+    CompletableFuture<Void> deleteCursor(String cursor, Duration timeout);
 
     /** As {@link #members(Duration)}, with a timeout of 5 seconds. */
     default CompletableFuture<ClusterOutcome> members() {
@@ -334,9 +277,7 @@ public interface ReplicatedStateMachine {
      *
      * @return completed with the outcome, never exceptionally, like the futures of the other administrative requests
      */
-    default CompletableFuture<ClusterOutcome> members(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not list members");
-    }
+    CompletableFuture<ClusterOutcome> members(Duration timeout);
 
     /** As {@link #changeMembers(MembershipChange, Duration)}, with a timeout of an hour, because a new member may take long to catch up. */
     default CompletableFuture<ClusterOutcome> changeMembers(MembershipChange change) {
@@ -349,9 +290,7 @@ public interface ReplicatedStateMachine {
      * @param timeout after it the outcome is unknown, but the change continues
      * @throws IllegalArgumentException when an address is not {@code host:port}
      */
-    default CompletableFuture<ClusterOutcome> changeMembers(MembershipChange change, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not change members");
-    }
+    CompletableFuture<ClusterOutcome> changeMembers(MembershipChange change, Duration timeout);
 
     /** As {@link #transferLeadership(int, Duration)}, with a timeout of 30 seconds. */
     default CompletableFuture<ClusterOutcome> transferLeadership(int nodeId) {
@@ -364,9 +303,7 @@ public interface ReplicatedStateMachine {
      *
      * @param nodeId the target; 0 for the member with the highest priority and the longest log
      */
-    default CompletableFuture<ClusterOutcome> transferLeadership(int nodeId, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not transfer leadership");
-    }
+    CompletableFuture<ClusterOutcome> transferLeadership(int nodeId, Duration timeout);
 
     /** As {@link #readmit(int, Duration)}, with a timeout of an hour, because the member may take long to catch up. */
     default CompletableFuture<ClusterOutcome> readmit(int nodeId) {
@@ -380,9 +317,7 @@ public interface ReplicatedStateMachine {
      *
      * @param timeout after it the outcome is unknown; repeat the request then
      */
-    default CompletableFuture<ClusterOutcome> readmit(int nodeId, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not readmit members");
-    }
+    CompletableFuture<ClusterOutcome> readmit(int nodeId, Duration timeout);
 
     /**
      * Sets a cluster time that is in the future back to the majority's clock. Sessions keep their remaining time. State machines are
@@ -393,9 +328,7 @@ public interface ReplicatedStateMachine {
      *     than requested
      * @param timeout after it the outcome is unknown. Repeating the request is safe: it is refused once the time is correct
      */
-    default CompletableFuture<ClusterOutcome> resetClusterTime(boolean keepDeadlines, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not reset the cluster time");
-    }
+    CompletableFuture<ClusterOutcome> resetClusterTime(boolean keepDeadlines, Duration timeout);
 
     /**
      * Keeps a newer schema or {@linkplain StateMachine#highestVersion version} from coming into force, so that upgraded members can still be
@@ -403,14 +336,10 @@ public interface ReplicatedStateMachine {
      *
      * @param timeout after it the outcome is unknown. Repeating the request is safe
      */
-    default CompletableFuture<ClusterOutcome> holdUpgrade(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not hold upgrades");
-    }
+    CompletableFuture<ClusterOutcome> holdUpgrade(Duration timeout);
 
     /** Ends {@link #holdUpgrade}. The newer schema and version come into force as soon as the members have them. */
-    default CompletableFuture<ClusterOutcome> releaseUpgrade(Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not hold upgrades");
-    }
+    CompletableFuture<ClusterOutcome> releaseUpgrade(Duration timeout);
 
     /**
      * How a client turns its calls into bytes, and bytes into replies. The typed layer's {@code Protocol} is one. Implement it to use the test
