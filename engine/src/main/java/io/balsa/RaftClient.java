@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * another node, to which it keeps a {@linkplain Builder#spareLinks spare link}.
  *
  * <p>Retries are automatic and idempotent: until its deadline a command is resent after any failure, and the cluster deduplicates it by the
- * client's session. If the deadline passes without a reply, the outcome is {@link Outcome.Unknown}, and {@link ReplicatedStateMachine#whatBecameOf} can resolve
+ * client's session. If the deadline passes without a reply, the outcome is {@link Outcome.Unknown}, and {@link io.balsa.api.StateMachineCalls#whatBecameOf} can resolve
  * it later. Queries change nothing, and are retried too.
  */
 public final class RaftClient extends CallMethods implements ReplicatedStateMachine, AutoCloseable {

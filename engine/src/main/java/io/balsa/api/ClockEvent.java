@@ -13,7 +13,7 @@ public enum ClockEvent {
     LEAPT,
     /**
      * The cluster time is ahead of the clocks by the value, and stands still: no timer fires until the clocks catch up, or until
-     * {@link ReplicatedStateMachine#resetClusterTime} is called.
+     * {@link ClusterAdministration#resetClusterTime} is called.
      */
     CLUSTER_TIME_AHEAD,
     /** The cluster time is no longer {@linkplain #CLUSTER_TIME_AHEAD ahead}. The value is 0. */

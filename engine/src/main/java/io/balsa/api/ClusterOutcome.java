@@ -14,7 +14,7 @@ public sealed interface ClusterOutcome {
     /** Nothing was changed. */
     record Refused(ClusterRefusal why) implements ClusterOutcome {}
 
-    /** The request may have taken effect, or may still do so. {@link ReplicatedStateMachine#members} shows the current membership. */
+    /** The request may have taken effect, or may still do so. {@link ClusterAdministration#members} shows the current membership. */
     record Unknown(Reason reason) implements ClusterOutcome {}
 
     /** Whether the request succeeded. */

@@ -6,7 +6,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Space for one command in the next outgoing batch, reserved by {@link ReplicatedStateMachine#tryClaim}. Write the command into
+ * Space for one command in the next outgoing batch, reserved by {@link StateMachineCalls#tryClaim}. Write the command into
  * {@link #buffer()}, then call {@link #commit()} or {@link #abort()} promptly: an open claim holds up later calls of the same node or
  * client, at most until its timeout.
  *

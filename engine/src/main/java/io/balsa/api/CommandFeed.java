@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the commands that the state machine has applied, each once and in log order. Open one with {@link ReplicatedStateMachine#tail(long)},
- * or with {@link ReplicatedStateMachine#tail(String)} for a named cursor.
+ * Reads the commands that the state machine has applied, each once and in log order. Open one with {@link CommandFeeds#tail(long)},
+ * or with {@link CommandFeeds#tail(String)} for a named cursor.
  *
  * <pre>{@code
  * try (CommandFeed feed = client.tail("audit")) {
@@ -67,7 +67,7 @@ public interface CommandFeed extends AutoCloseable {
 
     /**
      * The {@link #position}, with the identity of the log up to there. For exactly-once processing, store it atomically with your own data, inside
-     * the handler or after a poll, and resume with {@link ReplicatedStateMachine#tail(String, Checkpoint)}. A feed that was placed by an index or
+     * the handler or after a poll, and resume with {@link CommandFeeds#tail(String, Checkpoint)}. A feed that was placed by an index or
      * a cursor learns that identity when its position first advances.
      *
      * @throws IllegalStateException while the position is {@link #END}
@@ -97,7 +97,7 @@ public interface CommandFeed extends AutoCloseable {
     CompletableFuture<Void> commit();
 
     /**
-     * Moves the named cursor forward, so that the log below {@code index} may be compacted, and {@link ReplicatedStateMachine#tail(String)}
+     * Moves the named cursor forward, so that the log below {@code index} may be compacted, and {@link CommandFeeds#tail(String)}
      * resumes there. Commit only what you have stored safely. A commit is a log entry, so about one a second is enough.
      *
      * @return completed when the cursor has moved; exceptionally, with a {@link FeedException}, if that is not known. A later commit makes up
@@ -118,7 +118,7 @@ public interface CommandFeed extends AutoCloseable {
      */
     long restore(SnapshotReader reader, Duration timeout) throws IOException;
 
-    /** Ends this reader. Its cursor stays until {@link ReplicatedStateMachine#deleteCursor}. Any thread. Idempotent. */
+    /** Ends this reader. Its cursor stays until {@link CommandFeeds#deleteCursor}. Any thread. Idempotent. */
     @Override
     void close();
 

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /**
  * Identifies a command in its cluster. Log it, or store its {@linkplain #toString text}, and pass it to
- * {@link ReplicatedStateMachine#whatBecameOf(CommandId, java.time.Duration)} on any node or client, also after a restart.
+ * {@link StateMachineCalls#whatBecameOf(CommandId, java.time.Duration)} on any node or client, also after a restart.
  *
  * @param session the session in which the command was sent. Each resumption of a session has a number of its own here
  * @param number of the command in that session, from 1

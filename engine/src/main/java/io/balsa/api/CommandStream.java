@@ -2,7 +2,7 @@ package io.balsa.api;
 
 /**
  * A view of a node or client whose applied commands are always a prefix of those submitted, however many are in flight. Create one with
- * {@link ReplicatedStateMachine#newStream}. It needs no closing, and is thread safe.
+ * {@link StateMachineCalls#newStream}. It needs no closing, and is thread safe.
  *
  * <ul>
  *   <li>A command that does not end as {@link Outcome.Applied} breaks the stream. Later commands and queries then end as

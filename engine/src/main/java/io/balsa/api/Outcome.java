@@ -72,7 +72,7 @@ public sealed interface Outcome {
      */
     record NotAppended(Reason reason) implements Outcome {}
 
-    /** May have been applied, or may still be. Submitting again may apply it twice; see {@link ReplicatedStateMachine#whatBecameOf}. */
+    /** May have been applied, or may still be. Submitting again may apply it twice; see {@link StateMachineCalls#whatBecameOf}. */
     record Unknown(Reason reason) implements Outcome {
         /**
          * The id of the command, to log or store. It takes no part in {@code equals}.

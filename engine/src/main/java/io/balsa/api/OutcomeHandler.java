@@ -39,7 +39,7 @@ public interface OutcomeHandler {
     /**
      * Called in place of {@link #onUnknown(long, Reason)} for a command in a session. By default it calls that method.
      *
-     * @param id for {@link ReplicatedStateMachine#whatBecameOf(CommandId, java.time.Duration)}; safe to keep
+     * @param id for {@link StateMachineCalls#whatBecameOf(CommandId, java.time.Duration)}; safe to keep
      */
     default void onUnknown(long correlationId, Reason reason, CommandId id) {
         onUnknown(correlationId, reason);

@@ -7,7 +7,7 @@ package io.balsa.api;
  * @param fromMs the cluster time before the reset
  * @param toMs the cluster time after it, which is earlier
  * @param keepDeadlines true: timers keep their absolute deadlines; false: they keep their remaining time
- * @see ReplicatedStateMachine#resetClusterTime
+ * @see ClusterAdministration#resetClusterTime
  */
 public record TimeReset(long index, long fromMs, long toMs, boolean keepDeadlines) {
     /**

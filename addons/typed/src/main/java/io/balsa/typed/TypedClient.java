@@ -89,7 +89,7 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         this.onLoop = base.onLoop;
     }
 
-    /** Opens a stream on the same node or client; see {@link ReplicatedStateMachine#newStream}. */
+    /** Opens a stream on the same node or client; see {@link io.balsa.api.StateMachineCalls#newStream}. */
     public TypedStream<C, Q, R> newStream() {
         return new TypedStream<>(protocol, cluster.newStream());
     }
@@ -113,7 +113,7 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
                         : cluster.submitAndWait(encode(command), timeout));
     }
 
-    /** As {@link #submit(Object, Duration)}, under an id from {@link ReplicatedStateMachine#reserveId}. */
+    /** As {@link #submit(Object, Duration)}, under an id from {@link io.balsa.api.StateMachineCalls#reserveId}. */
     public CompletableFuture<TypedOutcome<R>> submit(CommandId id, C command, Duration timeout) {
         return typedOutcome(cluster.submit(id, encode(command), timeout));
     }

@@ -30,7 +30,7 @@ class ReleasedNamesTest {
                     + " -Dbalsa.rewrite=true";
 
     private static final String MARK = "@hidden Internal, not part of the API.";
-    private static final int MAX_ENGINE_TYPES = 69;
+    private static final int MAX_ENGINE_TYPES = 72;
 
     /** Every name that exists. */
     private static final Set<String> PRESENT = new TreeSet<>();
