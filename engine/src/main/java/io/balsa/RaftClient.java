@@ -2,7 +2,6 @@ package io.balsa;
 
 import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
-import io.balsa.api.OutcomeTable;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.config.LimitsConfig;
@@ -164,36 +163,19 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
      * its session.
      *
      * @param seenIndex the highest index that the client had seen
+     * @param seenTerm a bound: lost results have at most this term, and those of the recovered cluster a higher one
      * @param lastIndex of the last entry up to there that has survived; 0 if the cluster cannot tell, so that any result may be lost
      * @param lastTerm of that entry, or 0
      */
-    public record LostResults(long seenIndex, long lastIndex, long lastTerm) {
-        /** The highest term that a lost result can have. */
-        private static final OutcomeTable<Long> SEEN_TERMS = new OutcomeTable<>();
-
-        /** @hidden Internal, not part of the API. */
-        public static LostResults of(long seenIndex, long seenTerm, long lastIndex, long lastTerm) {
-            LostResults lost = new LostResults(seenIndex, lastIndex, lastTerm);
-            SEEN_TERMS.put(lost, seenTerm);
-            return lost;
-        }
-
-        /** As {@link #includes(Outcome.Position)}. */
-        public boolean includes(Outcome.Applied result) {
-            return includes((Outcome.Position) result);
-        }
-
+    public record LostResults(long seenIndex, long seenTerm, long lastIndex, long lastTerm) {
         /**
          * Whether this recovery has lost a result, such as an {@code Outcome.Applied} or a {@code TypedOutcome.Applied}. It is false for the
-         * results of the recovered cluster, although they reuse the lost indexes. Only the instance that the client has passed to the listener
-         * can tell those, and no copy of it.
+         * results of the recovered cluster, although they reuse the lost indexes.
          *
          * <p>It can be true for a read that has survived, because a read carries the term of its node, which may be above {@link #lastTerm}.
          */
         public boolean includes(Outcome.Position result) {
-            Long seenTerm = SEEN_TERMS.get(this);
-            boolean isLater = seenTerm != null && result.term() > seenTerm;
-            return !isLater && (result.index() > lastIndex || result.term() > lastTerm);
+            return result.term() <= seenTerm && (result.index() > lastIndex || result.term() > lastTerm);
         }
     }
 
@@ -325,8 +307,8 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
          */
         public Builder onLostResults(Consumer<LostResults> listener) {
             Objects.requireNonNull(listener);
-            losses =
-                    (seen, seenTerm, last, lastTerm) -> listener.accept(LostResults.of(seen, seenTerm, last, lastTerm));
+            losses = (seen, seenTerm, last, lastTerm) ->
+                    listener.accept(new LostResults(seen, seenTerm, last, lastTerm));
             return this;
         }
 

@@ -24,7 +24,7 @@ class LostTypedResultsTest {
 
     @Test
     void onlyResultsThatTheSurvivorLacksAreIncluded() {
-        LostResults lost = LostResults.of(20, 3, 10, 2);
+        LostResults lost = new LostResults(20, 3, 10, 2);
 
         assertThat(lost.includes(result(10, 2))).isFalse();
         assertThat(lost.includes(result(11, 3))).isTrue();

@@ -482,7 +482,9 @@ class LostResultsTest {
 
         var later = (Outcome.Applied) client.submit(Adder.add(2));
         assertThat(later.asLong()).isEqualTo(3);
-        assertThat(client.losses).containsExactly(new RaftClient.LostResults(lost.index(), 0, 0));
+        long seenTerm = client.losses.getFirst().seenTerm();
+        assertThat(seenTerm).isBetween(lost.term(), later.term() - 1);
+        assertThat(client.losses).containsExactly(new RaftClient.LostResults(lost.index(), seenTerm, 0, 0));
         assertThat(client.losses.getFirst().includes(lost)).isTrue();
         assertThat(client.losses.getFirst().includes(later)).isFalse();
     }
@@ -556,7 +558,10 @@ class LostResultsTest {
         assertThat(lucky.submit(Adder.add(1)).asLong()).isEqualTo(3);
         assertThat(unlucky.submit(Adder.add(1)).asLong()).isEqualTo(4);
         assertThat(lucky.losses).isEmpty();
-        assertThat(unlucky.losses).containsExactly(new RaftClient.LostResults(lost.index(), kept.index(), kept.term()));
+        long seenTerm = unlucky.losses.getFirst().seenTerm();
+        assertThat(seenTerm).isGreaterThanOrEqualTo(lost.term());
+        assertThat(unlucky.losses)
+                .containsExactly(new RaftClient.LostResults(lost.index(), seenTerm, kept.index(), kept.term()));
     }
 
     /** The second leader has compacted the entry, and cannot tell whether the term of the first is of its own history. */

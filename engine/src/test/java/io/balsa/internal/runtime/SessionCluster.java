@@ -66,7 +66,7 @@ final class SessionCluster {
                     readsFromFollowers,
                     false,
                     (seen, seenTerm, last, lastTerm) -> {
-                        losses.add(RaftClient.LostResults.of(seen, seenTerm, last, lastTerm));
+                        losses.add(new RaftClient.LostResults(seen, seenTerm, last, lastTerm));
                         heardAtLastLoss = List.copyOf(heard.numbers);
                     },
                     true);

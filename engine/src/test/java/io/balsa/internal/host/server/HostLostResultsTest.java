@@ -52,7 +52,7 @@ class HostLostResultsTest {
                 null,
                 false,
                 false,
-                (seen, seenTerm, last, lastTerm) -> losses.add(LostResults.of(seen, seenTerm, last, lastTerm)),
+                (seen, seenTerm, last, lastTerm) -> losses.add(new LostResults(seen, seenTerm, last, lastTerm)),
                 true);
         ClientShard client = new ClientShard(settings, this::link, () -> hosts.nowMs() * 1_000_000);
         hosts.afterRound = client::turn;
