@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ConfigFile(Config values, String origin, Path directory, Config overrides, Texts texts) {
     /** Logging configurations know it by this name. */
-    private static final System.Logger LOG = System.getLogger("io.balsa.config.Written");
+    private static final System.Logger LOG = System.getLogger("io.balsa.config");
     /** Every key lies in a section; a name of two parts such as {@code balsa.root} is free for launchers. */
     private static final Pattern OVERRIDE = Pattern.compile("balsa\\.[^.]+\\..+");
 

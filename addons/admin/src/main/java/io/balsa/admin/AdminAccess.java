@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** TLS and roles on the admin port, by the node's credentials. Any thread. */
 final class AdminAccess implements AutoCloseable {
-    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.server");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.admin");
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Credentials credentials;

@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * no certificate. It keeps answering after the node has stopped, until it is closed.
  */
 public final class AdminServer implements AutoCloseable {
-    // Released: the level of this logger can be set by its name.
-    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.admin");
     private static final int BACKLOG = 128;
     private static final Set<String> METHODS = Set.of("GET", "HEAD");
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpPort implements AutoCloseable {
     static final String TEXT = "text/plain; charset=utf-8";
 
-    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.server");
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.admin");
     /** The first byte of a TLS handshake. No HTTP request starts with it. */
     private static final int TLS_HANDSHAKE = 0x16;
 

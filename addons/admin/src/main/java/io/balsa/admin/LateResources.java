@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Addresses, names, ports and mounts that a booting machine may provide only after the node has started. */
 final class LateResources {
-    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.admin");
 
     private LateResources() {}
 

@@ -53,8 +53,7 @@ import org.jspecify.annotations.Nullable;
  * ends the JVM with 0, or with 1 if they fail.
  */
 public final class ServiceProcess {
-    // Released: the level of this logger can be set by its name.
-    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.admin");
     private static final String STAY_DOWN = "BALSA_STAY_DOWN_IF_REMOVED";
     private static final String TRAIN = "BALSA_TRAIN";
     private static final int FAILED = 1;

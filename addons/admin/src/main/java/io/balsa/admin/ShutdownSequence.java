@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Closes each resource of a process once, and halts the JVM if that takes too long. A signal and a failure may both ask for it. */
 final class ShutdownSequence implements AutoCloseable {
-    private static final System.Logger LOG = Loggers.getLogger("io.balsa.server");
+    private static final System.Logger LOG = Loggers.getLogger("io.balsa.admin");
 
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
     private final AtomicLong limitNs = new AtomicLong();

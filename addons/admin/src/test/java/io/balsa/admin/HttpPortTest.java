@@ -34,7 +34,7 @@ class HttpPortTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final CompletableFuture<Boolean> slowHasBegun = new CompletableFuture<>();
     private final CompletableFuture<String> slowAnswer = new CompletableFuture<>();
-    private final CapturedLog log = new CapturedLog("io.balsa.server");
+    private final CapturedLog log = new CapturedLog("io.balsa.admin");
 
     private HttpPort open(Duration timeout) throws IOException {
         AdminConfig config = new AdminConfig(true, "127.0.0.1", 0, List.of(), MOST, timeout.toNanos());

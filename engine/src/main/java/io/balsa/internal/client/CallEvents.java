@@ -14,8 +14,7 @@ public interface CallEvents {
     /** Counts nothing, and logs some of what handlers throw. */
     static CallEvents logged() {
         return new CallEvents() {
-            // Released: the logger has the same name for failures in a node and in a client.
-            private final FailureLog log = new FailureLog("io.balsa.node.Counters");
+            private final FailureLog log = new FailureLog(CallEvents.class.getName());
             private long failures;
 
             @Override

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The steps that end a loop: each is taken, whatever became of those before it, so that nothing stays open or untold. */
 public final class ClosingSteps {
-    // Released: the level of this logger can be set by its name.
-    private static final System.Logger LOG = Loggers.getLogger("io.balsa.node.Ending");
+    private static final System.Logger LOG = Loggers.getLogger(ClosingSteps.class.getName());
 
     private final Interrupts interrupts = new Interrupts();
     private @Nullable Error error;

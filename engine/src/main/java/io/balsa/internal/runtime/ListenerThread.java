@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * tells the present one.
  */
 public final class ListenerThread implements RaftListener {
-    // Released: the level of this logger can be set by its name.
-    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node.ListenerThread");
+    private static final System.Logger LOG = new CarrierSafeLogger(ListenerThread.class.getName());
 
     private final RaftListener listener;
     private final int maxWaiting;

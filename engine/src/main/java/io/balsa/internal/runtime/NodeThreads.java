@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts the threads of a {@code RaftNode}: one replica with its own journal and transport. */
 public final class NodeThreads {
-    // Released: the levels of these loggers can be set by their names.
-    static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.turn.NodeThreads");
+    static final System.Logger LOG = new WarmUpAwareLogger(NodeThreads.class.getName());
     private static final System.Logger ADVICE = new WarmUpAwareLogger("io.balsa.RaftNode");
 
     private NodeThreads() {}

@@ -38,7 +38,7 @@ class AdminTlsTest {
     private static final SocketFactory PLAIN = SocketFactory.getDefault();
     private static final String OK = "HTTP/1.1 200";
 
-    private final LoggedLines log = new LoggedLines();
+    private final LoggedLines log = new LoggedLines("io.balsa.admin");
 
     @TempDir
     private Path folder;
@@ -55,7 +55,7 @@ class AdminTlsTest {
         own = authority.member(1);
         port = FreePorts.udp(1).getFirst();
         node = RunningNode.start(BalsaConfig.load(write("require")));
-        credentials = Credentials.open(node.node().config());
+        credentials = Credentials.open(Objects.requireNonNull(node.node().config()));
         await().atMost(PATIENCE).until(() -> get(PLAIN, "/readyz").startsWith(OK));
     }
 

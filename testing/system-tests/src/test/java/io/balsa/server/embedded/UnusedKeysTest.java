@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes, hosts and clients accept the same keys, and each says which of them it does not read. */
 class UnusedKeysTest {
-    private static final String LOGGER = "io.balsa.config.Written";
+    private static final String LOGGER = "io.balsa.config";
 
     @TempDir
     private Path folder;
