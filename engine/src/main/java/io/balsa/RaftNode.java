@@ -11,8 +11,8 @@ import io.balsa.config.AdmissionConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.ReplayConfig;
+import io.balsa.config.SecurityConfig;
 import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.DirectMemory;
@@ -316,7 +316,7 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
                             Clocks.ofSystem())
                     .listener(events)
                     .admission(config.section(AdmissionConfig.class), null)
-                    .feedAccess(config.section(FeedAccessConfig.class))
+                    .feedReaders(config.section(SecurityConfig.class).feedReaders())
                     .divergenceChecks(config.section(DivergenceConfig.class), null)
                     .replayGuard(config.section(ReplayConfig.class))
                     .restoreFrom(

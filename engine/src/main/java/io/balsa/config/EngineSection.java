@@ -29,7 +29,6 @@ record EngineSection<T extends Record>(String path, Class<T> type, Function<Sect
             new EngineSection<>("balsa.divergence", DivergenceConfig.class, EngineSection::divergence),
             new EngineSection<>("balsa.divergence", ReplayConfig.class, ReplayConfig::read),
             new EngineSection<>("balsa.security", SecurityConfig.class, SecurityConfig::read),
-            new EngineSection<>("balsa.security", FeedAccessConfig.class, FeedAccessConfig::read),
             new EngineSection<>("balsa.warm-up", WarmUpConfig.class, WarmUpConfig::read),
             new EngineSection<>("balsa.slow-commits", SlowCommitConfig.class, SlowCommitConfig::read),
             new EngineSection<>("balsa.admin", AdminConfig.class, AdminConfig::read),

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param isModeSet whether the mode is written down. If not, it is {@code require} with any of the files, and otherwise {@code off}
  * @param password empty for none; {@link #toString} leaves it out
  * @param denied the members and clients whose certificates are refused, as written; see {@link #denies}
+ * @param feedReaders the clients that may read the feed without the role {@code operate}; only the value at the start counts
  * @param origin the configuration file; null if the values came from a text
- * @param transport the transport's internal settings if this record is part of an {@code AeronConfig}, and otherwise null. That public
- *     record is all that a client's transport receives, and this is its only component that may grow
  * @hidden Internal, not part of the API.
  */
 public record SecurityConfig(
@@ -29,9 +29,9 @@ public record SecurityConfig(
         @Nullable Path passwordFile,
         @Nullable Path authorities,
         List<String> denied,
+        Set<String> feedReaders,
         long reloadEveryNs,
-        @Nullable Origin origin,
-        @Nullable Record transport) {
+        @Nullable Origin origin) {
     private static final String PATH = "balsa.security";
     private static final List<String> FILE_KEYS = List.of("certificate", "key", "key-store", "authorities");
     private static final long MS = 1_000_000;
@@ -100,28 +100,25 @@ public record SecurityConfig(
                 path(in, "password-file"),
                 path(in, "authorities"),
                 in.texts("denied", "[member-3, shop]", in.isReread()),
+                feedReaders(in),
                 in.durationNs("reload-every", 10 * MS, DAY),
-                in.origin(),
-                null);
+                in.origin());
         config.check(in);
         return config;
     }
 
-    /** A copy with these settings of the transport. */
-    public SecurityConfig withTransport(Record settings) {
-        return new SecurityConfig(
-                mode,
-                isModeSet,
-                certificate,
-                key,
-                keyStore,
-                password,
-                passwordFile,
-                authorities,
-                denied,
-                reloadEveryNs,
-                origin,
-                settings);
+    private static Set<String> feedReaders(SectionReader in) {
+        Set<String> readers = Set.copyOf(in.texts("feed-readers", "[audit, backup]", in.isReread()));
+        for (String name : readers) {
+            // A mistake here must not keep a running process from reloading its certificates and denied names.
+            if (DeniedNames.isNoName(name) && !in.isReread()) {
+                in.reject(
+                        "feed-readers",
+                        Typing.quoted(name)
+                                + " is not a name; write only the NAME of balsa://CLUSTER/client/NAME/ROLE");
+            }
+        }
+        return readers;
     }
 
     /**
@@ -215,7 +212,7 @@ public record SecurityConfig(
     @Override
     public String toString() {
         return "SecurityConfig[mode=" + mode + ", certificate=" + certificate + ", key=" + key + ", keyStore="
-                + keyStore + ", authorities=" + authorities + (transport == null ? "" : ", transport=" + transport)
+                + keyStore + ", authorities=" + authorities
                 + "]";
     }
 }

@@ -215,7 +215,7 @@ final class LoopParts {
     private LoopContext newContext(ReplicaAssembly setup) {
         Links links = new Links(raft, setup.transport);
         Authorizer authorizer = new Authorizer(raft, setup.transport);
-        authorizer.allowFeedTo(setup.feedAccess.readers());
+        authorizer.allowFeedTo(setup.feedReaders);
         return new LoopContext(
                 raft,
                 setup.transport,

@@ -5,7 +5,6 @@ import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.config.AdmissionConfig;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.ReplayConfig;
@@ -28,6 +27,7 @@ import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.Transport;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.agrona.MutableDirectBuffer;
@@ -52,7 +52,7 @@ public final class ReplicaAssembly {
     RaftListener listener = SILENT;
     BufferPool pool = BufferPool.NONE;
     AdmissionConfig admission = AdmissionConfig.DEFAULT;
-    FeedAccessConfig feedAccess = FeedAccessConfig.DEFAULT;
+    Set<String> feedReaders = Set.of();
     boolean sharesDisk;
 
     LoadLimit.@Nullable Host host;
@@ -119,8 +119,8 @@ public final class ReplicaAssembly {
     }
 
     /** Which clients may read the feed without the role {@code operate}. */
-    public ReplicaAssembly feedAccess(FeedAccessConfig config) {
-        feedAccess = config;
+    public ReplicaAssembly feedReaders(Set<String> names) {
+        feedReaders = names;
         return this;
     }
 

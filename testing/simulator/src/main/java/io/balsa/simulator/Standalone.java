@@ -1,7 +1,6 @@
 package io.balsa.simulator;
 
 import io.balsa.api.RemovedException;
-import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.Event;
@@ -154,7 +153,7 @@ final class Standalone extends Host {
                 this::allStoreBatches,
                 maxSyncDelayNs,
                 simulation.divergences.config(),
-                new FeedAccessConfig(Certificates.FEED_READERS));
+                Certificates.FEED_READERS);
     }
 
     /** Unasked, only for a state machine under test that has snapshots: a node whose machine has none would log that at every start. */

@@ -3,7 +3,6 @@ package io.balsa.transport.aeron;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.Rules;
 import io.balsa.config.SecurityConfig;
-import java.util.Objects;
 
 /**
  * {@code balsa.transport}: the settings of the Aeron transport. This module's {@code reference.conf} explains the defaults.
@@ -12,8 +11,7 @@ import java.util.Objects;
  * @param udp datagram sizes and socket buffers
  * @param links the links to members and clients
  * @param handshakes limits for links that have not authenticated yet
- * @param security {@code balsa.security}, for clients, and the keys that the other components lack. Its type is internal: set it with
- *     {@link #of}
+ * @param security {@code balsa.security}, for clients. Its type is internal: set it with {@link #of}
  */
 public record AeronConfig(
         DriverConfig driver, UdpConfig udp, LinkConfig links, HandshakeConfig handshakes, SecurityConfig security) {
@@ -26,9 +24,6 @@ public record AeronConfig(
 
     /** @hidden Internal, not part of the API. */
     public AeronConfig {
-        if (security.transport() == null) {
-            security = security.withTransport(TransportSettings.DEFAULT);
-        }
         int shorterTerm = Math.min(links.termLength(), links.clientTermLength());
         int longest = udp.longestMtu();
         new Rules(PATH)
@@ -47,11 +42,6 @@ public record AeronConfig(
     @Override
     public SecurityConfig security() {
         return security;
-    }
-
-    /** The keys that have no component in the public records. */
-    TransportSettings settings() {
-        return (TransportSettings) Objects.requireNonNull(security.transport());
     }
 
     /**
@@ -220,6 +210,10 @@ public record AeronConfig(
      * @param retryMaxNs the longest such delay
      * @param resolveEveryNs how often the host name of an unreachable member is looked up again
      * @param resolveTimeoutNs how long a starting node waits until its own host name resolves to an address of this machine
+     * @param detectsClosedPorts whether a silent peer is probed, and taken for dead once its machine reports that its port is closed
+     * @param maxOpening client links that a node opens at a time, or that the clients of a process open to one node
+     * @param openingLeaseNs how long a link that a client is opening counts against {@code maxOpening}
+     * @param spareHeadroom a client's spare link is admitted only while there is room for this many more client links
      */
     public record LinkConfig(
             int termLength,
@@ -230,7 +224,11 @@ public record AeronConfig(
             long retryMinNs,
             long retryMaxNs,
             long resolveEveryNs,
-            long resolveTimeoutNs) {
+            long resolveTimeoutNs,
+            boolean detectsClosedPorts,
+            int maxOpening,
+            long openingLeaseNs,
+            int spareHeadroom) {
         static final int TERM_MIN = 64 * 1024;
         static final int TERM_MAX = 1024 * 1024 * 1024;
         /**

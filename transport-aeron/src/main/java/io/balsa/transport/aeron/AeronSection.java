@@ -37,12 +37,7 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
 
     @Override
     public AeronConfig read(SectionReader in) {
-        return new AeronConfig(
-                driver(in),
-                udp(in),
-                links(in),
-                handshakes(in),
-                SecurityConfig.read(in).withTransport(TransportSettings.read(in)));
+        return new AeronConfig(driver(in), udp(in), links(in), handshakes(in), SecurityConfig.read(in));
     }
 
     /** Empty for the default. A relative one starts from the working directory, as {@code aeron.dir} of an external driver does. */
@@ -110,6 +105,10 @@ public final class AeronSection implements ConfigSection<AeronConfig> {
                 in.durationNs("links.retry-min", MS, MINUTE),
                 in.durationNs("links.retry-max", MS, MINUTE),
                 in.durationNs("links.resolve-every", 10 * MS, HOUR),
-                in.durationNs("links.resolve-timeout", 0, HOUR));
+                in.durationNs("links.resolve-timeout", 0, HOUR),
+                in.flag("links.detect-closed-ports"),
+                in.integer("links.max-opening", 1, 64 * KIB),
+                in.durationNs("links.opening-lease", 100 * MS, HOUR),
+                in.integer("links.spare-headroom", 0, 64 * KIB));
     }
 }

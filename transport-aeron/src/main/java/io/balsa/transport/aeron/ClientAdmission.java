@@ -76,8 +76,8 @@ final class ClientAdmission {
     ClientAdmission(int peers, int maxClients, AeronConfig config, ErrorLog log, Path processLimits) {
         this.peers = peers;
         links = config.links();
-        headroomLinks = config.settings().spareHeadroom();
-        opening = new OpeningStreams(config.settings().maxOpening());
+        headroomLinks = links.spareHeadroom();
+        opening = new OpeningStreams(links.maxOpening());
         this.log = log;
         // Each client takes a socket and two files, and the journal stops the node if it cannot open a file.
         this.maxClients = (int) Math.min(maxClients, maxOpenFiles(processLimits) / 4);

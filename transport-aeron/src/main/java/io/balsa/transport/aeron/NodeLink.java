@@ -268,7 +268,7 @@ final class NodeLink implements ClientTransport {
 
     private boolean acquirePermit(InetSocketAddress to, long nowNs) {
         ConnectPermits permits = ConnectPermits.OF_PROCESS;
-        TransportSettings settings = config.settings();
+        AeronConfig.LinkConfig settings = config.links();
         // Each driver has its own clock.
         long systemNs = System.nanoTime();
         if (systemNs - yieldsUntilNs >= 0) {

@@ -49,7 +49,7 @@ final class PortProbe implements AutoCloseable {
 
     PortProbe(AeronConfig config, SourceAddresses sources) {
         this.sources = sources;
-        isEnabled = config.settings().detectsClosedPorts();
+        isEnabled = config.links().detectsClosedPorts();
         // A heartbeat of stream 0, which has no subscriber. Aeron ignores it, and does not count it as invalid.
         new DataHeaderFlyweight(datagram)
                 .version(HeaderFlyweight.CURRENT_VERSION)

@@ -324,7 +324,7 @@ final class Uplink {
         if (members != null || session == null) {
             return new Dial(to, null);
         }
-        TransportSettings settings = security.config.settings();
+        AeronConfig.LinkConfig settings = security.config.links();
         int limit = Math.ceilDiv(settings.maxOpening(), RENEWAL_SHARE);
         ConnectPermits.Permit permit =
                 ConnectPermits.FOR_RENEWALS.tryAcquire(to, false, limit, settings.openingLeaseNs(), System.nanoTime());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ConfigException;
 import io.balsa.config.ReferenceKeys;
+import io.balsa.config.SecurityConfig;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.TransportException;
 import io.balsa.transport.aeron.AeronConfig.DriverMode;
@@ -35,11 +36,11 @@ class AeronConfigTest extends ReferenceKeys {
         assertThat(AeronConfig.defaults()).isEqualTo(config("").section(AeronConfig.class));
     }
 
+    /** Equal settings share one set of credentials, whichever port opens them. */
     @Test
-    void aCopyOfAllComponentsKeepsTheInternalSettings() {
-        AeronConfig read = AeronConfig.of("");
-        AeronConfig copy = new AeronConfig(read.driver(), read.udp(), read.links(), read.handshakes(), read.security());
-        assertThat(copy.settings()).isSameAs(read.settings()).isNotSameAs(TransportSettings.DEFAULT);
+    void theTransportHasTheSameSecuritySettingsAsTheOtherPorts() {
+        BalsaConfig config = config("balsa.transport.links.max-opening = 3, balsa.security.feed-readers = [audit]");
+        assertThat(config.section(AeronConfig.class).security()).isEqualTo(config.section(SecurityConfig.class));
     }
 
     @Test
@@ -62,7 +63,7 @@ class AeronConfigTest extends ReferenceKeys {
     @Test
     void theOpeningLeaseIsReadAndChecked() {
         assertThat(AeronConfig.of("balsa.transport.links.opening-lease = 20s")
-                        .settings()
+                        .links()
                         .openingLeaseNs())
                 .isEqualTo(20_000_000_000L);
         assertThatThrownBy(() -> config("balsa.transport.links.opening-lease = 1ms"))

@@ -144,7 +144,8 @@ class TlsModesTest {
         keys.replaceWith(network.authority.client("alice", Identity.Role.WRITE));
         network.until(() -> clients.stream().map(End::view).noneMatch(oldViews::contains)
                 && clients.stream().anyMatch(client -> client.security().awaitsAnswer()));
-        long expiredPermits = (System.nanoTime() - startNs) / TransportSettings.DEFAULT.openingLeaseNs();
+        long expiredPermits =
+                (System.nanoTime() - startNs) / AeronConfig.defaults().links().openingLeaseNs();
         assertThat(clients.stream()
                         .filter(client -> client.security().awaitsAnswer())
                         .count())

@@ -9,10 +9,10 @@ import io.balsa.api.StateMachine;
 import io.balsa.config.AdmissionConfig;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.ReplayConfig;
+import io.balsa.config.SecurityConfig;
 import io.balsa.internal.client.Completer;
 import io.balsa.internal.client.StoppedReplicas;
 import io.balsa.internal.core.Condition;
@@ -244,7 +244,7 @@ public final class Replica extends RunQueue.Item {
                 .bufferPool(shard.pool)
                 .sharedDisk()
                 .admission(config.section(AdmissionConfig.class), isCatalogue() ? null : shard.load)
-                .feedAccess(config.section(FeedAccessConfig.class))
+                .feedReaders(config.section(SecurityConfig.class).feedReaders())
                 .clientBudget(shard.clientBudget)
                 .transferWindows(shard.transferWindows)
                 .sharedLatencies(shard.latencies)

@@ -4,7 +4,6 @@ import io.balsa.api.Membership;
 import io.balsa.api.RaftListener;
 import io.balsa.api.StateMachine;
 import io.balsa.config.DivergenceConfig;
-import io.balsa.config.FeedAccessConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.RaftConfig;
 import io.balsa.config.ReplayConfig;
@@ -24,6 +23,7 @@ import io.balsa.spi.JournalException;
 import io.balsa.spi.JournalRepair;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Recovered;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,7 @@ public final class Process implements Incarnation {
             BooleanSupplier allStoreBatches,
             long maxSyncDelayNs,
             @Nullable DivergenceConfig divergence,
-            FeedAccessConfig feedAccess) {}
+            Set<String> feedReaders) {}
 
     /** Who is told what happens. {@code wake}: there may be something to do. */
     public record Listeners(StateMachine stateMachine, RaftListener listener, JournalObserver journal, Runnable wake) {}
@@ -110,7 +110,7 @@ public final class Process implements Incarnation {
     }
 
     private static void guard(ReplicaAssembly assembly, Settings settings) {
-        assembly.feedAccess(settings.feedAccess());
+        assembly.feedReaders(settings.feedReaders());
         if (settings.divergence() instanceof DivergenceConfig config) {
             assembly.divergenceChecks(config, null).replayGuard(new ReplayConfig(0));
         }

@@ -118,8 +118,8 @@ final class TlsOptions {
                 isFilesPassword ? file.passwordFile() : passwordFile,
                 authorities == null ? file.authorities() : authorities,
                 file.denied(),
+                file.feedReaders(),
                 file.reloadEveryNs(),
-                null,
                 null);
     }
 }
