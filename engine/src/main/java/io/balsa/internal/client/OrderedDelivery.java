@@ -136,12 +136,12 @@ public final class OrderedDelivery implements MessageTaker {
         return (request.kind() & KINDS) != 0 && !(caller instanceof Waiter waiter && waiter.future() == null);
     }
 
-    public long knownIndex() {
+    long knownIndex() {
         return knownIndex;
     }
 
     /** Every message up to that index has arrived, or was reported as missed. */
-    public void completeUpTo(long index) {
+    void completeUpTo(long index) {
         completeIndex = Math.max(completeIndex, index);
     }
 

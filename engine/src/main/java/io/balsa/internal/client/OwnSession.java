@@ -78,8 +78,6 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
     /** Lower numbers are of an earlier session. */
     private long firstNumber;
 
-    private boolean isAnswered = true;
-    private boolean mayProbe;
     private boolean isWithout;
     private boolean isWanted;
     private boolean isOpening;
@@ -252,16 +250,6 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         }
     }
 
-    /** Whether the node that would be asked answers requests about sessions, or the cluster. The first release drops them. */
-    boolean isAnswered() {
-        return isAnswered;
-    }
-
-    /** Whether the node that would be asked answers a {@linkplain Sender#probe probe}. */
-    public boolean mayProbe() {
-        return mayProbe;
-    }
-
     /** Whether it has a request to make, now or after a pause. */
     public boolean hasWork() {
         return (isWanted && id == 0 && !isWithout)
@@ -418,11 +406,6 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             openAtNs = turnNs;
             settleAtNs = turnNs;
         }
-        isAnswered = version == 0 || version >= Features.SESSIONS;
-        mayProbe = version >= Features.PROBES;
-        if (id == 0 && !isAnswered && kept == null) {
-            setWithout(true);
-        }
         leaderVersion = version == 0 ? leaderVersion : version;
         hasUnorderedMember |= version != 0 && version < Features.ORDER;
         // The sender sees a refusal for at least one turn, however late that comes.
@@ -433,7 +416,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             closing.poll(version);
         } else if (kept != null) {
             kept.poll(version);
-        } else if (isWanted && id == 0 && !isOpening && version >= Features.SESSIONS && nowNs - openAtNs >= 0) {
+        } else if (isWanted && id == 0 && !isOpening && version != 0 && nowNs - openAtNs >= 0) {
             open();
         }
         if (reservations != null) {
@@ -594,8 +577,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
                 askAtNs = nowNs;
                 endNs = nowNs + PATIENCE_NS;
             }
-            boolean waitsForLeader = version == 0 && kept != null;
-            isOver |= nowNs - endNs >= 0 || (version < Features.SESSION_EVENTS && !waitsForLeader);
+            isOver |= nowNs - endNs >= 0 || (version == 0 && kept == null);
             if (isCloseDue() && version != 0 && nowNs - askAtNs >= 0) {
                 ask(encode(SessionChange.CLOSE, id, calls.numbers().lowest(), check, 0), endNs - nowNs, 0, this);
             }
@@ -769,9 +751,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
                 return;
             }
             SessionCalls.Name resumed = wanted.resumed();
-            if (version < Features.SESSION_EVENTS) {
-                warn();
-            } else if (last != 0) {
+            if (last != 0) {
                 send(SessionChange.KEEP_ALIVE, encode(SessionChange.KEEP_ALIVE, last, 0, check, wanted.timeoutMs()));
             } else if (replaced != 0 && resumed != null) {
                 send(SessionChange.RESUME, resumption(resumed, replaced, wanted.timeoutMs()));

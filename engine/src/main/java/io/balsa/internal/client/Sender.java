@@ -59,7 +59,6 @@ public final class Sender {
     private boolean isStale;
 
     private boolean waitsForSession;
-    private boolean waitsForNewerLeader;
     private boolean waitsForEarlier;
     /** Whether a node has fallen silent, and none has applied or answered anything since. */
     private boolean isAfterSilence;
@@ -264,7 +263,7 @@ public final class Sender {
         isStale |= waitsForEarlier && listedAtEnded != calls.endedRequests();
         isStale |= waitsForProbe && !mustProbeFirst();
         Request request = peekWithHeld(nowNs);
-        while (isStale || (waitsForSession && session.isReady()) || (waitsForNewerLeader && session.isAnswered())) {
+        while (isStale || (waitsForSession && session.isReady())) {
             listUnsent();
             request = peekWithHeld(nowNs);
         }
@@ -357,7 +356,6 @@ public final class Sender {
         waitsForProbe = false;
         isStale = false;
         waitsForSession = false;
-        waitsForNewerLeader = false;
         waitsForEarlier = false;
         listedAtEnded = calls.endedRequests();
         for (Request request = calls.first(); request != null; request = request.next) {
@@ -389,16 +387,14 @@ public final class Sender {
                 && (request.length() > batchLimit || request.state() == State.OVERSIZED || request.answered() > 0);
     }
 
-    /** A request about the cluster waits for a node that knows such requests. Commands wait while the session is opened, and get their numbers here. */
+    /**  Commands wait while the session is opened, and get their numbers here. */
     private boolean mayLeave(Request request) {
         if (request.isSuspect() && mustProbeFirst()) {
             waitsForProbe = true;
             return false;
         }
         if (request.kind() != CallKinds.SUBMIT) {
-            boolean waits = (request.kind() & (CallKinds.CLUSTER | CallKinds.LOOKUP)) != 0 && !session.isAnswered();
-            waitsForNewerLeader |= waits;
-            return !waits;
+            return true;
         }
         if (request.number() != 0 && !session.has(request.number())) {
             if (request.isInDoubt()) {
@@ -428,7 +424,7 @@ public final class Sender {
 
     /** A slow command silences one leader after another too. A leader that has answered a probe is past it, so it does not count against a read. */
     private boolean mustProbeFirst() {
-        return isAfterSilence && (takenKinds & CallKinds.SUBMIT) != 0 && session.mayProbe();
+        return isAfterSilence && (takenKinds & CallKinds.SUBMIT) != 0;
     }
 
     private boolean admit(Request request) {
@@ -499,7 +495,7 @@ public final class Sender {
         if (status == ReplyStatus.APPLIED.value()
                 && request.kind() == CallKinds.READ
                 && reply.index() < request.leastIndex()) {
-            // From a leader of an earlier release, which was not told the index.
+            // It left as a query, without its index: forwarded by a node, or to a leader that names no history yet.
             calls.notAppended(request, Reason.FAILED);
             return true;
         } else if (status == ReplyStatus.APPLIED.value()) {
@@ -817,23 +813,6 @@ public final class Sender {
                 isStale = true;
             }
         }
-    }
-
-    /**
-     * For a leader that answers no probes. Commands of a session that it has left unanswered for long are sent once more as they were. It drops
-     * those that it has, whose replies are still good, and takes those that were lost on their way.
-     *
-     * @return whether there are any
-     */
-    public boolean retransmitSentBefore(long epoch) {
-        boolean isAny = false;
-        for (Request request = calls.first(); request != null; request = request.next) {
-            if (request.isSentBefore(epoch) && request.number() != 0) {
-                isAny = true;
-                retransmit(request);
-            }
-        }
-        return isAny;
     }
 
     /** Whether it is time for {@link #probe}. */

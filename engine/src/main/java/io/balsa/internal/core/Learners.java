@@ -3,7 +3,6 @@ package io.balsa.internal.core;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Member;
 import io.balsa.config.RaftConfig;
-import io.balsa.internal.wire.Features;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +26,6 @@ final class Learners {
         private long roundEnd;
         private long roundSinceNs;
         private boolean hasCaughtUp;
-        /** The last time at which it had not caught up, or was not yet sent the commit of {@code roundEnd}. */
-        private long waitedAtNs;
 
         private Learner(int id, boolean isNew, CatchUpDeadline deadline) {
             this.deadline = deadline;
@@ -94,7 +91,6 @@ final class Learners {
     private void beginRound(Learner learner) {
         learner.roundEnd = state.log.lastIndex();
         learner.roundSinceNs = state.nowNs();
-        learner.waitedAtNs = state.nowNs();
     }
 
     /** Whether all of them may vote. */
@@ -116,20 +112,9 @@ final class Learners {
         boolean all = true;
         for (Learner learner : learners) {
             Progress peer = progress.find(learner.id);
-            all &= peer != null && hasApplied(learner, peer);
+            all &= peer != null && peer.appliedIndex >= learner.roundEnd;
         }
         return all;
-    }
-
-    /** An older release does not report it. That one must still answer an election timeout after it could begin. */
-    private boolean hasApplied(Learner learner, Progress peer) {
-        if (peer.version >= Features.APPLIED_REPORTS) {
-            return peer.appliedIndex >= learner.roundEnd;
-        }
-        if (peer.sentCommit() < learner.roundEnd) {
-            learner.waitedAtNs = state.nowNs();
-        }
-        return peer.answeredAtNs() - learner.waitedAtNs > state.config.electionTimeoutNs();
     }
 
     /** One that is promoted may have the whole log from before, and have ended since. */

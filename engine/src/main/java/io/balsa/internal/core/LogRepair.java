@@ -104,9 +104,4 @@ public final class LogRepair {
             peer.applyState = ApplyState.STARTING;
         }
     }
-
-    /** Ends the present term, whose leader is of a release that never sends acknowledged entries again. This node follows it. */
-    public void deposeLeader() {
-        roles.follower.enterTerm(state.term() + 1, 0, 0);
-    }
 }

@@ -81,7 +81,7 @@ final class Progress {
     /** Since when it has ranked above this leader. */
     long betterSinceNs;
 
-    /** The members that it hears, as its last reply said: see {@code AppendReply.heardMembers}. An earlier release may hear all. */
+    /** The members that it hears, as its last reply said: see {@code AppendReply.heardMembers}. */
     long heardMembers;
 
     private long penaltyEndNs;
@@ -299,7 +299,7 @@ final class Progress {
         applyState = isKnown ? ApplyState.get(reported) : ApplyState.READY;
         syncNs = Math.max(0, reply.syncNs());
         penaltyEndNs = answeredAtNs + Math.max(0, reply.penaltyNs());
-        heardMembers = version >= AppendReplyDecoder.heardMembersSinceVersion() ? reply.heardMembers() : -1;
+        heardMembers = reply.heardMembers();
     }
 
     /** What is left of its penalty. */

@@ -3,7 +3,6 @@ package io.balsa.internal.core;
 import io.balsa.api.PeerState;
 import io.balsa.codec.ApplyState;
 import io.balsa.internal.membership.Quorum;
-import io.balsa.internal.wire.Features;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,6 @@ final class Ranks {
     /** A disk counts as faster if its syncs take less than the other's divided by this. */
     static final int FASTER_FACTOR = 2;
 
-    private final Quorum.Score electors = this::elects;
     private final Quorum.Score room = this::mayHaveRoom;
     private final RaftState state;
     private final ProgressTracker progress;
@@ -112,20 +110,13 @@ final class Ranks {
         return peer.syncNs < state.syncs.stalledNs() / FASTER_FACTOR / (hosts == null ? 1 : 2);
     }
 
-    /** Whether it is a voter that answers and gets entries, and a majority knows how to elect it. Else commands would wait for nothing. */
+    /** Whether it is a voter that answers and gets entries. Else commands would wait for nothing. */
     boolean hasRank(Progress peer) {
         return peer.priority >= 0
                 && peer.state() == PeerState.REPLICATE
                 && !peer.isPaused
                 && state.nowNs() - peer.heardAtNs() < state.config.electionTimeoutNs()
-                && peer.version >= Features.LEADERSHIP_TRANSFER
-                && !state.isFenced(peer.id)
-                && state.quorum().reached(electors) >= 1;
-    }
-
-    private long elects(int id) {
-        Progress peer = progress.find(id);
-        return peer == null || peer.version >= Features.LEADERSHIP_TRANSFER ? 1 : 0;
+                && !state.isFenced(peer.id);
     }
 
     /** @param peer null for this node */

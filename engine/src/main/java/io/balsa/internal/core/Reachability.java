@@ -20,7 +20,6 @@ final class Reachability {
     private long term;
 
     private long requestId;
-    private boolean isReported;
     private long silentMembers;
 
     private boolean missesVoter;
@@ -36,7 +35,6 @@ final class Reachability {
         if (isNewest && state.outbox.hasRoomForSilentMembers(append.framesLength())) {
             term = append.term();
             requestId = append.requestId();
-            isReported = SilentMembers.areReported(append);
             silentMembers = SilentMembers.of(append);
         }
     }
@@ -49,7 +47,7 @@ final class Reachability {
     }
 
     private boolean hasReport() {
-        return isReported && term == state.term();
+        return term != 0 && term == state.term();
     }
 
     private boolean missesVoterThatLeaderHears() {

@@ -2,7 +2,6 @@ package io.balsa.internal.core;
 
 import io.balsa.api.PeerState;
 import io.balsa.api.RoleName;
-import io.balsa.internal.wire.Features;
 
 /** How far a leader's entries got, and how fast; -1 on any other node, unless noted. Called as {@link Raft} is. */
 public final class Replication {
@@ -88,11 +87,11 @@ public final class Replication {
 
     /**
      * An estimate of the bytes of log that a snapshot up to {@code index} would spare a member, from the entries that were read for it last.
-     * 0 unless it agrees with this log and is sent entries that have left memory, and for a member of an earlier release.
+     * 0 unless it agrees with this log and is sent entries that have left memory.
      */
     public long bytesSparedBySnapshot(int member, long index) {
         Progress peer = isLeader() ? roles.leader.progress().find(member) : null;
-        return peer == null || peer.state() != PeerState.REPLICATE || peer.version < Features.OPTIONAL_SNAPSHOTS
+        return peer == null || peer.state() != PeerState.REPLICATE
                 ? 0
                 : peer.cold().estimateBytes(Math.max(0, index + 1 - peer.nextIndex()));
     }

@@ -5,7 +5,6 @@ import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.request.LoopContext;
-import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Journal;
@@ -21,7 +20,6 @@ public final class Feed implements LoopPart {
     final LoopContext context;
     final Service service;
     final Journal journal;
-    final MemberVersions versions;
     final @Nullable FeedSnapshots snapshots;
     final BooleanSupplier isDisputed;
     private final BooleanSupplier isInDisputeWithLeader;
@@ -33,7 +31,6 @@ public final class Feed implements LoopPart {
             LoopContext context,
             Service service,
             Journal journal,
-            MemberVersions versions,
             CallForms calls,
             @Nullable FeedSnapshots snapshots,
             BooleanSupplier isDisputed,
@@ -42,7 +39,6 @@ public final class Feed implements LoopPart {
         this.context = context;
         this.service = service;
         this.journal = journal;
-        this.versions = versions;
         this.calls = calls.feeds();
         this.snapshots = snapshots;
         this.isDisputed = isDisputed;
@@ -59,7 +55,7 @@ public final class Feed implements LoopPart {
     }
 
     Relay newRelay() {
-        return new Relay(context, versions, ++lastRelay);
+        return new Relay(context, ++lastRelay);
     }
 
     /** A request of a client that has said hello. */

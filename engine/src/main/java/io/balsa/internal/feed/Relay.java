@@ -10,9 +10,7 @@ import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.request.LoopContext;
-import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import java.util.ArrayDeque;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +29,6 @@ final class Relay {
     private final FeedRequestEncoder request = new FeedRequestEncoder();
     private final ArrayDeque<Integer> unasked = new ArrayDeque<>();
     private final LoopContext context;
-    private final MemberVersions versions;
     private final long id;
     private final PagesAhead.Budget budget;
 
@@ -45,7 +42,6 @@ final class Relay {
     /** 0 for none. */
     private int asked;
 
-    private int neededVersion;
     private long beganNs;
     private long roundNs;
     private long heardNs;
@@ -53,9 +49,8 @@ final class Relay {
     private long firstIndex;
 
     /** @param id names this reader to other members */
-    Relay(LoopContext context, MemberVersions versions, long id) {
+    Relay(LoopContext context, long id) {
         this.context = context;
-        this.versions = versions;
         this.id = id;
         this.budget = new PagesAhead.Budget(
                 context.limits().maxFeedAheadBytes(), context.limits().clientBufferShare());
@@ -63,7 +58,6 @@ final class Relay {
 
     /** @return whether the fetch has its answer already */
     boolean begin(FeedFetch fetch) {
-        neededVersion = fetch.neededVersion();
         beganNs = context.clock().nowNs();
         beginRound();
         if (!hasReadAhead || !unasked.remove(preferred)) {
@@ -91,8 +85,7 @@ final class Relay {
         firstIndex = Long.MAX_VALUE;
         unasked.clear();
         for (Member member : raft.membership().all()) {
-            int version = versions.of(member.id(), raft);
-            if (member.id() == raft.envelope().nodeId() || version > 0 && version < neededVersion) {
+            if (member.id() == raft.envelope().nodeId()) {
                 continue;
             }
             if (member.id() == preferred) {
@@ -142,7 +135,7 @@ final class Relay {
         link.envelope(frame, FeedRequestEncoder.TEMPLATE_ID, FeedRequestEncoder.BLOCK_LENGTH);
         fetch.clear();
         fetch.writeRequest(request.wrap(frame, Envelope.LENGTH));
-        boolean readsAhead = readsAheadFrom(member);
+        boolean readsAhead = readsAhead();
         hasReadAhead |= readsAhead;
         request.reader(readsAhead ? id | FeedFetch.READS_AHEAD : id)
                 .historyId(context.raft().envelope().history().id());
@@ -154,11 +147,8 @@ final class Relay {
         }
     }
 
-    /** An earlier release would take the two forms of the id for two readers. */
-    private boolean readsAheadFrom(int member) {
-        return versions.of(member, context.raft()) >= Features.RELAY_WINDOWS
-                && budget.hasRoom()
-                && !context.clientMemory().isScarce();
+    private boolean readsAhead() {
+        return budget.hasRoom() && !context.clientMemory().isScarce();
     }
 
     /**

@@ -7,7 +7,6 @@ import io.balsa.internal.core.LogRepair;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.repair.RepairMessages.Reply;
 import io.balsa.internal.repair.Shortage.Obstacle;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
@@ -178,12 +177,6 @@ final class Repair {
         int leader = raft.leaderId();
         if (floor.term() == raft.term() && askedTerms.add(floor.term())) {
             messages.ask(leader, new Range(raft.lastIndex() + 1, 0, floor.term()), 0);
-        }
-        boolean isStuck = setup.versions().applyAsInt(leader) < Features.REPAIR
-                && raft.term() == setup.journal().recovered().term()
-                && raft.verifiedIndex() == 0;
-        if (isStuck && hasPassed(STALLED, progressAtNs)) {
-            log.deposeLeader();
         }
     }
 

@@ -6,7 +6,6 @@ import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.TransferWindows;
 import io.balsa.node.LoopCounters;
 import io.balsa.spi.Journal;
-import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of a node that a repair uses.
  *
- * @param versions      the schema version that a member speaks
  * @param snapshotIndex of the newest snapshot; 0 for none
  * @param compaction    null if the node keeps no snapshots
  * @param applierToken  of the state machine's reads from the journal
@@ -27,7 +25,6 @@ public record RepairSetup(
         TransferWindows windows,
         RaftConfig config,
         LoopCounters counters,
-        IntUnaryOperator versions,
         LongSupplier appliedIndex,
         LongSupplier snapshotIndex,
         @Nullable Compaction compaction,

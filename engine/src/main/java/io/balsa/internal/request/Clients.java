@@ -71,7 +71,7 @@ public final class Clients implements LoopPart {
 
     /**
      * Answers a client that looks for another cluster with the name of this one. A forged source address could turn that against others, so
-     * replies are rare and never longer than the hello. Clients of earlier releases leave no room for one, and get none.
+     * replies are rare and never longer than the hello.
      */
     public void onStranger(long link, int helloLength) {
         long nowNs = context.clock().nowNs();
@@ -124,7 +124,7 @@ public final class Clients implements LoopPart {
     }
 
     /** A client says hello, or that it is still there. @return false if there are too many */
-    public boolean onHello(long link, ClientHelloDecoder hello, int blockLength) {
+    public boolean onHello(long link, ClientHelloDecoder hello) {
         Client client = clients.get(link);
         if (client == null) {
             if (clients.size()
@@ -144,16 +144,12 @@ public final class Clients implements LoopPart {
             }
             context.counters().set(Counter.CLIENTS, clients.size());
         }
-        client.isSubscriber = blockLength >= ClientHelloDecoder.seenIndexEncodingOffset()
-                && hello.subscribesRaw() == BooleanType.TRUE.value();
+        client.isSubscriber = hello.subscribesRaw() == BooleanType.TRUE.value();
         if (client.isSubscriber && reportedMembers == null) {
             reportedMembers = context.raft().membership();
         }
-        if (blockLength >= ClientHelloDecoder.seenInTermEncodingOffset()
-                && hello.seenIndex() > 0
-                && context.isLeader()) {
-            long seenInTerm = blockLength >= ClientHelloDecoder.BLOCK_LENGTH ? hello.seenInTerm() : 0;
-            reportSurvivingEntry(link, hello, Math.max(hello.seenTerm(), seenInTerm));
+        if (hello.seenIndex() > 0 && context.isLeader()) {
+            reportSurvivingEntry(link, hello, Math.max(hello.seenTerm(), hello.seenInTerm()));
         }
         client.nonce = hello.nonce();
         client.answeredAtNs = context.clock().nowNs();

@@ -73,7 +73,7 @@ public final class ClockMonitor {
         return majority.timeMs(wallMs, TimeStamps.millis(raft.lastTimeStamp()));
     }
 
-    /** An admitted reply to an append or to a vote request. Those of earlier releases have no clock, which decodes as a negative number. */
+    /** An admitted reply to an append or to a vote request. */
     public void onReply(ReceivedFrame received, DirectBuffer buffer) {
         int body = received.bodyOffset();
         int block = received.blockLength();

@@ -10,7 +10,6 @@ import io.balsa.internal.membership.Quorum;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import java.util.ArrayList;
 import java.util.List;
@@ -260,8 +259,7 @@ final class CodeReports {
     }
 
     private boolean mayAnswer(int member) {
-        int spoken = wire.of(member, raft);
-        return !isSelf(member) && isRunning(member) && (spoken == 0 || spoken >= Features.UPGRADES);
+        return !isSelf(member) && isRunning(member);
     }
 
     /** The leader that began the log does not wait for a member that has never run. */

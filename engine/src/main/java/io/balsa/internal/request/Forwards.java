@@ -7,18 +7,12 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Sender;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.node.Counter;
-import io.balsa.spi.Backoff;
 
 /**
  * Connects the {@link Sender} of a node to the leader that the node knows, which may be the node itself. It counts the epochs of that
  * connection, and decides when what is unanswered counts as lost. Loop thread.
  */
 public final class Forwards implements Sender.Listener, LoopPart {
-    /** After which a request that nobody answered is sent again to the same leader, if that answers no probes. */
-    private static final int REPEAT_ELECTION_TIMEOUTS = 2;
-    /** Each repetition in a row waits twice as long as the one before, up to so many times the first pause. */
-    private static final int LONGEST_REPEAT_PAUSE = 32;
-
     private final LoopContext context;
     private final PendingCalls calls;
     private final Sender sender;
@@ -35,10 +29,6 @@ public final class Forwards implements Sender.Listener, LoopPart {
     private long changedIn;
     /** Epoch in which a leader was found last. */
     private long foundIn;
-
-    private long repeatDueNs;
-    private int repeats;
-    private boolean wasAnyRepeated;
 
     private int answering;
     private int knownLeader;
@@ -130,8 +120,6 @@ public final class Forwards implements Sender.Listener, LoopPart {
             epoch++;
             foundIn = epoch;
             pausedUntilNs = nowNs;
-            repeats = 0;
-            repeatLater(nowNs);
             changedIn = isOther ? epoch : changedIn;
             if (!isLossDue) {
                 // The leader before may still answer: it learns the truth from its successor.
@@ -146,18 +134,10 @@ public final class Forwards implements Sender.Listener, LoopPart {
             sender.onSilence(changedIn);
             sender.repeatSentBefore(foundIn);
         }
-        if (leader != 0 && !context.isLeader()) {
-            recoverLosses(leader, nowNs);
-        }
-    }
-
-    /** A link may lose requests and answers while the leader stays. */
-    private void recoverLosses(int leader, long nowNs) {
-        if (!session.mayProbe()) {
-            if (nowNs - repeatDueNs >= 0) {
-                repeatUnanswered(nowNs);
-            }
-        } else if (sender.isProbeDue(nowNs, context.raftConfig().electionTimeoutNs())) {
+        // A link may lose requests and answers while the leader stays.
+        if (leader != 0
+                && !context.isLeader()
+                && sender.isProbeDue(nowNs, context.raftConfig().electionTimeoutNs())) {
             sender.probe(context.links().to(leader), leader, ++epoch, nowNs);
         }
     }
@@ -165,25 +145,6 @@ public final class Forwards implements Sender.Listener, LoopPart {
     @Override
     public long firstEpoch() {
         return answering == knownLeader ? changedIn : 0;
-    }
-
-    /** For a leader of an earlier release, which answers no probes. What was sent before the last pause began goes once more. */
-    private void repeatUnanswered(long nowNs) {
-        boolean isAnyRepeated = sender.retransmitSentBefore(epoch);
-        epoch++;
-        if (isAnyRepeated) {
-            repeats++;
-        } else if (!wasAnyRepeated) {
-            // What was repeated at the last look is too new for this one.
-            repeats = 0;
-        }
-        wasAnyRepeated = isAnyRepeated;
-        repeatLater(nowNs);
-    }
-
-    private void repeatLater(long nowNs) {
-        long firstNs = REPEAT_ELECTION_TIMEOUTS * context.raftConfig().electionTimeoutNs();
-        repeatDueNs = nowNs + Backoff.doubled(firstNs, repeats, LONGEST_REPEAT_PAUSE * firstNs);
     }
 
     @Override

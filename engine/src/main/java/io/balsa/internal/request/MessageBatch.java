@@ -32,9 +32,6 @@ final class MessageBatch {
     /** Whether the client merges messages with its results. */
     boolean isOrdered;
 
-    /** Whether the client's release can tell an eviction from another end of its session. */
-    boolean knowsEvictions;
-
     private ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final MessagesEncoder messages = new MessagesEncoder();
 

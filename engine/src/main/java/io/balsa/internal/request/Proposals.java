@@ -65,8 +65,6 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     /** Of the frame that is being handled; null unless it comes from an authenticated client. */
     private @Nullable Principal client;
-    /** Schema version of that frame. */
-    private int version;
 
     /** Of the request that is being handled. */
     private CommandOrder order = CommandOrder.NONE;
@@ -126,7 +124,6 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     private void onRemote(int kind, long source, DuplicateFilter seen, RequestsDecoder frame) {
         client = kind == Requester.CLIENT ? context.authorizer().principalOf(source) : null;
-        version = frame.actingVersion();
         long roundTripNs = ReportedTrip.ns(frame);
         if (kind == Requester.MEMBER) {
             // A refusal queues behind the entries on its way to a member, and a queue must not pass for a distance.
@@ -136,7 +133,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             request.next();
             from.set(kind, source, request.correlationId());
             from.roundTripNs = roundTripNs;
-            from.ignoresSlowStart = version < Features.SLOW_START;
+            from.ignoresSlowStart = frame.actingVersion() < Features.SLOW_START;
             from.timeoutNs = TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
             int offset = frame.limit() + RequestDecoder.payloadHeaderLength();
             onRemote(request, seen, frame.buffer(), offset, request.payloadLength());
@@ -146,8 +143,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     private void onRemote(RequestDecoder request, DuplicateFilter seen, DirectBuffer payload, int offset, int length) {
         int raw = request.kindRaw();
-        boolean hasOrder =
-                version >= Features.ORDER && (raw == RequestKind.ONCE.value() || raw == RequestKind.ONCE_BATCH.value());
+        boolean hasOrder = raw == RequestKind.ONCE.value() || raw == RequestKind.ONCE_BATCH.value();
         if (!isKnownKind(raw) || (hasOrder && request.orderRaw() > CommandOrder.GUARDED_OLDEST.value())) {
             // Of a newer version; no reason on the wire says that, so the sender has to find it lost.
             context.counters().dropped(DropReason.CONTENT);
@@ -172,11 +168,11 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         } else if (isNew(request, seen)) {
             switch (kind) {
                 case CLUSTER -> {
-                    if (!changeCursor(SpaceGate.reasonFor(version), payload, offset, length)) {
+                    if (!changeCursor(payload, offset, length)) {
                         cluster.takeRemote(from, request.session(), payload, offset, length);
                     }
                 }
-                case SESSION -> changeSession(SpaceGate.reasonFor(version), payload, offset, length);
+                case SESSION -> changeSession(payload, offset, length);
                 default -> submitRemote(request, seen, payload, offset, length);
             }
         }
@@ -194,8 +190,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
                 || request.kind() == RequestKind.READ
                 || request.kind() == RequestKind.PROBE
                 || isNew(request, seen)) {
-            // Earlier clients take a code that they do not know for a lost leader.
-            answers.notAppended(from, version < Features.CALLERS ? Reason.FAILED : denial);
+            answers.notAppended(from, denial);
         }
     }
 
@@ -220,7 +215,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             // The sender asks who leads, and hears the limit with the answer.
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (space.refuses(isBatch(kind), payload, offset, length)) {
-            answers.notAppended(from, SpaceGate.reasonFor(version));
+            answers.notAppended(from, Reason.DISK_FULL);
         } else if ((order == CommandOrder.NEXT || order == CommandOrder.GUARDED_NEXT)
                 && CommandNumber.number(sequence) > seen.expectedNumber(raft.term())) {
             // This only saves space in the log: every replica checks the order when it applies.
@@ -272,13 +267,13 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         from.local(request.token());
         order = request.order();
         if (request.kind() == CallForms.CLUSTER) {
-            if (!changeCursor(Reason.DISK_FULL, request.buffer(), request.offset(), request.length())) {
+            if (!changeCursor(request.buffer(), request.offset(), request.length())) {
                 cluster.take(from, request.buffer(), request.offset(), request.length());
             }
             return true;
         }
         if (request.kind() == CallForms.SESSION || request.kind() == CallForms.LOOKUP) {
-            changeSession(Reason.DISK_FULL, request.buffer(), request.offset(), request.length());
+            changeSession(request.buffer(), request.offset(), request.length());
             return true;
         }
         if (request.isRead()) {
@@ -388,11 +383,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         }
     }
 
-    /**
-     * @param diskFull the refusal for a lack of space that the sender knows
-     * @return false if the request is about something else
-     */
-    private boolean changeCursor(Reason diskFull, DirectBuffer payload, int offset, int length) {
+    /** @return false if the request is about something else */
+    private boolean changeCursor(DirectBuffer payload, int offset, int length) {
         if (!CursorRequest.isOne(payload, offset, length)) {
             return false;
         }
@@ -408,20 +400,17 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
                     raft.diskSpace().appendCursorChange(change == CursorChange.DELETE, entry, 0, entry.capacity()));
         }
         if (index < 0) {
-            answers.notAppended(from, refusalOf(index, diskFull));
+            answers.notAppended(from, refusalOf(index, Reason.DISK_FULL));
         }
         return true;
     }
 
-    /** @param diskFull the refusal for a lack of space that the sender knows */
-    private void changeSession(Reason diskFull, DirectBuffer payload, int offset, int length) {
-        boolean isOlderSender = from.kind != Requester.LOCAL && version < Features.STRICT_ORDER;
+    private void changeSession(DirectBuffer payload, int offset, int length) {
         Reason refusal = context.isLeader() && clusterVersion.isMigrated()
                 ? sessions.prepare(from.kind != Requester.CLIENT, payload, offset, length)
                 : Reason.NOT_LEADER;
         if (refusal != null) {
-            boolean isNewReason = refusal == Reason.NO_FREE_SESSION || refusal == Reason.OUT_OF_ORDER;
-            answers.notAppended(from, isOlderSender && isNewReason ? Reason.FAILED : refusal);
+            answers.notAppended(from, refusal);
             return;
         }
         long index = append(EntryType.SESSION, 0, expiry.takeElapsedMs(), sessions.entry(), 0, sessions.entryLength());
@@ -436,10 +425,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             }
         }
         Reason withoutSpace = switch (change) {
-            // An older sender's commands then leave without a session, and each gets its own refusal.
-            case OPEN -> isOlderSender ? Reason.FAILED : diskFull;
             case ORDER, STRICT, HOLD -> Reason.FAILED;
-            case BEGIN, RESUME, KEEP_ALIVE -> diskFull;
+            case OPEN, BEGIN, RESUME, KEEP_ALIVE -> Reason.DISK_FULL;
             default -> Reason.BUSY;
         };
         answers.notAppended(from, refusalOf(index, withoutSpace));

@@ -8,7 +8,6 @@ import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Outbox;
 import io.balsa.internal.statemachine.Service;
-import io.balsa.internal.wire.Features;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -150,9 +149,9 @@ public final class SessionMessages implements Outbox, LoopPart {
         onSessionsChanged();
     }
 
-    /** A client says hello. The block of an earlier release has fewer fields. */
-    public void onHello(long link, ClientHelloDecoder hello, int blockLength, int version) {
-        long session = blockLength >= ClientHelloDecoder.orderedEncodingOffset() ? hello.session() : 0;
+    /** A client says hello.  */
+    public void onHello(long link, ClientHelloDecoder hello) {
+        long session = hello.session();
         MessageBatch batch = byLink.get(link);
         if (batch != null && batch.session != session) {
             remove(link);
@@ -161,10 +160,8 @@ public final class SessionMessages implements Outbox, LoopPart {
         if (session > 0) {
             MessageBatch present = batch == null ? add(link, session) : batch;
             present.heard(hello.heard());
-            present.isOrdered = blockLength >= ClientHelloDecoder.subscribesEncodingOffset()
-                    && hello.orderedRaw() == BooleanType.TRUE.value();
+            present.isOrdered = hello.orderedRaw() == BooleanType.TRUE.value();
             hasOrderedClients |= present.isOrdered;
-            present.knowsEvictions = version >= Features.MANAGED_SESSIONS;
             compare(present);
         }
     }
@@ -211,7 +208,7 @@ public final class SessionMessages implements Outbox, LoopPart {
         catchUp(batch);
         long sent = mayListen(batch) ? messagesTo(batch.session) : ENDED;
         if (sent == ENDED || sent > batch.heard()) {
-            boolean isEviction = batch.knowsEvictions && mayListen(batch) && service.wasEvicted(batch.session);
+            boolean isEviction = mayListen(batch) && service.wasEvicted(batch.session);
             if (isEviction) {
                 batch.tellLast(service.messagesEverTo(batch.session));
             }

@@ -2,12 +2,10 @@ package io.balsa.internal.request;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.balsa.api.Reason;
 import io.balsa.internal.core.DiskSpace;
 import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.platform.ProcessErrors;
 import io.balsa.internal.statemachine.Service;
-import io.balsa.internal.wire.Features;
 import io.balsa.node.Counter;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.CommandBatch;
@@ -31,11 +29,6 @@ final class SpaceGate {
         this.context = context;
         this.space = context.raft().diskSpace();
         this.service = service;
-    }
-
-    /** The refusal for a sender of that schema version. An earlier release would take an unknown code for a lost leader. */
-    static Reason reasonFor(int version) {
-        return version < Features.DISK_FULL ? Reason.BUSY : Reason.DISK_FULL;
     }
 
     /** Whether a command, or a valid batch as a whole, is refused. */

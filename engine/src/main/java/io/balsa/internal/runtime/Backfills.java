@@ -6,7 +6,6 @@ import io.balsa.internal.core.Raft;
 import io.balsa.internal.feed.CursorRetention;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.request.LoopContext;
-import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.snapshot.Backfill;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.SnapshotHead;
@@ -18,15 +17,13 @@ final class Backfills {
     private final LoopContext context;
     private final Applier applier;
     private final CursorRetention cursors;
-    private final MemberVersions versions;
     /** Null unless the log is being filled up to the restored snapshot. */
     private @Nullable Backfill backfill;
 
-    Backfills(LoopContext context, Applier applier, CursorRetention cursors, MemberVersions versions) {
+    Backfills(LoopContext context, Applier applier, CursorRetention cursors) {
         this.context = context;
         this.applier = applier;
         this.cursors = cursors;
-        this.versions = versions;
     }
 
     void poll(long nowNs) {
@@ -35,7 +32,7 @@ final class Backfills {
         if (backfill == null && target != null) {
             backfill = new Backfill(raft, context.links(), context.raftConfig(), target);
         }
-        if (backfill != null && !backfill.poll(nowNs, versions.of(raft.leaderId(), raft))) {
+        if (backfill != null && !backfill.poll(nowNs)) {
             backfill = null;
         }
     }

@@ -113,7 +113,7 @@ final class FrameRouter implements FrameReceiver {
         this.snapshots = parts.snapshots;
         this.feed = parts.feed;
         this.divergence = parts.applier.divergence;
-        this.histories = new HistoryNotices(parts.context, parts.journal, admission.versions());
+        this.histories = new HistoryNotices(parts.context, parts.journal);
         this.longFrames = new LongFrames(raft, snapshots);
         this.removed = new RemovedMembers(raft);
         this.authorizer = parts.context.authorizer();
@@ -287,8 +287,8 @@ final class FrameRouter implements FrameReceiver {
 
     private void onHello(long clientLink, DirectBuffer frame) {
         hello.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-        if (clients.onHello(clientLink, hello, received.blockLength())) {
-            messages.onHello(clientLink, hello, received.blockLength(), received.version());
+        if (clients.onHello(clientLink, hello)) {
+            messages.onHello(clientLink, hello);
         }
     }
 

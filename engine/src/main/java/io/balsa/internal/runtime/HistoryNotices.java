@@ -14,9 +14,7 @@ import io.balsa.internal.membership.StopNote;
 import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.request.LoopContext;
-import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
 import io.balsa.node.DropReason;
@@ -47,7 +45,6 @@ final class HistoryNotices {
     private final Raft raft;
     private final History history;
     private final Journal journal;
-    private final MemberVersions versions;
     private StopNote stop;
     private long sentAtNs;
     private int intervals;
@@ -58,12 +55,11 @@ final class HistoryNotices {
 
     private long heardAtNs;
 
-    HistoryNotices(LoopContext context, Journal journal, MemberVersions versions) {
+    HistoryNotices(LoopContext context, Journal journal) {
         this.context = context;
         this.raft = context.raft();
         this.history = raft.envelope().history();
         this.journal = journal;
-        this.versions = versions;
         stop = StopNote.of(journal.note(StopNote.NOTE));
     }
 
@@ -128,8 +124,7 @@ final class HistoryNotices {
 
     private void sendToMembers(byte @Nullable [] notice) {
         for (Member member : raft.membership().all()) {
-            int version = versions.of(member.id(), raft);
-            if (member.id() != raft.envelope().nodeId() && (version == 0 || version >= Features.HISTORY_NOTICES)) {
+            if (member.id() != raft.envelope().nodeId()) {
                 send(member.id(), notice);
             }
         }

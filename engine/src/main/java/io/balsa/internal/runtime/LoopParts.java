@@ -247,14 +247,7 @@ final class LoopParts {
             return null;
         }
         return add(new NodeSnapshots(
-                context,
-                setup.snapshots,
-                service,
-                applier,
-                names,
-                admission.versions(),
-                setup.transferWindows(),
-                setup.sharesDisk));
+                context, setup.snapshots, service, applier, names, setup.transferWindows(), setup.sharesDisk));
     }
 
     private Feed addFeed() {
@@ -263,7 +256,6 @@ final class LoopParts {
                 context,
                 service,
                 journal,
-                admission.versions(),
                 pendingCalls.forms(),
                 readers,
                 () -> applier.divergence.state() == NodeStatus.Divergence.State.DISPUTED,
@@ -290,7 +282,6 @@ final class LoopParts {
                 windows,
                 context.raftConfig(),
                 counters,
-                member -> admission.versions().of(member, raft),
                 loop::appliedIndex,
                 loop::snapshotIndex,
                 compaction,

@@ -17,7 +17,6 @@ import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.request.LoopContext;
-import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.snapshot.DivergedSnapshots;
 import io.balsa.internal.snapshot.FullDiskSnapshots;
 import io.balsa.internal.snapshot.HoldRequests;
@@ -68,7 +67,6 @@ final class NodeSnapshots
     private final Service service;
     private final Resolution resolution;
     private final LongSupplier ids;
-    private final MemberVersions versions;
     private final BackgroundTasks tasks;
     final SnapshotTaker taker;
     private final LogHolds holds;
@@ -107,7 +105,6 @@ final class NodeSnapshots
             Service service,
             Applier applier,
             LongSupplier ids,
-            MemberVersions versions,
             TransferWindows windows,
             boolean sharesDisk) {
         this.sharesDisk = sharesDisk;
@@ -116,7 +113,6 @@ final class NodeSnapshots
         this.resolution = applier.divergence.resolution;
         this.service = service;
         this.ids = ids;
-        this.versions = versions;
         store = setup.store();
         long heartbeatNs = context.raftConfig().heartbeatIntervalNs();
         tasks = new BackgroundTasks(setup.elsewhere());
@@ -130,7 +126,7 @@ final class NodeSnapshots
         abortTransfer = source::abort;
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, this, heartbeatNs, setup.config());
         cursors = new CursorRetention(context.raft(), service, setup.config());
-        backfills = new Backfills(context, applier, cursors, versions);
+        backfills = new Backfills(context, applier, cursors);
         disk = new DiskReport(context, store, sharesDisk);
         readers = new FeedSnapshots(store, tasks, usable::onFailure);
         fetch = new SnapshotFetch(store, service, tasks, context.links(), windows, usable, this, context.raftConfig());
@@ -442,13 +438,7 @@ final class NodeSnapshots
     @Override
     public PauseTurns newPauseTurns(long maxWaitNs) {
         Raft raft = context.raft();
-        return new PauseTurns(
-                raft,
-                context.links(),
-                context.raftConfig(),
-                member -> versions.of(member, raft),
-                maxWaitNs,
-                ids.getAsLong());
+        return new PauseTurns(raft, context.links(), context.raftConfig(), maxWaitNs, ids.getAsLong());
     }
 
     @Override
@@ -588,7 +578,7 @@ final class NodeSnapshots
 
     private HoldRequests newHoldRequests() {
         long electionNs = context.raftConfig().electionTimeoutNs();
-        return new HoldRequests(raft(), context.links(), fetch, id -> versions.of(id, raft()), electionNs, nowNs());
+        return new HoldRequests(raft(), context.links(), fetch, electionNs, nowNs());
     }
 
     /** A {@code SnapshotWanted} or a {@code SnapshotUnavailable} (Rule 52). Both are rare, and so may allocate. */

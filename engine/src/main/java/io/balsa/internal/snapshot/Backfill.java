@@ -8,7 +8,6 @@ import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
 import java.lang.System.Logger.Level;
@@ -75,10 +74,9 @@ public final class Backfill {
     /**
      * Once a turn.
      *
-     * @param leaderVersion of the schema, if there is a leader
      * @return whether the backfill goes on
      */
-    public boolean poll(long nowNs, int leaderVersion) {
+    public boolean poll(long nowNs) {
         if (raft.backfillTarget() == null || (raft.reaches(snapshot) && raft.writtenIndex() >= snapshot.index())) {
             raft.install(snapshot);
             if (isAnnounced && raft.firstIndex() <= snapshot.index()) {
@@ -92,8 +90,6 @@ public final class Backfill {
         watchProgress(nowNs);
         if (raft.diskSpace().isFull()) {
             abandon("its disk is full");
-        } else if (raft.leaderId() != 0 && leaderVersion < Features.BACKFILL) {
-            abandon("the leader runs an earlier release");
         } else if (raft.leaderId() != 0) {
             // Repeated to the end, because cursors move, logs are purged and leaders change.
             ask(links.to(raft.leaderId()));

@@ -6,11 +6,9 @@ import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
 import java.lang.System.Logger.Level;
-import java.util.function.IntUnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -32,25 +30,16 @@ public final class HoldRequests {
     private final Raft raft;
     private final Links links;
     private final SnapshotFetch fetch;
-    private final IntUnaryOperator versions;
     private final long intervalNs;
     private final long installedBefore;
     private long checkedAtNs;
     private long checkedCommitIndex;
     private boolean hasAsked;
 
-    /** @param versions of the schema, by member */
-    public HoldRequests(
-            Raft raft,
-            Links links,
-            SnapshotFetch fetch,
-            IntUnaryOperator versions,
-            long electionTimeoutNs,
-            long nowNs) {
+    public HoldRequests(Raft raft, Links links, SnapshotFetch fetch, long electionTimeoutNs, long nowNs) {
         this.raft = raft;
         this.links = links;
         this.fetch = fetch;
-        this.versions = versions;
         this.intervalNs = Math.min(electionTimeoutNs, MAX_INTERVAL_NS);
         this.installedBefore = fetch.installedIndex();
         this.checkedAtNs = nowNs;
@@ -109,7 +98,7 @@ public final class HoldRequests {
     }
 
     private void send(int member, long snapshotId, long index) {
-        if (member == raft.envelope().nodeId() || versions.applyAsInt(member) < Features.LOG_HOLDS) {
+        if (member == raft.envelope().nodeId()) {
             return;
         }
         Link link = links.to(member);

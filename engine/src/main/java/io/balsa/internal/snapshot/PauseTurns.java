@@ -12,10 +12,8 @@ import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import java.util.List;
-import java.util.function.IntUnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Int2IntCounterMap;
@@ -39,7 +37,6 @@ public final class PauseTurns {
     private final Raft raft;
     private final Links links;
     private final RaftConfig config;
-    private final IntUnaryOperator versions;
     private final long maxWaitNs;
     private @Nullable Membership membership;
     private List<Member> members = List.of();
@@ -49,17 +46,12 @@ public final class PauseTurns {
     private long round;
     private long snapshotIndex;
 
-    /**
-     * @param versions the wire version of a member; 0 if it was not heard
-     * @param firstRound random, so that a reply to an earlier run does not count
-     */
-    public PauseTurns(
-            Raft raft, Links links, RaftConfig config, IntUnaryOperator versions, long maxWaitNs, long firstRound) {
+    /** @param firstRound random, so that a reply to an earlier run does not count */
+    public PauseTurns(Raft raft, Links links, RaftConfig config, long maxWaitNs, long firstRound) {
         this.round = firstRound;
         this.raft = raft;
         this.links = links;
         this.config = config;
-        this.versions = versions;
         this.maxWaitNs = maxWaitNs;
     }
 
@@ -110,12 +102,10 @@ public final class PauseTurns {
     }
 
     private boolean isAwaited(int member) {
-        int version = versions.applyAsInt(member);
         // The last request has had no time for its reply yet.
         long silentNs = (unanswered.get(member) - 1L) * config.heartbeatIntervalNs();
         return member != raft.envelope().nodeId()
                 && !agreed.contains(member)
-                && (version == 0 || version >= Features.PAUSE_TURNS)
                 && silentNs < SILENT_TIMEOUTS * config.electionTimeoutNs();
     }
 

@@ -14,8 +14,7 @@ public record Decision(long id, int member) {
 
     /** Before the offer's configuration is read. */
     public static Decision of(SnapshotOfferDecoder offer) {
-        boolean isPresent = offer.actingVersion() >= Features.DECISIONS
-                && offer.encodedLength() >= SnapshotOfferDecoder.witnessEncodingOffset();
+        boolean isPresent = offer.encodedLength() >= SnapshotOfferDecoder.witnessEncodingOffset();
         return isPresent ? new Decision(offer.decisionId(), offer.chosenMember()) : NONE;
     }
 
@@ -30,8 +29,7 @@ public record Decision(long id, int member) {
 
     /** Whether the report has the fields from {@code decisionId} on. Before its checks are read. */
     public static boolean isIn(CheckReportDecoder report) {
-        return report.actingVersion() >= Features.DECISIONS
-                && report.encodedLength() >= CheckReportDecoder.awaitsWitnessEncodingOffset();
+        return report.encodedLength() >= CheckReportDecoder.awaitsWitnessEncodingOffset();
     }
 
     public boolean exists() {

@@ -5,23 +5,14 @@ package io.balsa.internal.wire;
  * versions of single fields are in {@code balsa.xml}.
  */
 public final class Features {
-    /** {@code CampaignNow}, and the vote request that follows it. */
-    public static final int LEADERSHIP_TRANSFER = 2;
-
     /** Sessions, which deduplicate retried commands. */
     public static final int SESSIONS = 2;
 
     /** Readmission, and permanent learners. */
     public static final int GENERATIONS = 4;
 
-    /** Probes for lost requests. */
-    public static final int PROBES = 5;
-
     /** Eras in time stamps. */
     public static final int TIME_RESETS = 5;
-
-    /** A member can decline a snapshot that it does not need. */
-    public static final int OPTIONAL_SNAPSHOTS = 6;
 
     /** Callers in entries, and refusals for a missing role. */
     public static final int CALLERS = 7;
@@ -37,15 +28,6 @@ public final class Features {
 
     /** {@code CheckReport}. */
     public static final int DIVERGENCE_CHECKS = 9;
-
-    /** A leader resends entries that a member has acknowledged and then lost. */
-    public static final int REPAIR = 9;
-
-    /** The reason {@code DISK_FULL}. */
-    public static final int DISK_FULL = 9;
-
-    /** Requests for the log before a snapshot. */
-    public static final int BACKFILL = 10;
 
     /** Owners of cursors. */
     public static final int CURSOR_OWNERS = 10;
@@ -67,12 +49,6 @@ public final class Features {
     /** Feeds that deliver more than commands. */
     public static final int FEED_MODES = 12;
 
-    /** The entry {@code RESTORED}, which follows the log that a restore has kept. */
-    public static final int KEPT_LOG = 12;
-
-    /** {@code PauseRequest}. */
-    public static final int PAUSE_TURNS = 14;
-
     /** {@code MembershipQuery}. */
     public static final int REMOVAL_PROOFS = 14;
 
@@ -88,15 +64,6 @@ public final class Features {
     /** {@code CodeReport}, and {@code UPGRADE} entries. */
     public static final int UPGRADES = 14;
 
-    /** {@code Messages} says up to which index they are complete. */
-    public static final int ORDERED_DELIVERY = 14;
-
-    /** A node reports changes of its members and leader to clients that subscribe in their hello. */
-    public static final int IDLE_CLIENTS = 14;
-
-    /** A {@code SnapshotRequest} for no bytes asks a member to keep its log. */
-    public static final int LOG_HOLDS = 15;
-
     /** The state machine lists and ends sessions, and {@code Messages} reports an eviction. */
     public static final int MANAGED_SESSIONS = 15;
 
@@ -109,17 +76,8 @@ public final class Features {
     /** Snapshots hold large tables as their pages. */
     public static final int STORED_PAGES = 16;
 
-    /** A leader answers with a {@code SurvivingEntry}. */
-    public static final int SURVIVING_ENTRY = 16;
-
     /** A repeated request for a session is recognized by its {@code SessionOpening}. */
     public static final int OPENING_TOKENS = 17;
-
-    /** {@code HistoryNotice}, and the recovery in introductions and welcomes. */
-    public static final int HISTORY_NOTICES = 17;
-
-    /** A member that relays a feed is sent pages before it asks for them. */
-    public static final int RELAY_WINDOWS = 17;
 
     /** A voter can become a learner, and campaigns until that is committed. */
     public static final int DEMOTION = 17;

@@ -123,9 +123,9 @@ public final class ReceivedFrame {
     private int knownBlockLength(Speaker speaker) {
         int template = header.templateId();
         return switch (speaker) {
-            case MEMBER -> ofMember(template, header.version());
-            case CLIENT -> ofClient(template, header.version());
-            case NODE -> toClient(template, header.version());
+            case MEMBER -> ofMember(template);
+            case CLIENT -> ofClient(template);
+            case NODE -> toClient(template);
         };
     }
 
@@ -169,9 +169,8 @@ public final class ReceivedFrame {
     /** The {@link HistoryId} of the sender; {@link HistoryId#UNKNOWN} when the frame has none, or is too short for it. */
     public long history() {
         int at = historyOffset(header.templateId());
-        boolean isThere = at != NO_HISTORY
-                && header.version() >= AppendEntriesDecoder.historySinceVersion()
-                && at + Long.BYTES <= Math.min(header.blockLength(), length - Envelope.LENGTH);
+        boolean isThere =
+                at != NO_HISTORY && at + Long.BYTES <= Math.min(header.blockLength(), length - Envelope.LENGTH);
         return isThere ? buffer.getLong(bodyOffset() + at, MessageHeaderDecoder.BYTE_ORDER) : HistoryId.UNKNOWN;
     }
 
@@ -188,85 +187,6 @@ public final class ReceivedFrame {
     /** Schema version of the sender. */
     public int version() {
         return header.version();
-    }
-
-    /** Length of the fixed block, as that version has it at least, of what one member says to another. */
-    private static int ofMember(int templateId, int version) {
-        if (templateId == AppendReplyDecoder.TEMPLATE_ID
-                && version < AppendReplyDecoder.votesWithheldNsSinceVersion()) {
-            return AppendReplyDecoder.votesWithheldNsEncodingOffset();
-        }
-        if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.diskFullSinceVersion()) {
-            return inVersion(version, templateId, AppendReplyDecoder.diskFullEncodingOffset());
-        }
-        if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.appliedIndexSinceVersion()) {
-            return AppendReplyDecoder.appliedIndexEncodingOffset();
-        }
-        if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.applyStateSinceVersion()) {
-            return AppendReplyDecoder.applyStateEncodingOffset();
-        }
-        if (templateId == AppendReplyDecoder.TEMPLATE_ID && version < AppendReplyDecoder.penaltyNsSinceVersion()) {
-            return AppendReplyDecoder.penaltyNsEncodingOffset();
-        }
-        if (templateId == CampaignNowDecoder.TEMPLATE_ID && version < CampaignNowDecoder.syncNsSinceVersion()) {
-            return CampaignNowDecoder.syncNsEncodingOffset();
-        }
-        if (templateId == VoteReplyDecoder.TEMPLATE_ID && version < VoteReplyDecoder.syncNsSinceVersion()) {
-            return inVersion(version, templateId, VoteReplyDecoder.syncNsEncodingOffset());
-        }
-        if (templateId == VoteReplyDecoder.TEMPLATE_ID && version < VoteReplyDecoder.storesBatchesSinceVersion()) {
-            return VoteReplyDecoder.storesBatchesEncodingOffset();
-        }
-        if (templateId == CheckReportDecoder.TEMPLATE_ID
-                && version < CheckReportDecoder.stateHashFormatSinceVersion()) {
-            return CheckReportDecoder.historyEncodingOffset() + Long.BYTES;
-        }
-        return inVersion(version, templateId, ofMember(templateId));
-    }
-
-    /** Of each template that has it, {@code history} is the first field of version 5. */
-    private static int inVersion(int version, int templateId, int presentLength) {
-        if (templateId == FeedRequestDecoder.TEMPLATE_ID && version < FeedRequestDecoder.previousTimeMsSinceVersion()) {
-            return FeedRequestDecoder.previousTimeMsEncodingOffset();
-        }
-        if (templateId == FeedPageDecoder.TEMPLATE_ID && version < FeedPageDecoder.timeMsSinceVersion()) {
-            return FeedPageDecoder.timeMsEncodingOffset();
-        }
-        if (templateId == FeedRequestDecoder.TEMPLATE_ID && version < FeedRequestDecoder.modeSinceVersion()) {
-            return FeedRequestDecoder.modeEncodingOffset();
-        }
-        if (templateId == FeedPageDecoder.TEMPLATE_ID && version < FeedPageDecoder.modeSinceVersion()) {
-            return FeedPageDecoder.modeEncodingOffset();
-        }
-        if (templateId == FeedPageDecoder.TEMPLATE_ID && version < FeedPageDecoder.isDisputedSinceVersion()) {
-            return FeedPageDecoder.isDisputedEncodingOffset();
-        }
-        int historyAt = historyOffset(templateId);
-        if (historyAt == NO_HISTORY || presentLength == NOT_SPOKEN) {
-            return presentLength;
-        }
-        if (version < AppendEntriesDecoder.historySinceVersion()) {
-            return historyAt;
-        }
-        int length = version < Features.HISTORY_NOTICES ? beforeNotices(templateId, presentLength) : presentLength;
-        return version < AppendEntriesDecoder.maxBatchLengthSinceVersion() ? beforeBatches(templateId, length) : length;
-    }
-
-    private static int beforeNotices(int templateId, int presentLength) {
-        return switch (templateId) {
-            case IntroductionDecoder.TEMPLATE_ID -> IntroductionDecoder.recoveryEncodingOffset();
-            case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.firstTermEncodingOffset();
-            default -> presentLength;
-        };
-    }
-
-    private static int beforeBatches(int templateId, int presentLength) {
-        return switch (templateId) {
-            case AppendEntriesDecoder.TEMPLATE_ID -> AppendEntriesDecoder.maxBatchLengthEncodingOffset();
-            case AppendReplyDecoder.TEMPLATE_ID -> AppendReplyDecoder.storesBatchesEncodingOffset();
-            case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.maxBatchLengthEncodingOffset();
-            default -> presentLength;
-        };
     }
 
     /** Where the block of a template has the field {@code history}. Templates without it only answer or follow those with it. */
@@ -291,6 +211,7 @@ public final class ReceivedFrame {
         };
     }
 
+    /** The least length of the fixed block of what one member says to another. Some blocks may end before their last fields. */
     private static int ofMember(int templateId) {
         return switch (templateId) {
             case VoteRequestDecoder.TEMPLATE_ID -> VoteRequestDecoder.BLOCK_LENGTH;
@@ -326,13 +247,13 @@ public final class ReceivedFrame {
         };
     }
 
-    /** As {@link #ofMember}, for what a client says to a node. The hello of earlier releases ends before the session. */
-    private static int ofClient(int templateId, int version) {
+    /** As {@link #ofMember}, for what a client says to a node. */
+    private static int ofClient(int templateId) {
         return switch (templateId) {
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.BLOCK_LENGTH;
-            case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.sessionEncodingOffset();
-            case FeedRequestDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedRequestDecoder.BLOCK_LENGTH);
-            case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.reasonEncodingOffset();
+            case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.BLOCK_LENGTH;
+            case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
+            case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
             case TakeSnapshotDecoder.TEMPLATE_ID -> TakeSnapshotDecoder.BLOCK_LENGTH;
             case ResolveDisputeDecoder.TEMPLATE_ID -> ResolveDisputeDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
@@ -340,17 +261,14 @@ public final class ReceivedFrame {
     }
 
     /** As {@link #ofMember}, for what a node says to a client. */
-    private static int toClient(int templateId, int version) {
+    private static int toClient(int templateId) {
         return switch (templateId) {
             case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.lastTermEncodingOffset();
-            case WelcomeDecoder.TEMPLATE_ID -> inVersion(version, templateId, WelcomeDecoder.BLOCK_LENGTH);
-            case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.reasonEncodingOffset();
-            case MessagesDecoder.TEMPLATE_ID ->
-                version < MessagesDecoder.lastTermSinceVersion()
-                        ? MessagesDecoder.appliedIndexEncodingOffset()
-                        : MessagesDecoder.lastTermEncodingOffset();
+            case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.BLOCK_LENGTH;
+            case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
+            case MessagesDecoder.TEMPLATE_ID -> MessagesDecoder.lastTermEncodingOffset();
             case SurvivingEntryDecoder.TEMPLATE_ID -> SurvivingEntryDecoder.BLOCK_LENGTH;
-            case FeedPageDecoder.TEMPLATE_ID -> inVersion(version, templateId, FeedPageDecoder.BLOCK_LENGTH);
+            case FeedPageDecoder.TEMPLATE_ID -> FeedPageDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
         };
     }
@@ -371,18 +289,11 @@ public final class ReceivedFrame {
                 int frames = afterData(frame, offset, end);
                 yield frames >= 0 && afterData(frame, frames, end) >= 0;
             }
-            case RequestsDecoder.TEMPLATE_ID ->
-                groupFits(
-                        version() < Features.ORDER
-                                ? RequestDecoder.orderEncodingOffset()
-                                : RequestDecoder.sbeBlockLength(),
-                        frame,
-                        offset,
-                        end);
+            case RequestsDecoder.TEMPLATE_ID -> groupFits(RequestDecoder.sbeBlockLength(), frame, offset, end);
             case RepliesDecoder.TEMPLATE_ID -> groupFits(ReplyDecoder.sbeBlockLength(), frame, offset, end);
             case WelcomeDecoder.TEMPLATE_ID -> {
                 int lineage = afterGroup(MemberDecoder.sbeBlockLength(), frame, offset, end);
-                yield lineage >= 0 && (version() < Features.LINEAGE || afterData(frame, lineage, end) >= 0);
+                yield lineage >= 0 && afterData(frame, lineage, end) >= 0;
             }
             case MessagesDecoder.TEMPLATE_ID -> groupFits(MessageDecoder.sbeBlockLength(), frame, offset, end);
             default -> true;

@@ -22,14 +22,8 @@ public final class SilentMembers {
         return 1L << Math.min(position + 1, Long.SIZE - 1);
     }
 
-    /** Whether the leader's release reports silent members. */
-    public static boolean areReported(AppendEntriesDecoder append) {
-        return append.actingVersion() >= AppendEntriesDecoder.silentMembersSinceVersion();
-    }
-
     /** {@link #NONE} if the append lacks the field. Call it before the entries are consumed. */
     public static long of(AppendEntriesDecoder append) {
-        boolean hasField = areReported(append) && append.encodedLength() >= AppendEntriesDecoder.BLOCK_LENGTH;
-        return hasField ? append.silentMembers() : NONE;
+        return append.encodedLength() >= AppendEntriesDecoder.BLOCK_LENGTH ? append.silentMembers() : NONE;
     }
 }

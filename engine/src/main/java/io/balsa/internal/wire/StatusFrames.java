@@ -58,15 +58,12 @@ public final class StatusFrames {
     /** The {@link #KIND} of a host's reply about one of its replicas. */
     public static final String REPLICA = "replica";
 
-    /** Before 0.5.0 a request ended with its nonce. */
-    private static final int SHORTEST_REQUEST_BLOCK = StatusRequestDecoder.groupIdEncodingOffset();
-
     private StatusFrames() {}
 
     /** Whether a client's frame is a valid request. Called for every frame, and allocates only for those of this template. */
     public static boolean isRequest(DirectBuffer frame, int offset, int length) {
         int templateAt = offset + MessageHeaderDecoder.templateIdEncodingOffset();
-        if (length < Envelope.LENGTH + SHORTEST_REQUEST_BLOCK
+        if (length < REQUEST_LENGTH
                 || frame.getShort(templateAt, MessageHeaderDecoder.BYTE_ORDER) != StatusRequestDecoder.TEMPLATE_ID) {
             return false;
         }
@@ -74,18 +71,14 @@ public final class StatusFrames {
         return header.wrap(frame, offset, length)
                 && header.isOfSchema()
                 && header.sender() == 0
-                && header.blockLength() >= SHORTEST_REQUEST_BLOCK
-                && length >= Envelope.LENGTH + Math.min(header.blockLength(), StatusRequestDecoder.BLOCK_LENGTH);
+                && header.blockLength() >= StatusRequestDecoder.BLOCK_LENGTH;
     }
 
     /** The group that a frame which passed {@link #isRequest} asks about; 0 for none. */
     public static int groupOf(DirectBuffer request, int offset) {
-        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(request, offset);
-        return header.blockLength() < StatusRequestDecoder.BLOCK_LENGTH
-                ? 0
-                : request.getInt(
-                        offset + Envelope.LENGTH + StatusRequestDecoder.groupIdEncodingOffset(),
-                        StatusRequestDecoder.BYTE_ORDER);
+        return request.getInt(
+                offset + Envelope.LENGTH + StatusRequestDecoder.groupIdEncodingOffset(),
+                StatusRequestDecoder.BYTE_ORDER);
     }
 
     /** The nonce of a frame that passed {@link #isRequest}. */

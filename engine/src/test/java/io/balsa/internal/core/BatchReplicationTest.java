@@ -4,7 +4,6 @@ import static io.balsa.internal.core.Message.Entry.batch;
 import static io.balsa.internal.core.Message.Entry.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.internal.core.Message.Append;
 import io.balsa.internal.core.Message.Entry;
 import io.balsa.spi.EntryFrame;
@@ -140,12 +139,5 @@ class BatchReplicationTest {
         assertThat(replication.bytesSparedBySnapshot(2, 10)).as("all was sent").isZero();
         assertThat(replication.bytesSparedBySnapshot(2, 10 + 1000)).isEqualTo(100 * bytes);
         assertThat(replication.bytesSparedBySnapshot(3, 10 + 1000)).isZero();
-
-        byte[] reply = Wire.encode(2, 1, node.lastAppend(2).accepted(0));
-        node.deliverBytes(Wire.inVersion(reply, 5, AppendReplyDecoder.storesBatchesEncodingOffset()))
-                .turn();
-        assertThat(replication.bytesSparedBySnapshot(2, 10 + 1000))
-                .as("for an earlier release")
-                .isZero();
     }
 }

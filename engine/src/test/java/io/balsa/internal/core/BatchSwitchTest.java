@@ -20,8 +20,6 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 37: a cluster writes batch entries only when every member takes them. */
 class BatchSwitchTest {
@@ -70,25 +68,8 @@ class BatchSwitchTest {
         assertThat(sent.maxBatchLength()).isEqualTo(LIMIT);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void aMemberOfAnEarlierReleaseCommitsAndKeepsBatchesOff(int version) {
-        Scripted node = leading(Scripted.of(2));
-        int block = version == 4
-                ? AppendReplyDecoder.historyEncodingOffset()
-                : AppendReplyDecoder.storesBatchesEncodingOffset();
-        node.deliverBytes(Wire.inVersion(
-                        Wire.storingBatches(2, 1, node.lastAppend(2).accepted()), version, block))
-                .turns(2);
-
-        assertThat(node.dropped).isEmpty();
-        assertThat(node.raft.commitIndex()).isEqualTo(1);
-        assertThat(node.raft.maxBatchLength()).isZero();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void aLeaderOfAnEarlierReleaseIsFollowedAndTakesNoBatches(int version) {
+    @Test
+    void aFollowerTakesTheLimitOfItsPresentLeader() {
         byte[] frame = Wire.encode(2, 1, Append.of(1).entries(1, 1));
         new AppendEntriesEncoder()
                 .wrap(new UnsafeBuffer(frame), Envelope.LENGTH)
@@ -96,13 +77,8 @@ class BatchSwitchTest {
         Scripted node = Scripted.of(3).deliverBytes(frame).turn();
         assertThat(node.raft.maxBatchLength()).isEqualTo(LIMIT);
 
-        int block = version == 4
-                ? AppendEntriesDecoder.historyEncodingOffset()
-                : AppendEntriesDecoder.maxBatchLengthEncodingOffset();
-        node.deliverBytes(Wire.inVersion(
-                        Wire.encode(3, 1, Append.of(2).after(2, 1).entries(2)), version, block))
+        node.deliverBytes(Wire.encode(3, 1, Append.of(2).after(2, 1).entries(2)))
                 .turn();
-
         assertThat(node.lastReply(3).matchIndex()).isEqualTo(3);
         assertThat(node.raft.maxBatchLength()).isZero();
     }

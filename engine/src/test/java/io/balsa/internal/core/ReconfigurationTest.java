@@ -8,7 +8,6 @@ import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.PeerState;
 import io.balsa.api.RoleName;
-import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.EntryType;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.membership.ChangeState;
@@ -77,39 +76,6 @@ class ReconfigurationTest {
         assertThat(leader.raft.lastIndex()).isEqualTo(last);
 
         hearFromFour(3, reply -> Wire.havingApplied(4, 1, reply, last));
-        assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 4);
-    }
-
-    @Test
-    void anOlderMemberReplacesAVoterIfItStillAnswersAfterAnElectionTimeout() {
-        Function<Message.AppendReply, byte[]> older =
-                reply -> Wire.inVersion(Wire.encode(4, 1, reply), 13, AppendReplyDecoder.appliedIndexEncodingOffset());
-        begin(change().put(FOUR).remove(3));
-
-        hearFromFour(2, older);
-        for (int i = 0; i < 6; i++) {
-            hear(2, 3);
-        }
-        assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 3);
-
-        hearFromFour(3, older);
-        assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 4);
-    }
-
-    @Test
-    void theTimeInWhichAnOlderMemberCatchesUpDoesNotCountAsAnswering() {
-        Function<Message.AppendReply, byte[]> older =
-                reply -> Wire.inVersion(Wire.encode(4, 1, reply), 13, AppendReplyDecoder.appliedIndexEncodingOffset());
-        int heartbeats = (int) (Scripted.TIMEOUT_MS / Scripted.HEARTBEAT_MS);
-        begin(change().put(FOUR).remove(3));
-        for (int i = 1; i < heartbeats; i++) {
-            hear(2, 3);
-        }
-
-        hearFromFour(1 + heartbeats, older);
-        assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 3);
-
-        hearFromFour(3, older);
         assertThat(ids(leader.raft.membership().voters())).containsExactly(1, 2, 4);
     }
 

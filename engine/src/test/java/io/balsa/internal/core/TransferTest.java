@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.RoleName;
-import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.codec.VoteKind;
 import io.balsa.config.RaftConfig;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /** Dissertation §3.10: leadership is handed over. */
@@ -148,37 +146,6 @@ class TransferTest {
 
         assertThat(low.sentTo(2, Message.CampaignNow.class)).isEmpty();
         assertThat(low.sentTo(3, Message.CampaignNow.class)).isNotEmpty();
-    }
-
-    /** The first release drops the message, and the vote of a successor. */
-    @Test
-    void nobodyIsAskedWhoDoesNotKnowHow() {
-        speaks(leader, 3, 1);
-        assertThat(leader.raft.members().transfer(3)).isEqualTo(ClusterRefusal.NO_SUCCESSOR);
-        assertThat(leader.raft.takesCommands()).isTrue();
-        assertThat(leader.raft.members().transfer(0)).isNull();
-        leader.turn();
-        assertThat(leader.sentTo(2, Message.CampaignNow.class)).isNotEmpty();
-    }
-
-    @Test
-    void nobodyIsAskedWhomTooFewWouldElect() {
-        Scripted five = Scripted.of(5).leadsEstablished();
-        speaks(five, 2, 2);
-        for (int old = 3; old <= 5; old++) {
-            speaks(five, old, 1);
-        }
-        assertThat(five.raft.members().transfer(2)).isEqualTo(ClusterRefusal.NO_SUCCESSOR);
-        speaks(five, 3, 2);
-        assertThat(five.raft.members().transfer(2)).isNull();
-    }
-
-    /** Its next reply is of that version of the schema. */
-    private static void speaks(Scripted leader, int peer, int version) {
-        leader.pass(Scripted.HEARTBEAT_MS);
-        byte[] reply = Wire.encode(peer, leader.id, leader.lastAppend(peer).accepted());
-        new MessageHeaderEncoder().wrap(new UnsafeBuffer(reply), 0).version(version);
-        leader.deliverBytes(reply).turn();
     }
 
     /** Rule 16: before its journal counts as stalled, a leader leaves its office to a member whose disk works. */

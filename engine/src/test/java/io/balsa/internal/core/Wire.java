@@ -9,7 +9,6 @@ import io.balsa.codec.CampaignNowDecoder;
 import io.balsa.codec.CampaignNowEncoder;
 import io.balsa.codec.IntroductionEncoder;
 import io.balsa.codec.MessageHeaderDecoder;
-import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteReplyEncoder;
 import io.balsa.codec.VoteRequestDecoder;
@@ -20,7 +19,6 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.NodeIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -69,19 +67,6 @@ final class Wire {
         byte[] frame = encode(from, to, reply);
         new AppendReplyEncoder().wrap(new UnsafeBuffer(frame), BODY).heardMembers(-1);
         return frame;
-    }
-
-    /** The frame as a release of an earlier schema version sends it, whose block ends after so many bytes. */
-    static byte[] inVersion(byte[] frame, int version, int blockLength) {
-        int blockEnd = BODY
-                + new MessageHeaderDecoder().wrap(new UnsafeBuffer(frame), 0).blockLength();
-        byte[] earlier = Arrays.copyOf(frame, BODY + blockLength + frame.length - blockEnd);
-        System.arraycopy(frame, blockEnd, earlier, BODY + blockLength, frame.length - blockEnd);
-        new MessageHeaderEncoder()
-                .wrap(new UnsafeBuffer(earlier), 0)
-                .version(version)
-                .blockLength(blockLength);
-        return earlier;
     }
 
     private static int templateOf(Message message) {

@@ -270,14 +270,9 @@ class RemoteClientsTest {
         }
 
         void sayHello(long nonce) {
-            sayHello(nonce, ClientHelloEncoder.BLOCK_LENGTH, MessageHeaderEncoder.SCHEMA_VERSION);
-        }
-
-        void sayHello(long nonce, int blockLength, int version) {
-            envelope(ClientHelloEncoder.TEMPLATE_ID, blockLength);
-            new MessageHeaderEncoder().wrap(frame, 0).version(version);
+            envelope(ClientHelloEncoder.TEMPLATE_ID, ClientHelloEncoder.BLOCK_LENGTH);
             new ClientHelloEncoder().wrap(frame, Envelope.LENGTH).clientId(7).nonce(nonce);
-            transport.send(frame, 0, Envelope.LENGTH + blockLength);
+            transport.send(frame, 0, Envelope.LENGTH + ClientHelloEncoder.BLOCK_LENGTH);
         }
 
         void sayGoodbye() {

@@ -315,7 +315,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
     }
 
     private void probeForLosses(long nowNs) {
-        if (own.mayProbe() && sender.isProbeDue(nowNs, search.electionNs())) {
+        if (sender.isProbeDue(nowNs, search.electionNs())) {
             sender.probe(sink, search.nodeId(), ++epoch, nowNs);
         }
     }

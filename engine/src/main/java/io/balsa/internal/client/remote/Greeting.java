@@ -4,11 +4,9 @@ import io.balsa.codec.BooleanType;
 import io.balsa.codec.ClientHelloEncoder;
 import io.balsa.codec.ElsewhereEncoder;
 import io.balsa.codec.GoodbyeEncoder;
-import io.balsa.internal.client.OrderedDelivery;
 import io.balsa.internal.client.OwnMessages;
 import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -33,13 +31,6 @@ final class Greeting {
     /** Whether the node has named the history that this client follows. */
     private boolean isAccepted;
 
-    // A node of an earlier release does not say when messages are complete. But it sends them in the turn of their
-    // results, and so before it
-    // answers a later hello: the barrier.
-    private boolean needsBarriers;
-    private long barrierNonce;
-    private long barrierIndex;
-
     /** @param messages that this client wants, of the session that they name */
     Greeting(Envelope envelope, long clientId, OwnMessages messages, SeenLog seen) {
         this.seen = seen;
@@ -48,9 +39,9 @@ final class Greeting {
         this.messages = messages;
     }
 
-    /** Whether the node does not know yet for which session this client wants messages, or a barrier is due. */
+    /** Whether the node does not know yet for which session this client wants messages. */
     boolean hasNews() {
-        return session() != toldSession || dueBarrier() != 0;
+        return session() != toldSession;
     }
 
     /** A recovered cluster may have given the id to the session of another client. */
@@ -78,21 +69,8 @@ final class Greeting {
         return isSubscribed;
     }
 
-    /** The index that the next hello is a barrier for; 0 for none. */
-    private long dueBarrier() {
-        OrderedDelivery ordered = needsBarriers && barrierNonce == 0 ? messages.ordered() : null;
-        return ordered != null && ordered.knownIndex() != barrierIndex ? ordered.knownIndex() : 0;
-    }
-
-    void onWelcome(long echoed, int version, boolean isOfOwnHistory) {
+    void onWelcome(boolean isOfOwnHistory) {
         isAccepted = isOfOwnHistory;
-        needsBarriers = version < Features.ORDERED_DELIVERY && toldSession != 0;
-        if (barrierNonce != 0 && echoed >= barrierNonce) {
-            barrierNonce = 0;
-            if (messages.ordered() instanceof OrderedDelivery ordered) {
-                ordered.completeUpTo(Math.min(barrierIndex, ordered.knownIndex()));
-            }
-        }
     }
 
     /**
@@ -105,9 +83,6 @@ final class Greeting {
     void begin() {
         isAccepted = false;
         firstNonce = nonce + 1;
-        needsBarriers = false;
-        barrierNonce = 0;
-        barrierIndex = 0;
     }
 
     /** @return false when there was no room */
@@ -129,10 +104,6 @@ final class Greeting {
         }
         nonce++;
         isSubscribed = transport.monitorsLink();
-        if (dueBarrier() != 0) {
-            barrierIndex = dueBarrier();
-            barrierNonce = nonce;
-        }
         toldSession = session();
         return true;
     }

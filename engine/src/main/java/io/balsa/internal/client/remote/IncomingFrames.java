@@ -178,9 +178,6 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
 
     private void onGoodbye(DirectBuffer frame) {
         connection.onGoodbye(nowNs);
-        if (received.blockLength() < GoodbyeDecoder.BLOCK_LENGTH) {
-            return;
-        }
         GoodbyeDecoder goodbye = new GoodbyeDecoder();
         goodbye.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
         isGroupDeleted |= goodbye.reason() == Reason.GROUP_DELETED.code();
@@ -228,8 +225,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     /** At once, so that the messages of one turn need not all fit into the queue. */
     private void deliverInOrder(long of) {
         if (ownMessages.ordered() instanceof OrderedDelivery ordered) {
-            if (received.blockLength() >= MessagesDecoder.lastTermEncodingOffset()
-                    && Plausible.isCount(messages.appliedIndex())) {
+            if (Plausible.isCount(messages.appliedIndex())) {
                 ownMessages.onComplete(of, messages.appliedIndex());
             }
             ordered.deliver(nowNs);

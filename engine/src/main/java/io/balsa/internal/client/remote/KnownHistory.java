@@ -9,7 +9,6 @@ import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.membership.TermGaps;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.Plausible;
 
 /** What a client knows of its cluster's history. It follows a later history, and refuses an earlier one (Rule 83). Loop thread. */
@@ -89,7 +88,7 @@ final class KnownHistory {
                 ? nodeTerm
                 : TermGaps.reachedWithoutLeader(nodeTerm, Math.max(search.term(), welcome.firstTerm()));
         search.arrived(welcome.nodeId(), welcome.leaderId(), term, welcome.electionTimeoutNs());
-        if (seen.isInDoubt() && (seen.question().index() == 0 || welcome.actingVersion() < Features.SURVIVING_ENTRY)) {
+        if (seen.isInDoubt() && seen.question().index() == 0) {
             endDoubt(0, 0);
         }
         return true;

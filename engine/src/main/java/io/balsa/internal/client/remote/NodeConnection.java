@@ -8,7 +8,6 @@ import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.link.CurrentLink;
 import io.balsa.internal.client.link.Link;
 import io.balsa.internal.membership.Lineage;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.Backoff;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -166,12 +165,7 @@ final class NodeConnection implements Sender.Listener {
     }
 
     private boolean mayRest(boolean isIdle) {
-        return isIdle
-                && isSettled()
-                && !isUnsure
-                && isHelloAnswered
-                && version >= Features.IDLE_CLIENTS
-                && greeting.isSubscribed();
+        return isIdle && isSettled() && !isUnsure && isHelloAnswered && greeting.isSubscribed();
     }
 
     private boolean isSettled() {
@@ -216,7 +210,7 @@ final class NodeConnection implements Sender.Listener {
 
     /** Whether the node at the other end, leader or not, may be sent reads with their freshness now. */
     boolean takesReads() {
-        return state == State.OPEN && !isUnsure && history.acceptsState() && version >= Features.SESSION_EVENTS;
+        return state == State.OPEN && !isUnsure && history.acceptsState();
     }
 
     /** Whether the client is with a follower that serves all its calls. */
@@ -226,8 +220,7 @@ final class NodeConnection implements Sender.Listener {
                 && !search.isAtLeader()
                 && search.leaderId() != 0
                 && history.acceptsState()
-                && !greeting.seen.isInDoubt()
-                && version >= Features.SESSION_EVENTS;
+                && !greeting.seen.isInDoubt();
     }
 
     /** Whether the node answered, and leads as far as it knows. */
@@ -329,7 +322,7 @@ final class NodeConnection implements Sender.Listener {
             lose(nowNs);
             return;
         }
-        greeting.onWelcome(welcome.nonce(), version, history.acceptsState());
+        greeting.onWelcome(history.acceptsState());
         isUnsure = greeting.seen.isInDoubt();
         if (search.isAtLeader()) {
             search.end();

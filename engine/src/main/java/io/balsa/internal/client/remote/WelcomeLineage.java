@@ -2,7 +2,6 @@ package io.balsa.internal.client.remote;
 
 import io.balsa.codec.WelcomeDecoder;
 import io.balsa.internal.membership.Lineage;
-import io.balsa.internal.wire.Features;
 import org.agrona.collections.ArrayUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +13,6 @@ final class WelcomeLineage {
     /** Leaves the decoder at its start. @return null if the lineage is damaged */
     @Nullable
     Lineage read(WelcomeDecoder welcome) {
-        if (welcome.actingVersion() < Features.LINEAGE) {
-            return Lineage.NONE;
-        }
         for (WelcomeDecoder.MemberDecoder member : welcome.member()) {
             member.skipAddress();
         }

@@ -143,11 +143,10 @@ final class ReadyMajority extends Checker {
         } else if (frame.isAppend()) {
             receiver.hasTakenOverdue |= receiver.overdueRequestId != 0
                     && frame.requestId() >= receiver.overdueRequestId
-                    && frame.entriesLength() <= SHORT_APPEND_BYTES
-                    && frame.reportsSilentMembers();
+                    && frame.entriesLength() <= SHORT_APPEND_BYTES;
             if (receiver.newestRequestId != 0 && frame.requestId() >= receiver.newestRequestId) {
                 receiver.newestRequestId = frame.requestId();
-                receiver.expectsAll = frame.reportsSilentMembers() && !frame.namesSilentMembers();
+                receiver.expectsAll = !frame.namesSilentMembers();
             }
             if (!receiver.expectsAll) {
                 forgetFollowers(present, receiver);

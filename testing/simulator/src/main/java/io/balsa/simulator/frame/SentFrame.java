@@ -313,11 +313,6 @@ public final class SentFrame {
     }
 
     /** @hidden Internal, not part of the API. */
-    public boolean reportsSilentMembers() {
-        return SilentMembers.areReported(append);
-    }
-
-    /** @hidden Internal, not part of the API. */
     public boolean namesSilentMembers() {
         return SilentMembers.of(append) != SilentMembers.NONE;
     }
