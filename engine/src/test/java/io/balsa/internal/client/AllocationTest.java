@@ -105,7 +105,7 @@ class AllocationTest {
     private void call(int times) {
         for (int i = 0; i < times; i++) {
             nowNs += 10_000;
-            if (!pendingCalls.forms().call(CallForms.SUBMIT, command, 0, command.capacity(), i, count)) {
+            if (!pendingCalls.forms().call(CallForms.PLAIN, command, 0, command.capacity(), i, count)) {
                 throw new AssertionError("refused");
             }
             loop.turn();

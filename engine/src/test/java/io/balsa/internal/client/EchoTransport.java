@@ -1,7 +1,9 @@
 package io.balsa.internal.client;
 
+import io.balsa.codec.BooleanType;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.RequestsDecoder;
+import io.balsa.codec.SessionReplyEncoder;
 import io.balsa.internal.client.NodeFrames.Reply;
 import io.balsa.internal.client.NodeFrames.Request;
 import io.balsa.testing.Bell;
@@ -54,13 +56,29 @@ public final class EchoTransport extends SilentClientTransport {
 
     private void answer(byte[] frame) {
         for (Request request : NodeFrames.requests(frame)) {
-            byte[] reply = node.replies(1, Reply.applied(request, request.payload()));
+            if (request.kind().equals("PROBE")) {
+                // An answer would tell the client that the requests which wait here are lost.
+                continue;
+            }
+            String result = request.kind().equals("SESSION") ? openedSession() : request.payload();
+            byte[] reply = node.replies(1, Reply.applied(request, result));
             switch (request.payload()) {
                 case "never" -> {}
                 case "later" -> later.add(reply);
                 default -> toDeliver.add(reply);
             }
         }
+    }
+
+    /** All its bytes are ASCII. */
+    private static String openedSession() {
+        UnsafeBuffer reply = new UnsafeBuffer(new byte[SessionReplyEncoder.BLOCK_LENGTH]);
+        new SessionReplyEncoder()
+                .wrap(reply, 0)
+                .holder(42)
+                .ordered(BooleanType.TRUE)
+                .strict(BooleanType.TRUE);
+        return reply.getStringWithoutLengthAscii(0, reply.capacity());
     }
 
     /** Answers what was to be answered later, from now on at once. Any thread. */

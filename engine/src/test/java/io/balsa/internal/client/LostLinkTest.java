@@ -41,6 +41,10 @@ class LostLinkTest {
         Request first = client.request();
         loseNode1();
         client.welcome(2, 2, 2);
+        client.turn();
+        Request probe = client.request();
+        assertThat(probe.kind()).isEqualTo("PROBE");
+        client.reply(2, 2, Reply.applied(probe, ""));
         Request second = client.request();
         assertThat(second.payload()).isEqualTo("a");
         assertThat(second.correlationId()).isNotEqualTo(first.correlationId());

@@ -72,7 +72,10 @@ class NodeConnectionTest {
                 seldom.sleep(pauseMs);
                 seldom.welcome(1, 1, 1);
             }
-            assertThat(seldom.request().payload()).isEqualTo("a");
+            assertThat(seldom.requests())
+                    .filteredOn(request -> !request.kind().equals("PROBE"))
+                    .extracting(NodeFrames.Request::payload)
+                    .containsExactly("a");
         }
     }
 

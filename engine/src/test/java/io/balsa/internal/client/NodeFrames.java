@@ -12,9 +12,9 @@ import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.WelcomeEncoder;
+import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.NodeIdentity;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +24,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** What a node of a test says, and how it reads what the client says. */
 public final class NodeFrames {
     static final String CLUSTER = "test";
-
-    /** Of the schema: these nodes have no sessions, so commands leave at once, and one that was lost is lost. */
-    private static final short VERSION = 1;
-
-    private static final int VERSION_AT = 6;
 
     private final int nodeId;
     private final Envelope envelope;
@@ -84,7 +79,8 @@ public final class NodeFrames {
         for (int id : members) {
             member.next().id(id).priority(1).kind(MemberKind.VOTER).address("n" + id + ":1");
         }
-        frame.putShort(VERSION_AT, VERSION, ByteOrder.LITTLE_ENDIAN);
+        byte[] lineage = Lineage.NONE.encode();
+        welcome.putLineage(lineage, 0, lineage.length);
         return bytes(frame, welcome.limit());
     }
 

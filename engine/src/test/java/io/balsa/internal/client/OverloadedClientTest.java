@@ -43,7 +43,6 @@ class OverloadedClientTest {
 
     @Test
     void itWaitsLongerForALeaderThatItAbandonedInVain() {
-        client.submit(1, "a", 60_000);
 
         assertThat(timeoutMsAt(1, 1)).isEqualTo(200);
         assertThat(timeoutMsAt(1, 1)).isEqualTo(400);
@@ -59,7 +58,6 @@ class OverloadedClientTest {
 
     @Test
     void leadersThatFailDoNotRaiseTheTimeout() {
-        client.submit(1, "a", 60_000);
 
         for (int term = 1; term <= 3; term++) {
             assertThat(timeoutMsAt(term, term)).isEqualTo(200);
@@ -85,7 +83,7 @@ class OverloadedClientTest {
 
     private void resolveAFutureAfter(int ms) {
         client.link(1, 1, 1);
-        var future = client.pendingCalls.forms().call(CallForms.SUBMIT, new UnsafeBuffer(new byte[1]), 0, 1);
+        var future = client.pendingCalls.forms().call(CallForms.PLAIN, new UnsafeBuffer(new byte[1]), 0, 1);
         client.turn();
         client.sleep(ms);
         client.reply(1, 1, Reply.applied(client.request(), "x"));
@@ -105,6 +103,8 @@ class OverloadedClientTest {
     }
 
     private int timeoutMsAt(int leader, long term) {
+        // An idle client would not watch its node.
+        client.submit(1, "a", 60_000);
         linkTo(leader, term);
         int ms = 0;
         for (; !client.loop.isSearching() && ms < 10_000; ms++) {

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Reason;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.codec.RequestKind;
-import io.balsa.codec.RequestsDecoder;
 import io.balsa.internal.client.SenderFixture.Sent;
 import io.balsa.spi.CommandNumber;
 import java.util.List;
@@ -293,29 +292,5 @@ class SenderTest {
         assertThat(link.sender.sendHere((request, session, sequence) -> request.count() == 2, queue.nowNs))
                 .isEqualTo(2);
         assertSends("SUBMIT_BATCH [c, d, e]");
-    }
-
-    /** Nodes of the first release drop such a request, and never answer it. */
-    @Test
-    void aRequestAboutTheClusterWaitsForANewerLeader() {
-        queue.call(CallForms.CLUSTER, 1, "members", TIMEOUT_NS);
-        link.session.poll(queue.nowNs, 1);
-        assertSends();
-        queue.call(PLAIN, 2, "a", TIMEOUT_NS);
-        assertSends("SUBMIT [a]");
-
-        link.session.poll(queue.nowNs, RequestsDecoder.SCHEMA_VERSION);
-
-        assertSends("CLUSTER [members]");
-    }
-
-    @Test
-    void aRequestThatWaitedForANewerLeaderInVainIsNotAppended() {
-        queue.call(CallForms.CLUSTER, 1, "members", TIMEOUT_NS);
-        link.session.poll(queue.nowNs, 1);
-        assertSends();
-        expire();
-
-        assertThat(outcomes).containsExactly("1 not DEADLINE");
     }
 }

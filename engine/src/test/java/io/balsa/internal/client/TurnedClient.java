@@ -121,12 +121,13 @@ final class TurnedClient {
         return polled;
     }
 
+    /** Without a session, so the command leaves at once, and one that was lost is lost. */
     boolean submit(long id, String payload) {
-        return call(CallForms.SUBMIT, id, payload, ns(1000));
+        return call(CallForms.PLAIN, id, payload, ns(1000));
     }
 
     boolean submit(long id, String payload, int patienceMs) {
-        return call(CallForms.SUBMIT, id, payload, ns(patienceMs));
+        return call(CallForms.PLAIN, id, payload, ns(patienceMs));
     }
 
     boolean query(long id, String payload) {
