@@ -16,22 +16,16 @@ public final class BeforeIncarnation {
 
     private BeforeIncarnation() {}
 
-    /**
-     * Enables the step for a start, and runs the check before it. It is off by default, because the transport of a program for an earlier release
-     * may rely on an open journal.
-     */
-    public static <T, X extends Throwable> T enable(Consumer<NodeIdentity> check, ScopedValue.CallableOp<T, X> start)
+    /** Runs a start in which the check comes before the step. */
+    public static <T, X extends Throwable> T withCheck(Consumer<NodeIdentity> check, ScopedValue.CallableOp<T, X> start)
             throws X {
         return ScopedValue.where(CHECK, check).call(start);
     }
 
     /** A journal that does not call {@link #run} opens without the step. */
     public static Journal open(NodeIdentity identity, Supplier<Journal> opener, Runnable step) {
-        if (!CHECK.isBound()) {
-            return opener.get();
-        }
         Runnable checked = () -> {
-            CHECK.get().accept(identity);
+            CHECK.orElse(_ -> {}).accept(identity);
             step.run();
         };
         return ScopedValue.where(STEP, checked).call(opener::get);

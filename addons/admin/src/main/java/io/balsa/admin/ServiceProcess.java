@@ -257,7 +257,7 @@ public final class ServiceProcess {
      */
     public <T> T open(Opener<T> step) {
         try {
-            return BeforeIncarnation.enable(this::checkAdminPort, step::open);
+            return BeforeIncarnation.withCheck(this::checkAdminPort, step::open);
         } catch (JournalException
                 | TransportException
                 | IOException

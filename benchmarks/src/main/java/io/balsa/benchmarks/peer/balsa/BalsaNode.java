@@ -51,7 +51,11 @@ final class BalsaNode implements LedgerNode {
                 .at(node + 1, members.addresses(), spec.directory());
         RaftNode started = RaftNode.builder(timeline.after("configuration", config))
                 .journal((identity, own) -> timeline.after("journal", ChronicleJournal.open(identity, own)))
-                .transport((identity, own) -> timeline.after("transport", AeronTransport.open(identity, own)))
+                .transport((identity, own) -> {
+                    // The transport opens between the journal's recovery and its new segment.
+                    timeline.after("journal", identity);
+                    return timeline.after("transport", AeronTransport.open(identity, own));
+                })
                 .stateMachine(timeline.after("state machine", machine.apply(tape)))
                 .listener(new RaftListener() {
                     @Override

@@ -15,12 +15,12 @@ final class StartTimeline {
 
     private record Reading(long ns, long cpuNs, long classes) {}
 
-    /** Ends a step, and passes its result on. */
+    /** Ends a step or a part of one, and passes its result on. */
     <T> T after(String step, T result) {
         Reading now = read();
-        values.put(step + ", ms", (now.ns - last.ns) / 1e6);
-        values.put(step + ", cpu ms", (now.cpuNs - last.cpuNs) / 1e6);
-        values.put(step + ", classes", (double) (now.classes - last.classes));
+        values.merge(step + ", ms", (now.ns - last.ns) / 1e6, Double::sum);
+        values.merge(step + ", cpu ms", (now.cpuNs - last.cpuNs) / 1e6, Double::sum);
+        values.merge(step + ", classes", (double) (now.classes - last.classes), Double::sum);
         last = now;
         return result;
     }

@@ -13,7 +13,6 @@ import io.balsa.journal.ChronicleJournal;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.server.host.KvHost;
 import io.balsa.server.host.KvStateMachine;
-import io.balsa.spi.Journal;
 import io.balsa.transport.aeron.AeronTransport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -98,25 +97,6 @@ class ServiceProcessTest {
         });
         assertThat(exitCode).as(err::toString).isZero();
         assertThat(err.toString()).contains("is in use").doesNotContain("balsa.admin.port");
-    }
-
-    @Tag("thorough")
-    @Test
-    void withoutAServiceProcessTheJournalIsOpenBeforeTheTransportOpens() throws IOException {
-        RaftNode.builder(BalsaConfig.load(file("")))
-                .journal((identity, config) -> {
-                    Journal journal = ChronicleJournal.open(identity, config);
-                    err.write("journal ");
-                    return journal;
-                })
-                .transport((identity, config) -> {
-                    err.write("transport");
-                    return AeronTransport.open(identity, config);
-                })
-                .stateMachine(new KvStateMachine())
-                .start()
-                .close();
-        assertThat(err).hasToString("journal transport");
     }
 
     @Test
