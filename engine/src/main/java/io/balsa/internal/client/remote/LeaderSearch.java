@@ -1,5 +1,6 @@
 package io.balsa.internal.client.remote;
 
+import io.balsa.config.RaftConfig;
 import io.balsa.spi.Plausible;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ final class LeaderSearch {
     /** How long an address that could not be reached is not tried in its turn. */
     private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(2);
     /** Before any node told: that of nodes which are told nothing. */
-    private static final long USUAL_ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long USUAL_ELECTION_NS = RaftConfig.builder().build().electionTimeoutNs();
     /** No node is waited for longer, whatever one tells. */
     private static final long LONGEST_ELECTION_NS = TimeUnit.HOURS.toNanos(1);
 
