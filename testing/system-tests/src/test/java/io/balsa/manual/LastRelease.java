@@ -3,26 +3,17 @@ package io.balsa.manual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.cli.process.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** All the Java of the last release's manual: the blocks and excerpts of its pages, and the sources of its examples with their tests. */
 final class LastRelease {
-    /** What two kinds of the examples' tests must change. No page shows or links to those tests. */
-    private static final Map<String, String> EDITS_OF_TESTS = Map.of(
-            // A helper of Balsa's own tests, which was never part of the API.
-            "io.balsa.server.cluster.FreePorts",
-            "io.balsa.cli.process.FreePorts",
-            // The changelog's step for the constructors that omitted later components.
-            "new SessionConfig(10_000_000_000L, 1024, 1 << 20, 64 << 20)",
-            "new SessionConfig(10_000_000_000L, 1024, 1 << 20, 64 << 20, SessionConfig.Messages.DEFAULT, 0)");
-
     /** Indented lines between empty ones, or the one call that stands in a block of text. */
     private static final Pattern EXCERPT = Pattern.compile("(?m)(?<=\n\n)(?: {4}.*\n)+|^SchemaFile\\.check.*");
 
@@ -32,13 +23,8 @@ final class LastRelease {
         List<String> sources = new ArrayList<>(manual.examples());
         sources.addAll(excerpts(manual));
         for (String file : manual.files("", ".java")) {
-            String source = manual.read(file);
-            if (file.matches(".*/(OrderBook(Cluster|Replay|Simulation)|RealResume|ShardedStore)Test.java")) {
-                for (var edit : EDITS_OF_TESTS.entrySet()) {
-                    source = source.replace(edit.getKey(), edit.getValue());
-                }
-            }
-            sources.add(source);
+            // The one edit: four tests of the examples borrowed this helper, which is no API and on no page.
+            sources.add(manual.read(file).replace("io.balsa.server.cluster.FreePorts", FreePorts.class.getName()));
         }
         return sources;
     }
