@@ -118,8 +118,7 @@ groups:
           action: "Its log says why; most often the disk is full."
 
       - alert: BalsaUpgradeStopsCompaction
-        # Members of 0.4.0 report only the hold, which stops snapshots if the type of the state changes.
-        expr: (balsa_upgrade_snapshots_deferred or balsa_upgrade_held) > 0
+        expr: balsa_upgrade_snapshots_deferred > 0
         for: 30m
         labels: { severity: warning }
         annotations:

@@ -251,14 +251,13 @@ tests:
           summary: "backup-1 of balsa lacks the commands of the last 5m 0s",
           action: "Start balsa backup --follow again. If that backup is retired, run balsa cursor delete." } } ]
 
-  - name: a hold stops compaction on a, not on b, and may do so on c, which runs 0.4.0
+  - name: a hold stops compaction on a, and not on b
     interval: 1m
     input_series:
       - { series: 'balsa_upgrade_held{job="balsa", instance="a"}', values: "1x70" }
       - { series: 'balsa_upgrade_snapshots_deferred{job="balsa", instance="a"}', values: "1x70" }
       - { series: 'balsa_upgrade_held{job="balsa", instance="b"}', values: "1x70" }
       - { series: 'balsa_upgrade_snapshots_deferred{job="balsa", instance="b"}', values: "0x70" }
-      - { series: 'balsa_upgrade_held{job="balsa", instance="c"}', values: "1x70" }
     alert_rule_test:
       - { eval_time: 20m, alertname: BalsaUpgradeStopsCompaction }
       - eval_time: 31m
@@ -267,11 +266,7 @@ tests:
           - exp_labels: { job: balsa, instance: a, severity: warning }
             exp_annotations:
               summary: "a held or unfinished upgrade has kept a from compacting its log for 30 minutes"
-              action: &release "Upgrade the members that balsa status names and run balsa upgrade release, or roll back: see docs/develop/releasing.md."
-          - exp_labels: { job: balsa, instance: c, severity: warning }
-            exp_annotations:
-              summary: "a held or unfinished upgrade has kept c from compacting its log for 30 minutes"
-              action: *release
+              action: "Upgrade the members that balsa status names and run balsa upgrade release, or roll back: see docs/develop/releasing.md."
 
   - name: a is overloaded, b refuses one burst, and the callers on c fail
     interval: 15s
