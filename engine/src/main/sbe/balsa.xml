@@ -91,6 +91,7 @@
             <validValue name="CLOCK_STEP" sinceVersion="15" description="The time of this entry is not that of the last one plus the time that has passed. Sessions age by `sequence` milliseconds instead. No payload. Written only while the cluster's version is 15">17</validValue>
             <validValue name="CLUSTER_VERSION" sinceVersion="16" description="`sequence` is the cluster's version from here on. Also switches on all that BEGIN_LEADER_EXPIRY does. No payload">18</validValue>
             <validValue name="EXPIRY" sinceVersion="16" description="Payload: three int64 for each session: its id, the index of its last activity, and for how many milliseconds it has been silent since. It ends if that reaches its timeout. Later activity voids the record">19</validValue>
+            <validValue name="TIMERS" sinceVersion="19" description="Fires at most `sequence` of the timers whose deadline is the time of this entry. The others wait for the next such entry, or for a later time. No payload">20</validValue>
         </enum>
         <enum name="RequestKind" encodingType="uint8">
             <validValue name="SUBMIT" description="Through the log">1</validValue>
@@ -674,7 +675,7 @@
         <field name="term" id="4" type="int64"/>
         <field name="clusterTimeMs" id="5" type="int64" description="Leader's clock, never falling along the log; the bits from 50 on are the era of `io.balsa.spi.TimeStamps`"/>
         <field name="session" id="6" type="int64" description="Of the no-op that opens a term, from version 18: random, and names the history after a recovery or a restore"/>
-        <field name="sequence" id="7" type="int64" description="By `entryType`. ONCE: the command's `io.balsa.spi.CommandNumber`. COMMAND: the sequence that its sender gave it. A batch: that of its first command. CONFIGURATION at index 1: the founders' version. CLUSTER_VERSION: the raised version. CLOCK_STEP: the milliseconds by which sessions age. SESSION, from version 16: the milliseconds that the leader has counted since its last such entry. NO_OP, unless 0: the schema version of an older member that the leader has heard"/>
+        <field name="sequence" id="7" type="int64" description="By `entryType`. ONCE: the command's `io.balsa.spi.CommandNumber`. COMMAND: the sequence that its sender gave it. A batch: that of its first command. CONFIGURATION at index 1: the founders' version. CLUSTER_VERSION: the raised version. CLOCK_STEP: the milliseconds by which sessions age. TIMERS: how many may fire. SESSION, from version 16: the milliseconds that the leader has counted since its last such entry. NO_OP, unless 0: the schema version of an older member that the leader has heard"/>
         <field name="payloadLength" id="8" type="int32"/>
         <field name="entryType" id="9" type="EntryType"/>
         <!-- Since version 11, the byte of padding here is the `CommandOrder` of ONCE and ONCE_BATCH. Earlier versions wrote 0.

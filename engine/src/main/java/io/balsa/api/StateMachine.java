@@ -85,7 +85,8 @@ public interface StateMachine {
 
     /**
      * Called when a timer set with {@link Effects#schedule} fires. Every replica calls this at the same log position: before it applies the
-     * first entry whose time has reached the deadline. The rules of {@link #apply} apply here too.
+     * first entry whose time has reached the deadline. Costly timers of one deadline are divided among several entries, and commands between
+     * these have that deadline as their time. The rules of {@link #apply} apply here too.
      *
      * @param timer its id
      * @param index of that entry

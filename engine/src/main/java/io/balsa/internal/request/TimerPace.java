@@ -1,10 +1,13 @@
 package io.balsa.internal.request;
 
+import io.balsa.codec.EntryType;
 import io.balsa.core.Raft;
 import io.balsa.internal.eventloop.LoopClock;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.statemachine.LostTimers;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.TimeStamps;
 import java.lang.System.Logger.Level;
@@ -15,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Admission for timers (Rule 92). An entry's time stamp fires all timers that are due by then, so a leader admits timers by choosing its stamps. It
  * releases them in rounds of limited work, one round at a time, and the cluster time falls behind the clocks while others wait. Callers' commands
- * lie between the rounds. Every member measures the rounds, so that a new leader knows their cost. Loop thread.
+ * lie between the rounds. No stamp can divide the timers of one deadline, so a round that takes only a part of them is a {@code TIMERS} entry. Every
+ * member measures the rounds, so that a new leader knows their cost. Loop thread.
  */
 public final class TimerPace implements LongSupplier {
     private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node.TimerPace");
@@ -28,7 +32,7 @@ public final class TimerPace implements LongSupplier {
     /** A round is followed by a rest of this part of its length, for reads and for members that catch up. */
     private static final int REST_DIVISOR = 8;
 
-    /** Timers of one deadline cannot be divided. What they take beyond two rounds is followed by so much rest, so that most calls do not meet them. */
+    /** A timer may be longer than a round, or than those before it. What a round takes beyond two is followed by so much rest, so that most calls do not meet it. */
     private static final double LONG_REST_FACTOR = 1.5;
 
     /** Timers that have been quiet may skip so much rest. */
@@ -70,9 +74,12 @@ public final class TimerPace implements LongSupplier {
     public long getAsLong() {
         long nowMs = context.clock().nowMs();
         long stampMs = nowMs;
+        if (rounds != null) {
+            rounds.isPartDue = false;
+        }
         if (isReplaying() && mayHoldBack()) {
             stampMs = logMs();
-        } else if (service.nextTimerMs() <= nowMs && mayHoldBack()) {
+        } else if ((service.nextTimerMs() <= nowMs || service.hasTimersLeft()) && mayHoldBack()) {
             stampMs = rounds().limitMs(nowMs);
         } else if (rounds != null) {
             rounds.onLag(0);
@@ -106,11 +113,23 @@ public final class TimerPace implements LongSupplier {
 
     /** Whether a leader needs an entry for timers that are due. */
     public boolean isRoundDue() {
-        return service.nextTimerMs() != Long.MAX_VALUE && service.nextTimerMs() <= getAsLong();
+        long firstMs = service.nextTimerMs();
+        return firstMs != Long.MAX_VALUE && firstMs + (service.hasTimersLeft() ? 1 : 0) <= getAsLong();
+    }
+
+    /** Once a turn. No other entry can stand in for this one, so it does not wait for those in flight. */
+    public void appendPartIfDue() {
+        if (service.nextTimerMs() != Long.MAX_VALUE && context.raft().takesCommands()) {
+            getAsLong();
+            if (rounds != null && rounds.isPartDue) {
+                rounds.appendPart();
+            }
+        }
     }
 
     /** Once a turn. */
     void poll() {
+        service.setHoldsReads(rounds != null && rounds.holdsCallers());
         if (context.isLeader() && (behindMs > 0 || service.nextTimerMs() != Long.MAX_VALUE)) {
             getAsLong();
         } else {
@@ -128,7 +147,8 @@ public final class TimerPace implements LongSupplier {
 
     /**
      * Leader: whether a command must wait at its caller. Timers do not count in the callers' queue, because a round is short. But one that cannot be
-     * divided may outlast the command's timeout, and after an outage the command would get the time of before.
+     * divided may outlast the command's timeout, and after an outage the command would get the time of before. Nor does a command come between
+     * the parts of a deadline whose timers are cheap.
      */
     boolean holdsBack(Requester from) {
         if (behindMs == 0 && service.nextTimerMs() == Long.MAX_VALUE && !isReplaying()) {
@@ -139,7 +159,7 @@ public final class TimerPace implements LongSupplier {
             return behindMs > OUTAGE_MS;
         }
         long timeoutNs = from.timeoutNs > 0 ? from.timeoutNs : context.limits().submitTimeoutNs();
-        return rounds != null && (rounds.isCatchingUp() || rounds.isTooLongFor(timeoutNs));
+        return rounds != null && (rounds.isCatchingUp() || rounds.holdsCallers() || rounds.isTooLongFor(timeoutNs));
     }
 
     /** Timers of the next entry are about to fire, for at most one slice. */
@@ -154,6 +174,7 @@ public final class TimerPace implements LongSupplier {
     public long endFiring(long index) {
         long tookNs = rounds().end(index);
         totalNs += tookNs;
+        service.setHoldsReads(rounds().holdsCallers());
         return tookNs;
     }
 
@@ -180,6 +201,21 @@ public final class TimerPace implements LongSupplier {
 
         /** Whether the last round took at least half of what one may, so that the slow start is over. */
         private boolean wasFull;
+
+        /** As {@link #wasFull}, but it outlasts a round that was short only because its deadline had no more timers. */
+        private boolean areCostly;
+
+        /** What the parts of a deadline have taken so far. None need be full on a member that is faster than its leader. */
+        private long partsNs;
+
+        /** As of the last {@link #limitMs}. */
+        private boolean isPartDue;
+
+        // Of the last TIMERS entry that this node has appended.
+        private long partIndex;
+        private long partTerm;
+        private int partCount;
+        private long partAppendedNs;
 
         // Of the round that is being fired.
         private long index;
@@ -219,10 +255,11 @@ public final class TimerPace implements LongSupplier {
             long firstMs = service.nextTimerMs();
             long logMs = logMs();
             onLag(nowMs - Math.max(logMs, firstMs));
-            if (isResting() || awaitsFollowers()) {
-                return Math.max(logMs, firstMs - 1);
+            long standingMs = Math.max(logMs, firstMs - 1);
+            if ((isResting() || awaitsFollowers()) && !holdsCallers()) {
+                return standingMs;
             }
-            if (firstMs <= logMs) {
+            if (firstMs <= logMs && !isBetweenParts()) {
                 // A round is in the log, and each later stamp may fire its timers again. Only cheap ones can afford
                 // that.
                 boolean isCheap = timerNs > 0
@@ -234,7 +271,45 @@ public final class TimerPace implements LongSupplier {
                 // Round by round, repeating timers would fire for every period of the outage.
                 return nowMs;
             }
-            return service.timerMsAfter(Math.max(window, service.timersDueBy(firstMs))) - 1;
+            int together = service.timersDueBy(firstMs);
+            isPartDue = service.hasTimersLeft()
+                    || (together > window && service.clusterVersion() >= Features.DIVIDED_DEADLINES);
+            return isPartDue ? standingMs : service.timerMsAfter(Math.max(window, together)) - 1;
+        }
+
+        void appendPart() {
+            raft.origin(0, window, service.nextTimerMs());
+            long appended = raft.append(EntryType.TIMERS, BufferPool.emptyBuffer(), 0, 0);
+            if (appended > 0) {
+                partIndex = appended;
+                partTerm = raft.term();
+                partCount = window;
+                partAppendedNs = clock.nowNs();
+            }
+        }
+
+        private boolean isPartInLog() {
+            return partTerm == raft.term() && partIndex > service.reachedIndex();
+        }
+
+        /** Whether the log has no entry for the timers that are left. One of an earlier term may be such an entry. */
+        private boolean isBetweenParts() {
+            return service.hasTimersLeft()
+                    && service.nextTimerMs() == logMs()
+                    && service.reachedTerm() == raft.term()
+                    && !isPartInLog();
+        }
+
+        /**
+         * Whether commands and reads wait for the rest of a deadline. The slow start divides cheap timers too, and nobody is to see that. The wait
+         * has an end, because the next part needs a leader, and room in its log.
+         */
+        boolean holdsCallers() {
+            long patienceNs = context.raftConfig().electionTimeoutNs();
+            return !areCostly
+                    && (isPartInLog()
+                            ? clock.nowNs() - partAppendedNs < patienceNs
+                            : service.hasTimersLeft() && clock.nowNs() - endedNs < patienceNs);
         }
 
         void onLag(long ms) {
@@ -265,7 +340,11 @@ public final class TimerPace implements LongSupplier {
         }
 
         boolean isTooLongFor(long timeoutNs) {
-            return predictNs(logMs()) > Math.max(roundNs(), timeoutNs / 2);
+            long inLogNs = predictNs(logMs());
+            if (service.nextTimerMs() == logMs() && (isPartInLog() || service.hasTimersLeft())) {
+                inLogNs = isPartInLog() ? Math.min(inLogNs, partCount * timerNs) : 0;
+            }
+            return inLogNs > Math.max(roundNs(), timeoutNs / 2);
         }
 
         void begin() {
@@ -300,6 +379,9 @@ public final class TimerPace implements LongSupplier {
             long affordable = (long) ((double) count * roundNs / tookNs);
             window = Math.clamp(Math.min(window - window / 16L + count, affordable), 1, Integer.MAX_VALUE);
             wasFull = 2 * tookNs >= roundNs;
+            partsNs += tookNs;
+            areCostly = wasFull || partsNs >= roundNs || (areCostly && 2L * window >= affordable);
+            partsNs = service.hasTimersLeft() ? partsNs : 0;
             if (!context.isLeader() || isReplaying()) {
                 boolean isFollowing = raft.leaderId() != 0 && !isReplaying();
                 lagMs = isFollowing ? Math.max(0, clock.wallMs() - Math.max(logMs(), service.nextTimerMs())) : 0;

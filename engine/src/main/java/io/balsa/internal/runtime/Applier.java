@@ -21,7 +21,6 @@ import io.balsa.node.Counter;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
-import io.balsa.spi.TimeStamps;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -366,7 +365,7 @@ final class Applier implements LoopPart, CommittedEntries {
             return false;
         }
         divergence.beforeEntry(entry);
-        if (service.nextTimerMs() <= TimeStamps.millis(entry.clusterTimeMs()) && !fireTimers()) {
+        if (service.hasTimersFor(entry) && !fireTimers()) {
             return false;
         }
         if (entry.enablesBatches()) {

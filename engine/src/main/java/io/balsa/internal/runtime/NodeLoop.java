@@ -203,6 +203,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     /** A timer fires only when an entry carries the time. An entry in flight carries one too, and may cancel the timer. */
     private void advanceTimeForTimers() {
+        parts.load.timers.appendPartIfDue();
         if (raft.takesCommands()
                 && parts.applier.appliedIndex() == raft.lastIndex()
                 && (parts.load.timers.isRoundDue() || parts.proposals.expiry.msUntilNoOp() <= 0)) {
@@ -408,7 +409,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         if (!parts.context.isLeader()) {
             return Long.MAX_VALUE;
         }
-        long timerMs = parts.service.nextTimerMs();
+        long timerMs = parts.service.hasTimersLeft() ? clock.nowMs() : parts.service.nextTimerMs();
         return Math.min(
                 Math.min(expiry.msUntilNoOp(), expiry.msUntilEvent()),
                 Math.min(

@@ -22,7 +22,6 @@ import io.balsa.node.StateMachineException;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
-import io.balsa.spi.TimeStamps;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -75,15 +74,14 @@ public final class GuardedStateMachine {
      * @throws StateMachineException when one could not: the node must not go on
      */
     public boolean reach(EntryFrame entry, TimeBudget budget) {
-        long timeMs = TimeStamps.millis(entry.clusterTimeMs());
-        if (service.nextTimerMs() > timeMs) {
+        if (!service.hasTimersFor(entry)) {
             return true;
         }
         budget.beginParts();
         try {
             boolean isFiring;
             do {
-                isFiring = service.reachOne(entry.index(), timeMs);
+                isFiring = service.reachOne(entry);
             } while (isFiring && budget.allowsAnother());
             return !isFiring;
         } catch (Exception | StackOverflowError | LinkageError e) {

@@ -62,6 +62,11 @@ public final class Service {
 
     private int remaining;
     private int firedTimers;
+
+    /** How many more timers whose deadline is {@link #nowMs} may fire before the next entry begins. */
+    private long timerQuota;
+
+    private boolean holdsReads;
     private long nowMs;
     private long era;
     private boolean isDiscarded;
@@ -116,6 +121,7 @@ public final class Service {
     /** The state is that of a snapshot, whose head has this {@linkplain TimeStamps time stamp}. */
     public void onRestored(long stamp) {
         reachedStamp = stamp;
+        timerQuota = 0;
         nowMs = TimeStamps.millis(stamp);
         era = TimeStamps.era(stamp);
     }
@@ -123,17 +129,33 @@ public final class Service {
     /** The cluster's time is that of the next entry: timers that are due fire. */
     public void reach(long index, long clusterTimeMs) {
         nowMs = Math.max(nowMs, clusterTimeMs);
+        timerQuota = Long.MAX_VALUE;
         while (isFiring()) {
             fire(timers.takeFirst(), index);
         }
     }
 
-    /** As {@link #reach}, but only the first of these timers fires. @return whether others are still to fire */
-    public boolean reachOne(long index, long clusterTimeMs) {
-        nowMs = Math.max(nowMs, clusterTimeMs);
-        if (isFiring()) {
-            fire(timers.takeFirst(), index);
+    /**
+     * Whether timers fire before that entry, which is next (Rule 30). Those that a {@code TIMERS} entry has left wait for another, or for a later
+     * time. No new timer has the present time as its deadline, so a snapshot needs no mark for them.
+     */
+    public boolean hasTimersFor(EntryFrame entry) {
+        long timeMs = TimeStamps.millis(entry.clusterTimeMs());
+        return timers.nextAtMs() <= timeMs && (isFiring() || timeMs > nowMs || dividesTimers(entry));
+    }
+
+    private static boolean dividesTimers(EntryFrame entry) {
+        return entry.typeRaw() == EntryType.TIMERS.value();
+    }
+
+    /** Fires the first of the timers that {@link #hasTimersFor} has found. @return whether others are still to fire */
+    boolean reachOne(EntryFrame entry) {
+        if (timerQuota == 0) {
+            nowMs = Math.max(nowMs, TimeStamps.millis(entry.clusterTimeMs()));
+            timerQuota = dividesTimers(entry) ? Math.max(1, entry.sequence()) : Long.MAX_VALUE;
         }
+        timerQuota -= timers.nextAtMs() == nowMs ? 1 : 0;
+        fire(timers.takeFirst(), entry.index());
         return isFiring();
     }
 
@@ -142,7 +164,17 @@ public final class Service {
      * snapshot.
      */
     public boolean isFiring() {
-        return timers.nextAtMs() <= nowMs;
+        return timers.nextAtMs() < nowMs || (timers.nextAtMs() == nowMs && timerQuota > 0);
+    }
+
+    /** Whether a {@code TIMERS} entry has left timers whose deadline is the present time. */
+    public boolean hasTimersLeft() {
+        return timers.nextAtMs() == nowMs && timerQuota == 0;
+    }
+
+    /** Whether reads wait while {@link #hasTimersLeft}. Each member decides that for itself. */
+    public void setHoldsReads(boolean holds) {
+        holdsReads = holds;
     }
 
     /** Whether the state machine has no state, from {@link #discardState} until a snapshot is in place. No entry may be applied meanwhile. */
@@ -191,7 +223,7 @@ public final class Service {
 
     /** Whether a read may be answered now. A halted replica refuses it, and its replay may never end. */
     public boolean isReadable() {
-        return isBetweenCommands() && (!isUnverified || isHalted());
+        return isBetweenCommands() && (isHalted() || !(isUnverified || (holdsReads && hasTimersLeft())));
     }
 
     private boolean isBetweenCommands() {
@@ -239,6 +271,7 @@ public final class Service {
             enterEra(entry.index(), stamp);
         }
         nowMs = Math.max(nowMs, TimeStamps.millis(stamp));
+        timerQuota = 0;
         reachedIndex = entry.index();
         reachedTerm = entry.term();
         sessions.onEntry(entry);

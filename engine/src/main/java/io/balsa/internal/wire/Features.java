@@ -139,5 +139,8 @@ public final class Features {
     /** A sender is told when only its slow start holds a request back. */
     public static final int SLOW_START = 19;
 
+    /** {@code TIMERS} entries. */
+    public static final int DIVIDED_DEADLINES = 19;
+
     private Features() {}
 }

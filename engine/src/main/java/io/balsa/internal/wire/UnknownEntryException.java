@@ -35,7 +35,7 @@ public final class UnknownEntryException extends RuntimeException {
         int type = entry.typeRaw();
         if ((type < EntryType.NO_OP.value() || type > EntryType.CALLER.value())
                 && type != EntryType.CURSOR.value()
-                && (type < EntryType.SCHEMA.value() || type > EntryType.EXPIRY.value())) {
+                && (type < EntryType.SCHEMA.value() || type > EntryType.TIMERS.value())) {
             throw new UnknownEntryException(entry.index(), type);
         }
     }

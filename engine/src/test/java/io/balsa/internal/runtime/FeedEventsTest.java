@@ -256,7 +256,12 @@ class FeedEventsTest {
         CommandFeed plain = local().tail(1);
         secured.until("commands", () -> plain.poll(command -> {}, Duration.ZERO) > 0);
         reader.feed.seek(gap.firstIndex());
-        assertThat(reader.toEnd().inputs).endsWith("command -1").noneMatch(input -> input.startsWith("timer"));
+        assertThat(reader.toEnd().inputs).endsWith("command -1");
+        // The timers have fired in several entries, and the events of the last may have been kept.
+        List<String> kept = reader.inputs.stream()
+                .filter(input -> input.startsWith("timer"))
+                .toList();
+        assertThat(kept).hasSizeLessThan(MANY / 2).isEqualTo(timers(MANY).subList(MANY - kept.size(), MANY));
         fire(MANY);
         assertThat(reader.toEnd().inputs).containsSequence(timers(MANY));
     }

@@ -6,6 +6,7 @@ import io.balsa.api.Outcome;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.Features;
 import io.balsa.node.Counter;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -107,6 +108,7 @@ class LongTurnsTest {
 
     @Test
     void slowTimersBehindFreeOnesDoNotHoldUpTheLeadersHeartbeats() {
+        keepTimersInOneEntry();
         long sum = setTimers(128);
         Node leader = cluster.leader();
         makeSlowLater(leader);
@@ -209,12 +211,18 @@ class LongTurnsTest {
         return count * (count + 1L) / 2;
     }
 
+    /** Before the first entry. {@link TimerPaceTest} has leaders that divide them. */
+    private void keepTimersInOneEntry() {
+        cluster.beginLogWith(Features.DIVIDED_DEADLINES - 1);
+    }
+
     private void passTime() {
         cluster.clock.jump(TimeUnit.SECONDS.toMillis(20));
     }
 
     @Test
     void timersThatAreDueTogetherDoNotHoldUpTheLeadersHeartbeats() {
+        keepTimersInOneEntry();
         long sum = setTimers(60);
         Node leader = cluster.leader();
         long term = leader.loop.raft().term();
@@ -236,6 +244,7 @@ class LongTurnsTest {
     /** Replicas are equal where an entry ends. A reader that goes on to another node must not see less there than before. */
     @Test
     void nobodySeesTheStateWhileOnlySomeTimersOfAnEntryHaveFired() {
+        keepTimersInOneEntry();
         cluster.keepSnapshots(new SnapshotConfig(1 << 30, 0, 0, 1 << 30));
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
@@ -265,6 +274,7 @@ class LongTurnsTest {
     /** It came while only some timers of an entry had fired, and there is no leader whom it could ask. */
     @Test
     void aReadThatNeedsNoLeaderIsAnsweredOnceAllTimersHaveFired() {
+        keepTimersInOneEntry();
         long sum = setTimers(60);
         Node follower = cluster.follower();
         follower.adder.labour = () -> cluster.clock.advanceNs(LABOUR_NS * 2);

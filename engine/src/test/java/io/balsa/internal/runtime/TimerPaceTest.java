@@ -6,11 +6,14 @@ import io.balsa.CapturedLog;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.Features;
 import io.balsa.metrics.Metric;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,20 +138,110 @@ class TimerPaceTest {
         assertThat(node.loop.service().pendingTimers()).isZero();
     }
 
-    @Test
-    void aCommandThatWouldExpireBehindTimersOfOneDeadlineIsRefused() {
-        Node node = cluster.leader();
+    /** Timers with the ids from 1, which all have one deadline. @return that */
+    private long scheduleTogether(Node node, int count) {
         cluster.openSession(node);
         long atMs = node.loop.parts.clock.nowMs() + 500;
         node.adder.labour = () -> {
-            for (int timer = 1; timer <= 2_000; timer++) {
+            for (int timer = 1; timer <= count; timer++) {
                 node.loop.service().effects().schedule(timer, atMs);
             }
         };
         cluster.outcome(node.add(0));
         node.adder.labour = () -> {};
+        node.adder.added.clear();
+        return atMs;
+    }
+
+    @Test
+    void callersAreServedBetweenCostlyTimersOfOneDeadline() {
+        Node node = cluster.leader();
+        long atMs = scheduleTogether(node, 2_000);
         setCost(node, 10_000, 0);
         cluster.until("the first timer", () -> node.adder.sum() > 0);
+
+        for (int i = 0; i < 20; i++) {
+            int before = node.adder.added.size();
+            assertThat(cluster.outcome(i % 2 == 0 ? node.add(0) : node.sum()).isApplied())
+                    .isTrue();
+            assertThat(node.adder.added.size() - before).isLessThan(30);
+            assertThat(node.adder.lastTimeMs).isEqualTo(atMs);
+            pass(200);
+        }
+
+        pass(20_000);
+        assertThat(node.adder.added.stream().filter(timer -> timer > 0))
+                .containsExactlyElementsOf(
+                        LongStream.rangeClosed(1, 2_000).boxed().toList());
+    }
+
+    @Test
+    void aRestartReplaysTheSameParts() {
+        Node node = cluster.leader();
+        scheduleTogether(node, 200);
+        setCost(node, 10_000, 0);
+        cluster.until("some timers", () -> node.adder.added.size() > 30);
+        cluster.outcome(node.add(-1));
+        cluster.outcome(node.add(-2));
+        List<Long> before = List.copyOf(node.adder.added);
+        assertThat(before).hasSizeLessThan(100);
+        long atMs = node.adder.lastTimeMs;
+
+        cluster.kill(node);
+        Node again = cluster.start(1);
+        // The first command of the log has scheduled them.
+        again.adder.labour = () -> {
+            for (int timer = 1; timer <= 200; timer++) {
+                again.loop.service().effects().schedule(timer, atMs);
+            }
+            again.adder.labour = () -> {};
+        };
+        cluster.until("all timers", () -> again.adder.added.contains(200L));
+
+        assertThat(again.adder.added.stream().filter(number -> number != 0))
+                .startsWith(before.toArray(Long[]::new))
+                .doesNotHaveDuplicates()
+                .hasSize(202);
+    }
+
+    @Test
+    void theyAreNotDividedWhileAMemberMayBeOfAnEarlierRelease() {
+        cluster.beginLogWith(Features.DIVIDED_DEADLINES - 1);
+        Node node = cluster.leader();
+        scheduleTogether(node, 100);
+        setCost(node, 10_000, 0);
+        cluster.until("the first timer", () -> node.adder.sum() > 0);
+
+        assertThat(cluster.outcome(node.add(0)).asLong()).isEqualTo(5_050);
+    }
+
+    /** The slow start divides them too. */
+    @Test
+    void nobodySeesAPartOfCheapTimersOfOneDeadline() {
+        Node node = cluster.leader();
+        scheduleTogether(node, 1_000);
+        setCost(node, 20, 0);
+        List<CompletableFuture<Outcome>> calls = new ArrayList<>();
+
+        for (int turn = 0; turn < 10_000 && node.loop.service().pendingTimers() > 0; turn++) {
+            calls.add(node.add(0));
+            calls.add(node.sum());
+            cluster.turn();
+        }
+        calls.add(node.sum());
+
+        assertThat(calls.stream().map(call -> cluster.outcome(call).asLong())).containsOnly(0L, 500_500L);
+    }
+
+    /** Those before them cost nothing, so they are not divided. */
+    @Test
+    void aCommandThatWouldExpireBehindARoundOfTimersIsRefused() {
+        Node node = cluster.leader();
+        scheduleTogether(node, 4_000);
+        cluster.until("the cheap timers", () -> node.loop.service().pendingTimers() == 0);
+        scheduleTogether(node, 2_000);
+        setCost(node, 10_000, 0);
+        cluster.until("the first timer", () -> !node.adder.added.isEmpty());
 
         CompletableFuture<Outcome> command = node.add(1);
 

@@ -41,11 +41,6 @@ public record RepeatingTimers(long count, long costUs, long periodMs, long sprea
         return periodMs + number * spreadMs / count;
     }
 
-    /** What those cost that are due at the same time. */
-    public long togetherUs() {
-        return costUs * Math.ceilDiv(count, Math.max(1, spreadMs));
-    }
-
     public static boolean isOne(long timer) {
         return timer < Long.MIN_VALUE / 2;
     }

@@ -25,14 +25,13 @@ import org.agrona.collections.Long2ObjectHashMap;
 public final class TimersKeepPace implements NodeObserver {
     public static final String NAME = "TimersKeepPace";
 
-    /** From the append of an entry to its last timer, beyond those that are due together. */
+    /** From the append of an entry to its last timer. */
     private static final long BACKLOG_NS = 750 * MS;
 
     /** So long after the timers have ended, the cluster time is at most so far behind. */
     private static final long CURRENT_NS = 500 * MS;
 
     private final Simulation simulation;
-    private final RepeatingTimers timers;
     private final int leastPercent;
     private final long fromNs;
     private final long untilNs;
@@ -53,7 +52,6 @@ public final class TimersKeepPace implements NodeObserver {
     /** Begins to observe. The timers are scheduled now, and cancelled after {@code ns}. */
     public TimersKeepPace(Simulation simulation, RepeatingTimers timers, int leastPercent, long ns) {
         this.simulation = simulation;
-        this.timers = timers;
         this.leastPercent = leastPercent;
         fromNs = simulation.nowNs() + timers.periodMs() * MS;
         untilNs = simulation.nowNs() + ns;
@@ -107,7 +105,7 @@ public final class TimersKeepPace implements NodeObserver {
         String share = "timers got " + percent + " % of the time";
         String behind = "the cluster time was " + inMs(laterBehindNs) + " behind after their end";
         List<String> broken = new ArrayList<>();
-        if (backlogNs > BACKLOG_NS + timers.togetherUs() * 1_100) {
+        if (backlogNs > BACKLOG_NS) {
             broken.add(backlog);
         }
         if (percent < leastPercent && untilNs > fromNs) {

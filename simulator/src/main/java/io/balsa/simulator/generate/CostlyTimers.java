@@ -27,24 +27,20 @@ final class CostlyTimers {
 
     static Plan draw(Chance chance, Plan drawn) {
         List<Plan.Timed> actions = new ArrayList<>();
-        boolean areTogether = chance.happens(0.25);
+        boolean areTogether = chance.happens(0.5);
         long costUs = chance.between(2_000, 20_000);
         long workMs = chance.between(200, 1_500);
         long periodMs = workMs / chance.between(2, 5);
         int count = (int) (workMs * 1_000 / costUs);
         long spreadMs = areTogether ? 0 : periodMs;
-        add(
-                actions,
-                0,
-                new LoadAction.RepeatTimers(count, costUs, periodMs, spreadMs, areTogether ? 25 : 40, LASTING_MS));
+        add(actions, 0, new LoadAction.RepeatTimers(count, costUs, periodMs, spreadMs, 40, LASTING_MS));
         long callingMs = LASTING_MS + AFTER_MS;
         add(actions, 0, new DemandAction.ServeLightCallers(0, 0, callingMs));
         Calls calls = chance.happens(0.5) ? Calls.MIXED : Calls.COMMANDS;
         Place place = Place.values()[chance.below(Place.values().length)];
         int perSecond = (int) chance.between(10, 60);
         add(actions, 0, new LoadAction.OfferLoad(place, 1, calls, Registers.LONG_LENGTH, perSecond, callingMs));
-        // Timers of one deadline delay a failover by what they take.
-        int trouble = areTogether ? 0 : chance.below(3);
+        int trouble = chance.below(3);
         if (trouble == 1) {
             add(
                     actions,

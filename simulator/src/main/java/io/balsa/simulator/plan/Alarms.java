@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Registers whose commands set timers, and take some back. It stops its node when a timer fires early, twice, or not before the next command that
- * is late enough. The state hash tells in which order they fired, so that replicas must agree on that too.
+ * is late enough: one after its deadline, or at it unless others of that deadline have fired (Rule 30). The state hash tells in which order they fired, so that replicas must agree on that too.
  */
 final class Alarms implements StateMachine {
     private static final int SHARE = 3;
     private static final long LONGEST_MS = 4_000;
+    private static final long UNKNOWN = -1;
 
     private final Registers registers;
     private final TreeMap<Long, Long> dueMs = new TreeMap<>();
@@ -35,6 +36,8 @@ final class Alarms implements StateMachine {
     private long fired;
     /** Of the last command or reset; 0 after a restore. */
     private long lastMs;
+    /** The time of the last timer that fired at its very deadline; {@link #UNKNOWN} after a restore. */
+    private long punctualMs;
 
     /** {@code filling}: so many bytes more are in each snapshot. */
     Alarms(int filling) {
@@ -53,8 +56,10 @@ final class Alarms implements StateMachine {
             throw new IllegalStateException("the time falls without a reset at index " + command.index());
         }
         lastMs = nowMs;
+        punctualMs = punctualMs == UNKNOWN ? nowMs : punctualMs;
+        long firedUpToMs = nowMs == punctualMs ? nowMs - 1 : nowMs;
         for (Map.Entry<Long, Long> timer : dueMs.entrySet()) {
-            require(timer.getValue() > nowMs, "has not fired", timer.getKey(), command.index());
+            require(timer.getValue() > firedUpToMs, "has not fired", timer.getKey(), command.index());
         }
         if (Guards.isRejection(command.buffer(), command.offset(), command.length())) {
             result.putByte(CommandStream.REJECTED);
@@ -93,6 +98,7 @@ final class Alarms implements StateMachine {
     public void onTimer(long timer, long index, long clusterTimeMs) {
         Long due = dueMs.remove(timer);
         require(due != null && due <= clusterTimeMs, "fires early, or twice,", timer, index);
+        punctualMs = Objects.requireNonNull(due) == clusterTimeMs ? clusterTimeMs : 0;
         fired = Chance.mix(fired * 31 + Chance.mix(timer * 31 + clusterTimeMs));
         if (RepeatingTimers.isOne(timer)) {
             set(timer, clusterTimeMs, RepeatingTimers.periodMsOf(timer));
@@ -102,7 +108,8 @@ final class Alarms implements StateMachine {
     @Override
     public void onTimeReset(TimeReset reset) {
         long backMs = reset.keepDeadlines() ? 0 : reset.fromMs() - reset.toMs();
-        dueMs.replaceAll((timer, atMs) -> atMs - backMs);
+        dueMs.replaceAll((timer, atMs) -> atMs == reset.fromMs() ? reset.toMs() : atMs - backMs);
+        punctualMs = punctualMs == reset.fromMs() ? reset.toMs() : punctualMs;
         lastMs = reset.toMs();
         fired = Chance.mix(fired * 31 + Chance.mix(reset.fromMs() * 31 + reset.toMs()));
     }
@@ -159,6 +166,7 @@ final class Alarms implements StateMachine {
             ofRegisters.run();
             fired = firedThen;
             lastMs = 0;
+            punctualMs = UNKNOWN;
             dueMs.clear();
             dueMs.putAll(waiting);
         };

@@ -26,23 +26,24 @@ class TimerLoadTest {
     void timersThatOverloadTheClusterCanBeCancelled(int spreadMs) {
         assertPasses(Run.of(plan(
                 "session-ms=3000",
-                twiceTheTime(spreadMs, 30)
+                twiceTheTime(spreadMs, 70)
                         + "; 1s offer-burst at=remote callers=4 calls=commands count=20 refillMs=0")));
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 30, false", "1000, 70, false", "1000, 70, true"})
+    @CsvSource({"0, 70, false", "0, 70, true", "1000, 70, false", "1000, 70, true"})
     void lightCallersAreServedBesideThem(int spreadMs, int percent, boolean isOnHosts) {
         Plan plan = plan("", twiceTheTime(spreadMs, percent) + LIGHT_CALLERS);
 
         assertPasses(isOnHosts ? PlanOnHosts.of(plan) : Run.of(plan));
     }
 
-    @Test
-    void theyShareTheTimeWithCallersThatOverloadTheClusterToo() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_000})
+    void theyShareTheTimeWithCallersThatOverloadTheClusterToo(int spreadMs) {
         assertPasses(Run.of(plan(
                 "",
-                twiceTheTime(1_000, 50)
+                twiceTheTime(spreadMs, 50)
                         + "; 3s serve-light-callers roundMs=0 percent=15 ms=12000; 3s offer-work"
                         + " team=1 at=remote callers=1 calls=commands costUs=10000 resultBytes=0"
                         + " perSecond=100 ms=12000")));
@@ -64,16 +65,18 @@ class TimerLoadTest {
                 "2s repeat-timers timers=1 timerUs=60000 periodMs=1 spreadMs=0 percent=40 ms=16000" + LIGHT_CALLERS)));
     }
 
-    @Test
-    void aNewLeaderInheritsNoBacklog() {
-        assertPasses(Run.of(plan("", twiceTheTime(1_000, 50) + LIGHT_CALLERS + "; 9s crash-leader ms=60000")));
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_000})
+    void aNewLeaderInheritsNoBacklog(int spreadMs) {
+        assertPasses(Run.of(plan("", twiceTheTime(spreadMs, 50) + LIGHT_CALLERS + "; 9s crash-leader ms=60000")));
     }
 
-    @Test
-    void aSlowerMajoritySetsTheirPace() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_000})
+    void aSlowerMajoritySetsTheirPace(int spreadMs) {
         assertPasses(Run.of(plan(
                 "",
-                twiceTheTime(1_000, 15) + "; 3s serve-light-callers roundMs=0 percent=0 ms=16000; 0s"
+                twiceTheTime(spreadMs, 15) + "; 3s serve-light-callers roundMs=0 percent=0 ms=16000; 0s"
                         + " slow-apply node=1 followingUs=20000 leadingUs=0; 0s"
                         + " slow-apply node=2 followingUs=20000 leadingUs=0; 0s"
                         + " slow-apply node=3 followingUs=20000 leadingUs=0")));
