@@ -425,6 +425,11 @@ public final class Raft implements RaftView {
         invariants.check();
     }
 
+    /** Before {@link #onApplied}, in a turn that leaves timers of the next entry to fire. The applied index stands still, but that is no pause. */
+    public void onFiringTimers() {
+        state.readiness.onFiringTimers();
+    }
+
     /** The state machine reflects the log up to {@code index}; told once a turn, after it was given what was committed. */
     public void onApplied(long index) {
         invariants.onApplied(index);

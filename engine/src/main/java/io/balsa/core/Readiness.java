@@ -61,6 +61,10 @@ public final class Readiness implements RaftView.ApplyState {
         targetTerm = state.leaderId() == 0 ? 0 : state.term();
     }
 
+    void onFiringTimers() {
+        lastAppliedAtNs = state.nowNs();
+    }
+
     /** Until a leader has committed an entry of its own term, its commit index may be far below that of its predecessor. */
     boolean isOfCurrentTerm(long index) {
         RaftLog log = state.log;

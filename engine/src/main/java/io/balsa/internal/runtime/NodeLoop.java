@@ -239,6 +239,9 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         work += parts.applier.apply();
         long applied = parts.applier.appliedIndex();
         parts.stages.afterApplying(applied);
+        if (parts.service.isFiring()) {
+            raft.onFiringTimers();
+        }
         raft.onApplied(parts.applier.reportedIndex());
         work += parts.queries.serve();
         parts.load.poll();

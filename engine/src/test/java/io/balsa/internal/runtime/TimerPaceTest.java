@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One node, because all nodes of a {@link TurnedCluster} share a clock. The simulator's {@code TimerLoadTest} has clusters. */
+/** Mostly one node, because all nodes of a {@link TurnedCluster} share a clock. The simulator's {@code TimerLoadTest} has clusters. */
 class TimerPaceTest {
-    private final TurnedCluster cluster = new TurnedCluster(1);
+    private TurnedCluster cluster = new TurnedCluster(1);
 
     /** Timers with the ids from 1, of which one is due each {@code apartMs}, from {@code delayMs} on. */
     private void schedule(Node node, int count, long delayMs, long apartMs) {
@@ -231,6 +231,23 @@ class TimerPaceTest {
         calls.add(node.sum());
 
         assertThat(calls.stream().map(call -> cluster.outcome(call).asLong())).containsOnly(0L, 500_500L);
+    }
+
+    /** Its applied index stands still meanwhile, as during a pausing snapshot. The followers are done sooner. */
+    @Test
+    void aLongRoundDoesNotMoveTheLead() {
+        cluster = new TurnedCluster(3);
+        Node node = cluster.leader();
+        long term = node.loop.parts.context.raft().term();
+        scheduleTogether(node, 4_000);
+        cluster.until("the cheap timers", () -> node.loop.service().pendingTimers() == 0);
+        scheduleTogether(node, 300);
+        setCost(node, 10_000, 0);
+
+        pass(6_000);
+
+        assertThat(node.loop.service().pendingTimers()).isZero();
+        assertThat(node.loop.parts.context.raft().term()).isEqualTo(term);
     }
 
     /** Those before them cost nothing, so they are not divided. */
