@@ -521,12 +521,14 @@
         <field name="restoredIndex" id="21" type="int64" sinceVersion="10" description="Of the snapshot that the sender last restored; its earlier checks are void"/>
         <field name="source" id="22" type="int32" sinceVersion="10" description="The member that the sender counts as: itself, or the author of a snapshot that it has copied; else no member's id"/>
         <field name="isDisputed" id="23" type="BooleanType" sinceVersion="10" description="The sender differs from a member, and no majority has decided"/>
-        <field name="decisionId" id="24" type="int64" sinceVersion="14" description="Of the operator's decision that the sender's state follows; 0 for none. If all fields from here on but commitIndex would be 0, the block ends before this one"/>
+        <field name="decisionId" id="24" type="int64" sinceVersion="14" description="Of the operator's decision that the sender's state follows; 0 for none. The block ends before this field if it and the next two would be 0, both flags false, and neither sender nor receiver is a copy"/>
         <field name="chosenMember" id="25" type="int32" sinceVersion="14" description="The member that this decision names"/>
         <field name="newestDecisionId" id="26" type="int64" sinceVersion="14" description="Higher than decisionId while the sender waits for a chosen state"/>
         <field name="commitIndex" id="27" type="int64" sinceVersion="14" description="Of the sender"/>
         <field name="awaitsWitness" id="28" type="BooleanType" sinceVersion="19" description="The sender's newest snapshot has no witness, so a sleeping replica answers too"/>
         <field name="isHashDisabled" id="29" type="BooleanType" sinceVersion="19" description="The sender has disabled its state hash"/>
+        <field name="origin" id="30" type="int32" sinceVersion="19" description="The only other member whose fault the sender's state may have; the sender if there is none; else no member's id"/>
+        <field name="witnessedIndex" id="31" type="int64" sinceVersion="19" description="The newest index at which the sender's state has had a witness"/>
         <data name="checks" id="6" type="varDataEncoding" description="Oldest first, four int64 each: index, index after which the digest begins, digest, state hash or 0"/>
     </sbe:message>
 

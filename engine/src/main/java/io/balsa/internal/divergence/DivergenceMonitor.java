@@ -147,14 +147,16 @@ public final class DivergenceMonitor implements LoopPart {
         }
         machine.keepDigest(config.comparesResults());
         StateHasher hasher = new StateHasher(context, machine, config, budget, this::onHashFinished);
-        Reports reports = new Reports(
-                context, versions, checks, lineage, decisions, machine.codeVersion(), config.comparesResults(), hasher);
+        Witnesses witnesses = new Witnesses(
+                context, journal, votes, lineage, decisions, machine.codeVersion(), config.checkIntervalNs());
+        Reports reports =
+                new Reports(context, versions, checks, lineage, decisions, witnesses, config.comparesResults(), hasher);
         Parts on = new Parts(
                 config.checkIntervalNs(),
                 reports,
                 new Comparison(checks, votes, hasher, reports.digestFormat),
                 new Fence(journal, config.repairBackoffNs()),
-                new Witnesses(context, journal, votes, lineage, decisions, reports, config.checkIntervalNs()));
+                witnesses);
         parts = on;
         if (!context.pool().isElastic()) {
             checks.reserve();
@@ -215,7 +217,7 @@ public final class DivergenceMonitor implements LoopPart {
     /** The id for a snapshot of the present state, which is at that index. It names the snapshot's author. */
     public long newSnapshotId(long index, long random) {
         replay.onSnapshot();
-        return lineage.newSnapshotId(index, random);
+        return lineage.newSnapshotId(index, random, parts == null ? lineage.origin() : parts.witnesses.origin());
     }
 
     /** The next entry is about to be applied, or to fire its timers. May be called again for the same entry. */
@@ -412,7 +414,7 @@ public final class DivergenceMonitor implements LoopPart {
         peer.onReport(report);
         // A decision holds across code versions, whose checks cannot be compared.
         if (!resolution.onReport(peer, report, on.reports)
-                || report.codeVersion() != on.reports.codeVersion
+                || report.codeVersion() != on.witnesses.codeVersion
                 || service.isFenced()) {
             Comparison.skip(peer, report);
             return;
@@ -442,7 +444,7 @@ public final class DivergenceMonitor implements LoopPart {
             return;
         }
         countVotes(on);
-        countWitness(on, peer, knowsSources ? report.restoredIndex() : Long.MAX_VALUE);
+        countWitness(on, peer);
         if (report.isReplyRaw() == BooleanType.TRUE.value()) {
             return;
         }
@@ -456,12 +458,12 @@ public final class DivergenceMonitor implements LoopPart {
         }
     }
 
-    private void countWitness(Parts on, Peer peer, long restoredIndex) {
+    private void countWitness(Parts on, Peer peer) {
         boolean agrees = on.comparison.hasEqual && on.comparison.firstDiffering == Checks.NONE;
         if (!agrees || isUndecided() || peer.isDisputed) {
             return;
         }
-        if (on.witnesses.isWitness(peer, restoredIndex)) {
+        if (on.reports.isOfWitness(report, peer.id)) {
             on.witnesses.onAgreement(on.comparison.equalStateAt);
         } else {
             // Wherever this state is from, two other members may have computed it.

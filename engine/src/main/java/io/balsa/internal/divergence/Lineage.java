@@ -10,6 +10,8 @@ import java.util.Map;
  * <p>The author is encoded in the snapshot's id. It therefore becomes durable together with the state, and stays with the file when a
  * member of an earlier release passes it on or an operator copies it. The random id of an earlier release decodes to a number that is no
  * member's, so such a state counts as no member until it is confirmed.
+ *
+ * <p>An unconfirmed copy names no author. Its ids hold its {@linkplain #origin origin} instead, as a negative number that only it can decode.
  */
 final class Lineage {
     /** The source of a state that counts as no member. */
@@ -23,6 +25,7 @@ final class Lineage {
     private final Note note;
     private final int self;
     private int source;
+    private int origin;
     private long restoredIndex;
     private long restoredId;
     private long newestId;
@@ -41,6 +44,14 @@ final class Lineage {
         return source == self;
     }
 
+    /**
+     * The only member besides this replica whose fault the restored state may have: itself if there is none, and no member's id if it is unknown.
+     * Unlike the source, it survives a restart from a snapshot of an unconfirmed copy.
+     */
+    int origin() {
+        return isIndependent() ? self : origin;
+    }
+
     /** The index of the snapshot that the state was last restored from; 0 for none. */
     long restoredIndex() {
         return restoredIndex;
@@ -52,7 +63,7 @@ final class Lineage {
 
     /** False for another member's snapshot that the state was not restored from. */
     boolean mayBeOwn(SnapshotHead head) {
-        return head.id() == restoredId || authorOf(head) == self || authorOf(head) == UNKNOWN;
+        return head.id() == restoredId || authorOf(head) == self || authorOf(head) <= UNKNOWN;
     }
 
     private static int authorOf(SnapshotHead head) {
@@ -60,7 +71,9 @@ final class Lineage {
     }
 
     void onRestored(SnapshotHead head) {
-        source = authorOf(head);
+        int author = authorOf(head);
+        source = Math.max(author, UNKNOWN);
+        origin = author < UNKNOWN ? author ^ originKey(head.index()) : author;
         restoredIndex = head.index();
         restoredId = head.id();
         newestId = head.id();
@@ -69,12 +82,19 @@ final class Lineage {
     /**
      * The id for a snapshot of the present state. An unconfirmed copy names no author: its state may have the faults of both its source and
      * itself, and those two count separately once an earlier check confirms the copy.
+     *
+     * @param presentOrigin the {@link #origin}, or this replica if a witness has had its state since the restore
      */
-    long newSnapshotId(long index, long random) {
+    long newSnapshotId(long index, long random, int presentOrigin) {
         int nonce = Long.hashCode(random);
-        int author = isIndependent() ? self : UNKNOWN;
+        int author = isIndependent() ? self : presentOrigin ^ originKey(index);
         newestId = (long) nonce << Integer.SIZE | Integer.toUnsignedLong(author ^ mask(nonce, index));
         return newestId;
+    }
+
+    /** Negative, and another for each member. One that installs the snapshot decodes no member's id, because it may inherit the faults of two. */
+    private int originKey(long index) {
+        return mask(self, index) | Integer.MIN_VALUE;
     }
 
     /** Includes the index, so that all 64 bits tell snapshots of different indexes apart. Part of the data format. */

@@ -25,7 +25,6 @@ final class Reports {
     private static final int WITHOUT_RESULTS = 2;
     private static final int REPEATED_CHECKS = 3;
 
-    final long codeVersion;
     final int digestFormat;
     /** The check at which this replica was outvoted; 0 unless it is fenced. */
     long divergedAt;
@@ -43,6 +42,7 @@ final class Reports {
     private final Checks checks;
     private final Lineage lineage;
     private final Decisions decisions;
+    private final Witnesses witnesses;
     final StateHasher hasher;
 
     Reports(
@@ -51,7 +51,7 @@ final class Reports {
             Checks checks,
             Lineage lineage,
             Decisions decisions,
-            long codeVersion,
+            Witnesses witnesses,
             boolean comparesResults,
             StateHasher hasher) {
         this.hasher = hasher;
@@ -60,7 +60,7 @@ final class Reports {
         this.checks = checks;
         this.lineage = lineage;
         this.decisions = decisions;
-        this.codeVersion = codeVersion;
+        this.witnesses = witnesses;
         this.digestFormat = comparesResults ? WITH_RESULTS : WITHOUT_RESULTS;
     }
 
@@ -109,12 +109,13 @@ final class Reports {
         }
         context.pool().grow(frame, HEAD_LENGTH + count * Checks.LENGTH, 0);
         Link link = context.links().to(member);
-        int blockLength = decisions.newest().exists() || awaitsWitness || hasher.isDisabled()
-                ? CheckReportEncoder.BLOCK_LENGTH
-                : CheckReportEncoder.decisionIdEncodingOffset();
+        int blockLength =
+                decisions.newest().exists() || awaitsWitness || hasher.isDisabled() || witnesses.areNeededBy(member)
+                        ? CheckReportEncoder.BLOCK_LENGTH
+                        : CheckReportEncoder.decisionIdEncodingOffset();
         link.envelope(frame, CheckReportEncoder.TEMPLATE_ID, blockLength);
         report.wrap(frame, Envelope.LENGTH)
-                .codeVersion(codeVersion)
+                .codeVersion(witnesses.codeVersion)
                 .divergedAt(divergedAt)
                 .wantedIndex(wantedIndex)
                 .digestFormat(digestFormat)
@@ -129,6 +130,8 @@ final class Reports {
                 .commitIndex(context.raft().commitIndex())
                 .awaitsWitness(awaitsWitness ? BooleanType.TRUE : BooleanType.FALSE)
                 .isHashDisabled(hasher.isDisabled() ? BooleanType.TRUE : BooleanType.FALSE)
+                .origin(witnesses.origin())
+                .witnessedIndex(witnesses.upTo())
                 .limit(Envelope.LENGTH + blockLength);
         report.putChecks(sent.bytes(), first * Checks.LENGTH, count * Checks.LENGTH);
         if (hasher.format != 0
@@ -148,8 +151,19 @@ final class Reports {
         return isWhole(received) && received.isHashDisabledRaw() == BooleanType.TRUE.value();
     }
 
+    /** Whether the sender of a report is a witness if its checks agree. Without the last fields, its origin is its source. */
+    boolean isOfWitness(CheckReportDecoder received, int member) {
+        if (received.actingVersion() < CheckReportDecoder.sourceSinceVersion()) {
+            return false;
+        }
+        return isWhole(received)
+                ? witnesses.isWitness(member, received.restoredIndex(), received.origin(), received.witnessedIndex())
+                : witnesses.isWitness(member, received.restoredIndex(), received.source(), 0);
+    }
+
     private static boolean isWhole(CheckReportDecoder received) {
-        return received.encodedLength() > CheckReportDecoder.isHashDisabledEncodingOffset();
+        return received.actingVersion() >= CheckReportDecoder.witnessedIndexSinceVersion()
+                && received.encodedLength() > CheckReportDecoder.witnessedIndexEncodingOffset();
     }
 
     void releaseBuffers() {

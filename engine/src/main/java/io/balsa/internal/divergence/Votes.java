@@ -172,6 +172,12 @@ final class Votes {
         return peer != null && peer.divergedAt != 0;
     }
 
+    /** Whether a member's last report said that it is an unconfirmed copy. */
+    boolean isCopy(int member) {
+        Peer peer = find(member);
+        return peer != null && peer.source != member;
+    }
+
     boolean hasOtherCode(int member, long codeVersion) {
         Peer peer = find(member);
         return peer != null && peer.codeVersion != codeVersion;

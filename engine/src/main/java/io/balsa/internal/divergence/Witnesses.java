@@ -1,7 +1,6 @@
 package io.balsa.internal.divergence;
 
 import io.balsa.api.Member;
-import io.balsa.internal.divergence.Votes.Peer;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
@@ -20,16 +19,19 @@ final class Witnesses {
     private static final String NOTE = "witnessed";
     private static final String ID = "id";
     private static final String INDEX = "index";
+    private static final String OLDER_ID = "older";
 
     /** Check intervals after which a witness counts as absent. The first check that two replicas share may take two. */
     private static final int INTERVALS = 3;
+
+    /** Only members with this version can be compared. */
+    final long codeVersion;
 
     private final LoopContext context;
     private final Note note;
     private final Votes votes;
     private final Lineage lineage;
     private final Decisions decisions;
-    private final Reports reports;
     private final long intervalNs;
 
     /** The newest check at which a witness had the same state. */
@@ -41,6 +43,8 @@ final class Witnesses {
     private long snapshotId;
     /** The same index, once the note is durable. */
     private long storedIndex;
+    /** Of the snapshot before it, which serves if that one is lost; 0 unless it has a witness too. */
+    private long olderId;
 
     /** Null until a member has waited for a witness. */
     private @Nullable Wait wait;
@@ -61,14 +65,14 @@ final class Witnesses {
             Votes votes,
             Lineage lineage,
             Decisions decisions,
-            Reports reports,
+            long codeVersion,
             long intervalNs) {
         this.context = context;
         this.note = new Note(journal, NOTE);
         this.votes = votes;
         this.lineage = lineage;
         this.decisions = decisions;
-        this.reports = reports;
+        this.codeVersion = codeVersion;
         this.intervalNs = intervalNs;
     }
 
@@ -81,8 +85,12 @@ final class Witnesses {
         try {
             long index = Long.parseLong(lines.get(INDEX));
             snapshotId = Long.parseLong(lines.get(ID));
+            olderId = Long.parseLong(lines.getOrDefault(OLDER_ID, "0"));
             snapshotIndex = index <= lineage.restoredIndex() ? index : 0;
             storedIndex = snapshotIndex;
+            if (snapshotIndex != index) {
+                writeNote();
+            }
         } catch (NumberFormatException damaged) {
             snapshotIndex = 0;
         }
@@ -93,9 +101,10 @@ final class Witnesses {
         witnessedIndex = 0;
         storedIndex = 0;
         if (isWitnessed) {
-            remember(head);
-        } else if (snapshotIndex != 0) {
+            remember(head, 0);
+        } else if (snapshotIndex != 0 || olderId != 0) {
             snapshotIndex = 0;
+            olderId = 0;
             note.write(Map.of());
         }
     }
@@ -108,31 +117,64 @@ final class Witnesses {
      * @return whether the newest has no witness yet
      */
     boolean poll(List<SnapshotHead> stored, boolean isTaking) {
-        for (int i = 0; i < stored.size() && stored.get(i).index() > snapshotIndex; i++) {
+        for (int i = 0; i < stored.size() && supersedesNote(stored.get(i)); i++) {
             if (covers(stored.get(i)) && !(isTaking && i > 0 && mayBeNeeded(stored.get(i)))) {
-                remember(stored.get(i));
+                boolean hasOlder = i + 1 < stored.size() && covers(stored.get(i + 1));
+                remember(stored.get(i), hasOlder ? stored.get(i + 1).id() : 0);
+                break;
             }
         }
         if (storedIndex != snapshotIndex && note.isDurable()) {
             storedIndex = snapshotIndex;
         }
-        return !stored.isEmpty() && stored.getFirst().index() > snapshotIndex;
+        return !stored.isEmpty() && supersedesNote(stored.getFirst());
     }
 
-    private void remember(SnapshotHead head) {
+    /** A snapshot that was lost may be written again at the same index. */
+    private boolean supersedesNote(SnapshotHead head) {
+        return head.index() > snapshotIndex || (head.index() == snapshotIndex && head.id() != snapshotId);
+    }
+
+    private void remember(SnapshotHead head, long older) {
         snapshotIndex = head.index();
         snapshotId = head.id();
-        note.write(Map.of(ID, Long.toString(snapshotId), INDEX, Long.toString(snapshotIndex)));
+        olderId = older;
+        writeNote();
     }
 
-    /** Whether a member has computed its state apart from this replica: it has another source, or began from a witnessed snapshot. */
-    boolean isWitness(Peer peer, long restoredIndex) {
-        long index = Math.max(index(), snapshotIndex);
-        return votes.isMember(peer.id)
-                && (((lineage.isIndependent() || lineage.restoredIndex() <= index) && restoredIndex <= index)
-                        || (peer.source != lineage.source()
-                                && votes.isMember(peer.source)
-                                && votes.isMember(lineage.source())));
+    private void writeNote() {
+        note.write(Map.of(
+                ID, Long.toString(snapshotId), INDEX, Long.toString(snapshotIndex), OLDER_ID, Long.toString(olderId)));
+    }
+
+    /**
+     * Whether no single fault can be in both this state and a member's: one of them began from a snapshot that is no later than a witnessed state
+     * of the other, or they have no origin in common.
+     *
+     * @param restoredIndex as in the member's report, like the other two
+     */
+    boolean isWitness(int member, long restoredIndex, int origin, long witnessedUpTo) {
+        int own = origin();
+        boolean areApart = own != origin && own != member && origin != self();
+        return votes.isMember(member)
+                && ((own == self() && restoredIndex <= upTo())
+                        || (origin == member && lineage.restoredIndex() <= witnessedUpTo)
+                        || (areApart && votes.isMember(own) && votes.isMember(origin)));
+    }
+
+    /** As {@link Lineage#origin}. Once the restored state has a witness, any fault is this replica's own. */
+    int origin() {
+        return lineage.restoredIndex() <= upTo() ? self() : lineage.origin();
+    }
+
+    /** The newest index at which this state is known to have had a witness, also before a restart. */
+    long upTo() {
+        return Math.max(index(), snapshotIndex);
+    }
+
+    /** Whether a member needs the {@link #origin} and {@link #upTo} to tell if this replica is its witness. */
+    boolean areNeededBy(int member) {
+        return !lineage.isIndependent() || votes.isCopy(member);
     }
 
     /** @param stateIndex at which the witness had the same state; 0 if the checks showed only equal results */
@@ -140,9 +182,11 @@ final class Witnesses {
         witnessedIndex = Math.max(witnessedIndex, stateIndex);
     }
 
-    /** An operator's choice needs no witness. */
+    /** The state that an operator has chosen needs no witness. Its member's later snapshots do. */
     private long index() {
-        return decisions.followed().exists() ? Math.max(witnessedIndex, decisions.fromIndex()) : witnessedIndex;
+        return decisions.followed().member() == self()
+                ? Math.max(witnessedIndex, decisions.fromIndex())
+                : witnessedIndex;
     }
 
     boolean covers(SnapshotHead head) {
@@ -151,7 +195,7 @@ final class Witnesses {
     }
 
     private boolean isNoted(SnapshotHead head) {
-        return head.index() == snapshotIndex && head.id() == snapshotId;
+        return (head.index() == snapshotIndex && head.id() == snapshotId) || (olderId != 0 && head.id() == olderId);
     }
 
     /** The lowest index to keep: the log may go as far as a snapshot has a witness, or as far as every member has applied it. */
@@ -216,12 +260,14 @@ final class Witnesses {
         List<Member> members = context.raft().membership().all();
         for (int i = 0; i < members.size(); i++) {
             int id = members.get(i).id();
-            if (id != member
-                    && id != context.raft().envelope().nodeId()
-                    && !votes.hasOtherCode(id, reports.codeVersion)) {
+            if (id != member && id != self() && !votes.hasOtherCode(id, codeVersion)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private int self() {
+        return context.raft().envelope().nodeId();
     }
 }

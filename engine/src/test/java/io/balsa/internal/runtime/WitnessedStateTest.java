@@ -12,6 +12,7 @@ import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.node.Counter;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -256,6 +257,20 @@ class WitnessedStateTest extends DisputeFixture {
 
         assertThat(node(3).loop.divergence().isWitnessed(cluster.store(3).list().getFirst()))
                 .isTrue();
+    }
+
+    @Test
+    void theOlderSnapshotKeepsItsWitnessIfTheNewerIsLost() throws IOException {
+        Node paused = leaveThirdBehind(true);
+        write(1);
+        cluster.kill(node(2));
+        cluster.kill(node(1));
+        cluster.store(1).delete(cluster.store(1).list().getFirst());
+        start(1);
+
+        resume(paused);
+
+        cluster.until("the state", () -> node(3).adder.sum() == rightSum);
     }
 
     @Test
