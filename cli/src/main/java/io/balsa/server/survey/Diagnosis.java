@@ -440,6 +440,9 @@ final class Diagnosis {
                 return "lacks " + lag + " entries";
             }
             String what = "lacks " + lag + " entries: ";
+            if (DivergenceNotes.awaitsWitness(id, of)) {
+                return what + "it waits for a witness of the leader's snapshot";
+            }
             if (has + 1 < of.number("first_index")) {
                 return what + "it is receiving a snapshot, because the leader's log begins later";
             }

@@ -1,6 +1,7 @@
 package io.balsa.server.survey;
 
 import io.balsa.internal.wire.StatusFrames;
+import java.util.List;
 
 /** What a member says of how its data compares with the others', as a note of {@code status}. */
 public final class DivergenceNotes {
@@ -22,7 +23,21 @@ public final class DivergenceNotes {
                 "its data differs from another member's " + range
                         + ", and no majority agrees: start the members that are down, or name the right one with"
                         + " balsa dispute resolve (docs/divergence.md)";
-            default -> "";
+            default -> ofWaitingMembers(member);
         };
+    }
+
+    /** Whether that member gets no snapshot from the sender until it has a witness. */
+    static boolean awaitsWitness(int id, NodeInfo sender) {
+        return List.of(sender.text(StatusFrames.AWAITING_WITNESS).split(", ")).contains(Integer.toString(id));
+    }
+
+    private static String ofWaitingMembers(NodeInfo sender) {
+        String waiting = sender.text(StatusFrames.AWAITING_WITNESS);
+        return waiting.isEmpty()
+                ? ""
+                : "it sends no snapshot to " + (waiting.contains(",") ? "members " : "member ") + waiting
+                        + " until a witness has computed the same state: start the members that are down, or accept"
+                        + " its state with balsa dispute resolve (docs/divergence.md)";
     }
 }

@@ -172,6 +172,12 @@ public record HostsStatus(
                 report,
                 HostReport.DISPUTED,
                 "disputed, see balsa dispute resolve --group and docs/divergence.md");
+        advise(
+                problems,
+                report,
+                HostReport.AWAITING_WITNESS,
+                "a member waits for a witness of this host's snapshot, start the hosts that are down or see"
+                        + " docs/divergence.md");
         advise(problems, report, HostReport.TIME_AHEAD, "cluster time ahead, see balsa time reset --group");
         NodeInfo catalogue = new NodeInfo(report.values());
         Stream.of(

@@ -142,6 +142,20 @@ class DiagnosisTest {
     }
 
     @Test
+    void aMemberThatWaitsForAWitnessIsNotSaidToReceiveASnapshot() {
+        Map<String, String> told = new HashMap<>(leader(24_000).fields());
+        told.put("member2", "answers=yes,silent_ms=2,lag=23900");
+        told.put("first_index", "20000");
+        told.put("awaiting_witness", "2, 12");
+        Map<Integer, NodeInfo> answers = Map.of(1, new NodeInfo(told), 2, follower(100));
+        ClusterReport report = diagnosis(answers, answers).report();
+        assertThat(report.members().getFirst().note())
+                .contains("no snapshot to members 2, 12", "balsa dispute resolve");
+        assertThat(report.members().getLast().note())
+                .isEqualTo("lacks 23900 entries: it waits for a witness of the leader's snapshot");
+    }
+
+    @Test
     void aDiskThatFillsUpIsToldBeforeItEndsTheNode() {
         Map<String, String> told = new HashMap<>(leader(100).fields());
         told.put("disk_free", "1610612736");

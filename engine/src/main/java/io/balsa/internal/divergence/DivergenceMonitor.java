@@ -20,6 +20,7 @@ import io.balsa.node.Counter;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
+import java.util.List;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -302,7 +303,7 @@ public final class DivergenceMonitor implements LoopPart {
             countVotes(on);
         }
         boolean isRepeatDue = context.clock().hasPassed(on.intervalNs, sentAtNs)
-                && (isAsleep ? resolution.isUnannounced() || on.witnesses.isWithholding() : checks.count() > 0);
+                && (isAsleep ? resolution.isUnannounced() || withholdsSnapshots() : checks.count() > 0);
         if (hasNews || taker.unsent > 0 || isRepeatDue || service.isFenced() || decisions.isOverruled()) {
             on.reports.sendToAll(hasNews ? Checks.MAX_COUNT : taker.unsent);
             onSent();
@@ -613,7 +614,12 @@ public final class DivergenceMonitor implements LoopPart {
 
     /** Whether a member with a state of its own cannot catch up, because no snapshot has a witness. */
     public boolean withholdsSnapshots() {
-        return parts != null && parts.witnesses.isWithholding();
+        return !awaitingWitness().isEmpty();
+    }
+
+    /** Those members. */
+    public List<Integer> awaitingWitness() {
+        return parts == null ? List.of() : parts.witnesses.waiting();
     }
 
     private boolean hasOpponent() {

@@ -6,6 +6,7 @@ import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +56,8 @@ final class Witnesses {
 
         long sinceNs;
         long askedAtNs;
-        /** Whether a member with its own state has waited in vain. */
-        boolean isOverdue;
+        /** The members with their own state that have waited in vain, and when each was last considered for an offer. */
+        final TreeMap<Integer, Long> overdue = new TreeMap<>();
     }
 
     Witnesses(
@@ -224,23 +225,29 @@ final class Witnesses {
         }
         Wait present = wait == null ? new Wait() : wait;
         wait = present;
-        present.isOverdue = isWithholding();
+        boolean wasOverdue = waiting().contains(member);
         present.askedAtNs = context.clock().nowNs();
         if (head.index() != present.index) {
             present.index = head.index();
             present.sinceNs = present.askedAtNs;
         }
         boolean hasWaited = context.clock().hasPassed(INTERVALS * intervalNs, present.sinceNs);
-        if (hasWaited && hasOwnState && !present.isOverdue) {
-            present.isOverdue = true;
-            DivergenceLog.logUnwitnessed(context.raft().envelope(), member);
+        if (hasOwnState && (hasWaited || wasOverdue)) {
+            present.overdue.put(member, present.askedAtNs);
+            if (!wasOverdue) {
+                DivergenceLog.logUnwitnessed(context.raft().envelope(), member);
+            }
         }
         return hasWaited && !hasOwnState;
     }
 
-    /** Whether a member cannot catch up until a witness returns or an operator decides. */
-    boolean isWithholding() {
-        return wait != null && wait.isOverdue && !context.clock().hasPassed(offerNs(), wait.askedAtNs);
+    /** The members that cannot catch up until a witness returns or an operator decides. Allocates nothing while there are none. */
+    List<Integer> waiting() {
+        if (wait == null || wait.overdue.isEmpty()) {
+            return List.of();
+        }
+        wait.overdue.values().removeIf(askedAtNs -> context.clock().hasPassed(offerNs(), askedAtNs));
+        return List.copyOf(wait.overdue.keySet());
     }
 
     /** Whether a member waits for a snapshot, or is about to fetch it. */

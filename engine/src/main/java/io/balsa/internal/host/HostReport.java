@@ -42,6 +42,7 @@ public record HostReport(
     public static final String FENCED = "fenced_groups";
 
     public static final String DISPUTED = "disputed_groups";
+    public static final String AWAITING_WITNESS = "awaiting_witness_groups";
     public static final String TIME_AHEAD = "time_ahead_groups";
 
     /** How many groups are in some state, and the names of a few. */

@@ -111,6 +111,13 @@ final class StatusAnswers {
         values.put("cluster_name", envelope.clusterName());
         values.put("group_id", envelope.groupId());
         addAwaited(values);
+        if (loop.divergence().withholdsSnapshots()) {
+            values.put(
+                    StatusFrames.AWAITING_WITNESS,
+                    loop.divergence().awaitingWitness().stream()
+                            .map(String::valueOf)
+                            .collect(Collectors.joining(", ")));
+        }
         loop.parts.router.histories.addTo(values);
         values.put("clock_ms", context.clock().wallMs());
         values.put("refused_by_members", StatusValues.word(refusals.refusedBy()));

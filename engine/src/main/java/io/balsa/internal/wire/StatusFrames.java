@@ -43,6 +43,9 @@ public final class StatusFrames {
     /** In a status: the member whose state an operator has chosen, while this one does not have it yet. */
     public static final String AWAITS_STATE_OF = "awaits_state_of";
 
+    /** The ids of the members that get no snapshot from this one until it has a witness, as text. Absent if there are none. */
+    public static final String AWAITING_WITNESS = "awaiting_witness";
+
     /** The ids of the founders that an empty node waits for, as text. Absent if it does not wait. */
     public static final String AWAITS_FOUNDERS = "awaits_founders";
 

@@ -151,10 +151,12 @@ class WitnessedStateTest extends DisputeFixture {
     void theWaitEndsWhenTheWitnessReturns() {
         resume(loseEveryWitnessedSnapshot(0));
         cluster.turns(2_000);
+        assertThat(node(1).loop.statusValues()).containsEntry("awaiting_witness", "3");
 
         start(2);
 
         cluster.until("the state", () -> node(3).adder.sum() == rightSum);
+        cluster.until("the status", () -> !node(1).loop.statusValues().containsKey("awaiting_witness"));
         assertThat(cluster.store(3).evidence()).isEmpty();
     }
 

@@ -161,6 +161,7 @@ final class HostStatusAnswers {
     private void nameUnhealthyGroups(Map<String, String> values) {
         List<String> fenced = new ArrayList<>();
         List<String> disputed = new ArrayList<>();
+        List<String> awaitingWitness = new ArrayList<>();
         List<String> timeAhead = new ArrayList<>();
         for (Replica replica : shard.replicas()) {
             LoopView loop = replica.loop();
@@ -172,12 +173,16 @@ final class HostStatusAnswers {
                 case DISPUTED -> disputed.add(replica.spec.name());
                 default -> {}
             }
+            if (loop.divergence().withholdsSnapshots()) {
+                awaitingWitness.add(replica.spec.name());
+            }
             if (replica.leads() && loop.counters().get(Counter.CLUSTER_TIME_AHEAD_MS) > 0) {
                 timeAhead.add(replica.spec.name());
             }
         }
         HostReport.Groups.of(fenced).putInto(values, HostReport.FENCED);
         HostReport.Groups.of(disputed).putInto(values, HostReport.DISPUTED);
+        HostReport.Groups.of(awaitingWitness).putInto(values, HostReport.AWAITING_WITNESS);
         HostReport.Groups.of(timeAhead).putInto(values, HostReport.TIME_AHEAD);
     }
 }

@@ -133,6 +133,31 @@ class HostCopiedStateTest {
     }
 
     @Test
+    void theStatusNamesTheGroupInWhichAMemberWaitsForAWitness() {
+        hosts.pass(5_000);
+        for (int i = 0; i < 3; i++) {
+            hosts.up.keySet().forEach(id -> loop(id).wantSnapshot());
+            add();
+        }
+        // Both snapshots follow the last check.
+        for (int i = 0; i < 2; i++) {
+            hosts.await(hosts.host(1).submit(1, TurnedHosts.ADD));
+            loop(1).wantSnapshot();
+            hosts.pass(5);
+        }
+        hosts.kill(2);
+
+        hosts.start(3);
+        hosts.pass(10_000);
+        assertThat(HostStatusAnswersTest.statusOf(hosts, 1)).contains("awaiting_witness_groups_0:g1");
+
+        hosts.start(2);
+        hosts.pass(10_000);
+        assertThat(count(3).value).isEqualTo(commands + 2);
+        assertThat(HostStatusAnswersTest.statusOf(hosts, 1)).contains("awaiting_witness_groups:0");
+    }
+
+    @Test
     void aConfirmedCopyVotesAlsoAfterARestart() {
         copyToTheThirdHost();
         restartAll();
