@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Member;
+import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
@@ -27,6 +28,8 @@ public final class DisputeOperator {
 
     private final Simulation simulation;
     private final IntHashSet named = new IntHashSet();
+    private final WitnessedCopies witnessedCopies = new WitnessedCopies();
+    private List<Node> lost = List.of();
     private @Nullable Node chosen;
     private Decision confirmed = Decision.NONE;
     private boolean isWrongStateNamed;
@@ -137,10 +140,20 @@ public final class DisputeOperator {
 
     /**
      * From now on, names a node that asks for it in its log, because no member can be the witness of its snapshot. While one can, or is down, the
-     * operator only waits, and a member that does not catch up fails the run. A member that is down is not awaited if the node has found
-     * a snapshot damaged: that may have been the witnessed one, and the member may stay down.
+     * operator only waits, and a member that does not catch up fails the run.
      */
-    void watchWitnesses(int earlierLooks) {
+    void watchWitnesses() {
+        simulation.observe((StepObserver) witnessedCopies);
+        simulation.observe((NodeObserver) witnessedCopies);
+        watchWitnesses(0);
+    }
+
+    /** These nodes have lost their data, and cannot return until the others commit. */
+    public void onLost(List<Node> nodes) {
+        lost = nodes;
+    }
+
+    private void watchWitnesses(int earlierLooks) {
         Node asking = simulation.nodes().stream()
                 .filter(node -> withholdsSnapshots(node)
                         && node.membership().all().stream().noneMatch(member -> mayBeWitness(member, node)))
@@ -165,13 +178,29 @@ public final class DisputeOperator {
         return simulation.nodes().stream()
                 .filter(node -> node.id() == member.id() && !node.equals(of))
                 .anyMatch(node -> !node.isUp()
-                        ? of.damagedSnapshotCount() == 0
-                        : (Divergences.isIndependent(node)
-                                && Divergences.isIndependent(of)
+                        ? isAwaited(node, of)
+                        : (hasOnlyOwnFaults(node)
+                                && hasOnlyOwnFaults(of)
                                 && !Divergences.isFenced(node)
                                 && !node.isMissingState()
                                 && node.holesUpTo() <= node.appliedIndex()
                                 && node.appliedIndex() >= leastIndex));
+    }
+
+    /** An unconfirmed copy of a snapshot without a witness may share a fault with any member. */
+    private boolean hasOnlyOwnFaults(Node node) {
+        return Divergences.isIndependent(node) || witnessedCopies.includes(node);
+    }
+
+    /**
+     * A witness that is down is not awaited if the sender has found a snapshot damaged, which may have been the witnessed one. Nor is a lost one, if a
+     * fault or the configured limit can have taken that snapshot.
+     */
+    private boolean isAwaited(Node down, Node sender) {
+        SnapshotConfig config = sender.options().snapshots();
+        boolean keepsLittle = config != null && config.maxCursorLagBytes() <= config.minLogBytes();
+        return sender.damagedSnapshotCount() == 0
+                && !(lost.contains(down) && (keepsLittle || sender.storage().wasSnapshotHarmed()));
     }
 
     private static boolean isStranded(Node member, Node leader) {

@@ -50,7 +50,7 @@ public final class Divergences {
     public void begin(Duration interval) {
         config = interval.isZero() ? null : new DivergenceConfig(interval.toNanos(), true, 2, interval.toNanos());
         if (config != null) {
-            operator.watchWitnesses(0);
+            operator.watchWitnesses();
         }
         for (Node node : simulation.nodes()) {
             Incarnation process = node.host().process();

@@ -18,6 +18,7 @@ import io.balsa.codec.SnapshotChunkDecoder;
 import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.codec.SnapshotRequestDecoder;
 import io.balsa.codec.SnapshotWantedDecoder;
+import io.balsa.codec.SnapshotWitness;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyDecoder;
 import io.balsa.codec.VoteRequestDecoder;
@@ -394,6 +395,15 @@ public final class SentFrame {
     /** Last index that the snapshot reflects which is offered or asked for. */
     public long snapshotIndex() {
         return kind == Kind.SNAPSHOT_OFFER ? snapshotOffer.index() : snapshotRequest.index();
+    }
+
+    /**
+     * Whether it offers a snapshot, and says that a second member has computed its state.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean offersWitnessedSnapshot() {
+        return kind == Kind.SNAPSHOT_OFFER && snapshotOffer.witnessRaw() == SnapshotWitness.PRESENT.value();
     }
 
     /** False also for a request that only asks to keep the log. */

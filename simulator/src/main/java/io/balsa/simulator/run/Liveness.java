@@ -89,6 +89,7 @@ final class Liveness {
     /** Begins right after healing. Returns false if the cluster is damaged beyond repair, so that nothing more can be demanded. */
     boolean check() {
         stage.requireAllUp();
+        simulation.divergences.operator.onLost(stage.lost());
         within(
                 () -> CHANGES_WITHIN * electionNs + stage.changesNs() + patienceWithLogsNs(stage.leading()),
                 () -> stage.hasMistypedMember() ? Demand.NO_CHANGE_UNDER_WAY : null);
