@@ -4,7 +4,6 @@ import io.balsa.api.Member;
 import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
-import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.wire.Decision;
 import io.balsa.simulator.machine.Incarnation;
 import io.balsa.simulator.machine.SimTransport;
@@ -55,11 +54,11 @@ public final class DisputeOperator {
             return;
         }
         ResolveReply reply = send(node, token);
-        if (reply == null || reply.step() == Step.REFUSED) {
+        if (reply == null || reply.step() == ResolveReply.Step.REFUSED) {
             simulation.in(RETRY, () -> request(node, ResolveReply.QUERY, deadlineNs, then));
         } else if (token == ResolveReply.QUERY) {
             simulation.in(REPEAT, () -> request(node, reply.token(), deadlineNs, then));
-        } else if (reply.step() == Step.WAITING) {
+        } else if (reply.step() == ResolveReply.Step.WAITING) {
             onNamed(node);
             simulation.in(REPEAT, () -> request(node, token, deadlineNs, then));
         } else {
@@ -143,8 +142,24 @@ public final class DisputeOperator {
      * operator only waits, and a member that does not catch up fails the run.
      */
     void watchWitnesses() {
-        simulation.observe((StepObserver) witnessedCopies);
-        simulation.observe((NodeObserver) witnessedCopies);
+        simulation.observe(new StepObserver() {
+            @Override
+            public void afterStep(Simulation watched, Step step) {
+                witnessedCopies.onSent(step.sent());
+            }
+
+            @Override
+            public boolean skipsQuietSteps() {
+                return true;
+            }
+        });
+        simulation.observe(new NodeObserver() {
+            @Override
+            public void onRestore(Node node, long index) {
+                witnessedCopies.onRestore(
+                        node.id(), node.history(), index, node.host().isUp());
+            }
+        });
         watchWitnesses(0);
     }
 
@@ -189,7 +204,7 @@ public final class DisputeOperator {
 
     /** An unconfirmed copy of a snapshot without a witness may share a fault with any member. */
     private boolean hasOnlyOwnFaults(Node node) {
-        return Divergences.isIndependent(node) || witnessedCopies.includes(node);
+        return Divergences.isIndependent(node) || witnessedCopies.includes(node.id(), node.history());
     }
 
     /**

@@ -3,12 +3,13 @@ package io.balsa.simulator;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.simulator.machine.Message;
 import io.balsa.simulator.machine.SimHistory;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.collections.Long2LongHashMap;
 
 /** Records which nodes have the state of a snapshot that was offered with a witness. It goes by frames and restores, not by what a node claims. */
-final class WitnessedCopies implements StepObserver, NodeObserver {
+final class WitnessedCopies {
     private static final long NONE = -1;
 
     private final SentFrame frame = new SentFrame();
@@ -19,9 +20,8 @@ final class WitnessedCopies implements StepObserver, NodeObserver {
 
     private record Install(SimHistory history, long index) {}
 
-    @Override
-    public void afterStep(Simulation simulation, Step step) {
-        for (Message message : step.sent()) {
+    void onSent(List<Message> messages) {
+        for (Message message : messages) {
             if (frame.wrap(message.frame(), message.length()).offersWitnessedSnapshot()) {
                 offered.put(frame.receiver(), frame.snapshotIndex());
             } else if (frame.kind() == SentFrame.Kind.SNAPSHOT_OFFER) {
@@ -31,23 +31,18 @@ final class WitnessedCopies implements StepObserver, NodeObserver {
         }
     }
 
-    @Override
-    public boolean skipsQuietSteps() {
-        return true;
-    }
-
-    @Override
-    public void onRestore(Node node, long index) {
-        Install last = installs.get(node.id());
-        if (node.host().isUp() && offered.get(node.id()) == index) {
-            installs.put(node.id(), new Install(node.history(), index));
-        } else if (last != null && (node.host().isUp() || index < last.index)) {
-            installs.remove(node.id());
+    /** @param isInstall false for the restore at a start */
+    void onRestore(int node, SimHistory history, long index, boolean isInstall) {
+        Install last = installs.get(node);
+        if (isInstall && offered.get(node) == index) {
+            installs.put(node, new Install(history, index));
+        } else if (last != null && (isInstall || index < last.index)) {
+            installs.remove(node);
         }
     }
 
-    boolean includes(Node node) {
-        Install last = installs.get(node.id());
-        return last != null && last.history.equals(node.history());
+    boolean includes(int node, SimHistory history) {
+        Install last = installs.get(node);
+        return last != null && last.history.equals(history);
     }
 }

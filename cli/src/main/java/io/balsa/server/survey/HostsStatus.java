@@ -166,6 +166,20 @@ public record HostsStatus(
         add(problems, report.leaderless(), "leaderless");
         add(problems, report.blocked(), "blocked");
         add(problems, report.stopped(), "stopped");
+        adviseOnDivergence(problems, report);
+        advise(problems, report, HostReport.TIME_AHEAD, "cluster time ahead, see balsa time reset --group");
+        NodeInfo catalogue = new NodeInfo(report.values());
+        Stream.of(
+                        Diagnosis.awaitingFounders(catalogue),
+                        ReleaseReport.problemOf(catalogue),
+                        DivergenceNotes.of(catalogue),
+                        ClockNotes.of(catalogue, null))
+                .filter(note -> !note.isEmpty())
+                .forEach(problems::add);
+        return problems;
+    }
+
+    private static void adviseOnDivergence(List<String> problems, HostReport report) {
         advise(problems, report, HostReport.FENCED, "diverged, and fenced until repaired");
         advise(
                 problems,
@@ -178,16 +192,6 @@ public record HostsStatus(
                 HostReport.AWAITING_WITNESS,
                 "a member waits for a witness of this host's snapshot, start the hosts that are down or see"
                         + " docs/divergence.md");
-        advise(problems, report, HostReport.TIME_AHEAD, "cluster time ahead, see balsa time reset --group");
-        NodeInfo catalogue = new NodeInfo(report.values());
-        Stream.of(
-                        Diagnosis.awaitingFounders(catalogue),
-                        ReleaseReport.problemOf(catalogue),
-                        DivergenceNotes.of(catalogue),
-                        ClockNotes.of(catalogue, null))
-                .filter(note -> !note.isEmpty())
-                .forEach(problems::add);
-        return problems;
     }
 
     private static void advise(List<String> problems, HostReport report, String state, String advice) {

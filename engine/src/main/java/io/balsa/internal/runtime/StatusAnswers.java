@@ -111,13 +111,6 @@ final class StatusAnswers {
         values.put("cluster_name", envelope.clusterName());
         values.put("group_id", envelope.groupId());
         addAwaited(values);
-        if (loop.divergence().withholdsSnapshots()) {
-            values.put(
-                    StatusFrames.AWAITING_WITNESS,
-                    loop.divergence().awaitingWitness().stream()
-                            .map(String::valueOf)
-                            .collect(Collectors.joining(", ")));
-        }
         loop.parts.router.histories.addTo(values);
         values.put("clock_ms", context.clock().wallMs());
         values.put("refused_by_members", StatusValues.word(refusals.refusedBy()));
@@ -147,11 +140,18 @@ final class StatusAnswers {
         return values;
     }
 
-    /** The members that this node waits for. */
+    /** The members that this node waits for, or that wait for it. */
     private void addAwaited(Map<String, Object> values) {
         int chosen = loop.divergence().resolution.awaitedMember();
         if (chosen != 0) {
             values.put(StatusFrames.AWAITS_STATE_OF, chosen);
+        }
+        if (loop.divergence().withholdsSnapshots()) {
+            values.put(
+                    StatusFrames.AWAITING_WITNESS,
+                    loop.divergence().awaitingWitness().stream()
+                            .map(String::valueOf)
+                            .collect(Collectors.joining(", ")));
         }
         String founders = context.raft().members().awaitedFounders().stream()
                 .map(founder -> Integer.toString(founder.id()))
