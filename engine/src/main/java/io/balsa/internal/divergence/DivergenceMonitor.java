@@ -20,6 +20,7 @@ import io.balsa.node.Counter;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
+import java.util.List;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -147,14 +148,16 @@ public final class DivergenceMonitor implements LoopPart {
         }
         machine.keepDigest(config.comparesResults());
         StateHasher hasher = new StateHasher(context, machine, config, budget, this::onHashFinished);
-        Reports reports = new Reports(
-                context, versions, checks, lineage, decisions, machine.codeVersion(), config.comparesResults(), hasher);
+        Witnesses witnesses = new Witnesses(
+                context, journal, votes, lineage, decisions, machine.codeVersion(), config.checkIntervalNs());
+        Reports reports =
+                new Reports(context, versions, checks, lineage, decisions, witnesses, config.comparesResults(), hasher);
         Parts on = new Parts(
                 config.checkIntervalNs(),
                 reports,
                 new Comparison(checks, votes, hasher, reports.digestFormat),
                 new Fence(journal, config.repairBackoffNs()),
-                new Witnesses(context, journal, votes, lineage, decisions, reports, config.checkIntervalNs()));
+                witnesses);
         parts = on;
         if (!context.pool().isElastic()) {
             checks.reserve();
@@ -215,7 +218,7 @@ public final class DivergenceMonitor implements LoopPart {
     /** The id for a snapshot of the present state, which is at that index. It names the snapshot's author. */
     public long newSnapshotId(long index, long random) {
         replay.onSnapshot();
-        return lineage.newSnapshotId(index, random);
+        return lineage.newSnapshotId(index, random, parts == null ? lineage.origin() : parts.witnesses.origin());
     }
 
     /** The next entry is about to be applied, or to fire its timers. May be called again for the same entry. */
@@ -300,7 +303,7 @@ public final class DivergenceMonitor implements LoopPart {
             countVotes(on);
         }
         boolean isRepeatDue = context.clock().hasPassed(on.intervalNs, sentAtNs)
-                && (isAsleep ? resolution.isUnannounced() || on.witnesses.isWithholding() : checks.count() > 0);
+                && (isAsleep ? resolution.isUnannounced() || withholdsSnapshots() : checks.count() > 0);
         if (hasNews || taker.unsent > 0 || isRepeatDue || service.isFenced() || decisions.isOverruled()) {
             on.reports.sendToAll(hasNews ? Checks.MAX_COUNT : taker.unsent);
             onSent();
@@ -412,7 +415,7 @@ public final class DivergenceMonitor implements LoopPart {
         peer.onReport(report);
         // A decision holds across code versions, whose checks cannot be compared.
         if (!resolution.onReport(peer, report, on.reports)
-                || report.codeVersion() != on.reports.codeVersion
+                || report.codeVersion() != on.witnesses.codeVersion
                 || service.isFenced()) {
             Comparison.skip(peer, report);
             return;
@@ -442,7 +445,7 @@ public final class DivergenceMonitor implements LoopPart {
             return;
         }
         countVotes(on);
-        countWitness(on, peer, knowsSources ? report.restoredIndex() : Long.MAX_VALUE);
+        countWitness(on, peer);
         if (report.isReplyRaw() == BooleanType.TRUE.value()) {
             return;
         }
@@ -456,12 +459,12 @@ public final class DivergenceMonitor implements LoopPart {
         }
     }
 
-    private void countWitness(Parts on, Peer peer, long restoredIndex) {
+    private void countWitness(Parts on, Peer peer) {
         boolean agrees = on.comparison.hasEqual && on.comparison.firstDiffering == Checks.NONE;
         if (!agrees || isUndecided() || peer.isDisputed) {
             return;
         }
-        if (on.witnesses.isWitness(peer, restoredIndex)) {
+        if (on.reports.isOfWitness(report, peer.id)) {
             on.witnesses.onAgreement(on.comparison.equalStateAt);
         } else {
             // Wherever this state is from, two other members may have computed it.
@@ -611,7 +614,12 @@ public final class DivergenceMonitor implements LoopPart {
 
     /** Whether a member with a state of its own cannot catch up, because no snapshot has a witness. */
     public boolean withholdsSnapshots() {
-        return parts != null && parts.witnesses.isWithholding();
+        return !awaitingWitness().isEmpty();
+    }
+
+    /** Those members. */
+    public List<Integer> awaitingWitness() {
+        return parts == null ? List.of() : parts.witnesses.waiting();
     }
 
     private boolean hasOpponent() {

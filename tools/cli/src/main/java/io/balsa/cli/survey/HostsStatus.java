@@ -166,12 +166,7 @@ public record HostsStatus(
         add(problems, report.leaderless(), "leaderless");
         add(problems, report.blocked(), "blocked");
         add(problems, report.stopped(), "stopped");
-        advise(problems, report, HostReport.FENCED, "diverged, and fenced until repaired");
-        advise(
-                problems,
-                report,
-                HostReport.DISPUTED,
-                "disputed, see balsa dispute resolve --group and docs/divergence.md");
+        adviseOnDivergence(problems, report);
         advise(problems, report, HostReport.TIME_AHEAD, "cluster time ahead, see balsa time reset --group");
         NodeInfo catalogue = new NodeInfo(report.values());
         Stream.of(
@@ -182,6 +177,21 @@ public record HostsStatus(
                 .filter(note -> !note.isEmpty())
                 .forEach(problems::add);
         return problems;
+    }
+
+    private static void adviseOnDivergence(List<String> problems, HostReport report) {
+        advise(problems, report, HostReport.FENCED, "diverged, and fenced until repaired");
+        advise(
+                problems,
+                report,
+                HostReport.DISPUTED,
+                "disputed, see balsa dispute resolve --group and docs/divergence.md");
+        advise(
+                problems,
+                report,
+                HostReport.AWAITING_WITNESS,
+                "a member waits for a witness of this host's snapshot, start the hosts that are down or see"
+                        + " docs/divergence.md");
     }
 
     private static void advise(List<String> problems, HostReport report, String state, String advice) {
