@@ -102,13 +102,6 @@ final class Checks {
         bytes.putLong(position * LENGTH + STATE_HASH, hash, LITTLE_ENDIAN);
     }
 
-    /** Removes the state hashes from so many checks that end at that offset. */
-    static void clearStateHashes(UnsafeBuffer checks, int end, int count) {
-        for (int i = 1; i <= count; i++) {
-            checks.putLong(end - i * LENGTH + STATE_HASH, 0);
-        }
-    }
-
     void clear() {
         count = 0;
     }

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 final class Comparison {
     /** Of the last report: the position of the first own check that differs. */
     int firstDiffering;
-    /** Of the last report: the position of the last own check that agrees, and has no state hash that the member may yet take. */
-    int lastEqual;
     /** Of the last report: whether any check agrees. */
     boolean hasEqual;
     /** Of the last report: the newest index with equal state hashes, or with equal results where no hashes can be compared; 0 for none. */
@@ -49,7 +47,6 @@ final class Comparison {
     @Nullable
     Dissent compare(Peer peer, CheckReportDecoder report, long nowNs) {
         firstDiffering = NONE;
-        lastEqual = NONE;
         hasEqual = false;
         equalStateAt = 0;
         hasNewDissent = false;
@@ -118,7 +115,6 @@ final class Comparison {
             peer.onEqualCheck(index, haveHashes || resultsShowEqualStates(peer, position));
             hasEqual = true;
             equalStateAt = !haveHashes && expectsHashes(report) ? equalStateAt : index;
-            lastEqual = haveHashes || ownHash == 0 ? position : lastEqual;
         }
     }
 

@@ -110,7 +110,7 @@ public final class DivergenceMonitor implements LoopPart {
         this.replay = new ReplayGuard(context, machine, journal);
         this.taker = new CheckTaker(context, machine, checks, votes, replay);
         this.decisions = new Decisions(journal);
-        this.resolution = new Resolution(context, machine, versions, lineage, votes, decisions, new ResolvedReplica());
+        this.resolution = new Resolution(context, machine, lineage, votes, decisions, new ResolvedReplica());
     }
 
     /** Without them, a fenced replica stays so until it restarts. Before the first turn. */
@@ -418,7 +418,7 @@ public final class DivergenceMonitor implements LoopPart {
             return;
         }
         if (report.divergedAt() == 0) {
-            compare(on, peer, received.version() >= CheckReportDecoder.sourceSinceVersion());
+            compare(on, peer);
             return;
         }
         countVotes(on);
@@ -427,11 +427,10 @@ public final class DivergenceMonitor implements LoopPart {
         }
     }
 
-    /** A member of release 0.2.0 does not know of sources. Its state may be a copy, so it counts as no member. */
-    private void compare(Parts on, Peer peer, boolean knowsSources) {
-        peer.source = knowsSources ? report.source() : Lineage.UNKNOWN;
-        peer.isDisputed = knowsSources && report.isDisputedRaw() == BooleanType.TRUE.value();
-        votes.onStateReplaced(peer.id, knowsSources ? report.restoredIndex() : 0);
+    private void compare(Parts on, Peer peer) {
+        peer.source = report.source();
+        peer.isDisputed = report.isDisputedRaw() == BooleanType.TRUE.value();
+        votes.onStateReplaced(peer.id, report.restoredIndex());
         boolean isFirst = !votes.hasDissent();
         Dissent ofMajority = on.comparison.compare(peer, report, context.clock().nowNs());
         // The others may have had no reason to send this check here.
@@ -442,17 +441,10 @@ public final class DivergenceMonitor implements LoopPart {
             return;
         }
         countVotes(on);
-        countWitness(on, peer, knowsSources ? report.restoredIndex() : Long.MAX_VALUE);
-        if (report.isReplyRaw() == BooleanType.TRUE.value()) {
-            return;
-        }
-        if (knowsSources) {
+        countWitness(on, peer, report.restoredIndex());
+        if (report.isReplyRaw() != BooleanType.TRUE.value()) {
             reply(on, peer);
             witnessIfUnverified(on, peer);
-        } else if (!on.reports.isDisputed) {
-            // That member would count copies as votes, so it sees a differing check only once a majority backs it.
-            on.reports.replyWith(peer.id, on.comparison.firstDiffering);
-            on.reports.replyWith(peer.id, on.comparison.lastEqual);
         }
     }
 

@@ -7,8 +7,8 @@ import java.util.Map;
 /**
  * Tracks which member this replica counts as in a vote (Rule 53): itself, or the author of the snapshot that its state was copied from.
  *
- * <p>The author is encoded in the snapshot's id. It therefore becomes durable together with the state, and stays with the file when a
- * member of an earlier release passes it on or an operator copies it. The random id of an earlier release decodes to a number that is no
+ * <p>The author is encoded in the snapshot's id. It therefore becomes durable together with the state, and stays with the file when an
+ * operator copies it. The random id of a snapshot that a release before 0.3.0 stored decodes to a number that is no
  * member's, so such a state counts as no member until it is confirmed.
  */
 final class Lineage {

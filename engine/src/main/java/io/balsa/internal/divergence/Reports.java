@@ -10,7 +10,6 @@ import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -78,18 +77,10 @@ final class Reports {
         }
     }
 
-    /** Sends so many of the newest checks to one member. One that would count copies as votes gets none: see {@link #replyWith}. */
+    /** Sends so many of the newest checks to one member. */
     void send(int member, int newest, boolean isReply) {
-        boolean knowsSources = versions.of(member, context.raft()) >= CheckReportEncoder.sourceSinceVersion();
-        int count = divergedAt == 0 && knowsSources ? Math.min(checks.count(), newest + REPEATED_CHECKS) : 0;
+        int count = divergedAt == 0 ? Math.min(checks.count(), newest + REPEATED_CHECKS) : 0;
         sendRange(member, checks, checks.count() - count, count, isReply);
-    }
-
-    /** Replies with the one check at that position, if there is one. */
-    void replyWith(int member, int position) {
-        if (position != Checks.NONE) {
-            sendRange(member, checks, position, 1, true);
-        }
     }
 
     /** Replies with the check of an unverified state. */
@@ -102,9 +93,8 @@ final class Reports {
     }
 
     private void sendRange(int member, Checks sent, int first, int count, boolean isReply) {
-        if (member == context.raft().envelope().nodeId()
-                || decisions.isStoring()
-                || versions.of(member, context.raft()) < Features.DIVERGENCE_CHECKS) {
+        boolean wasHeard = versions.of(member, context.raft()) != 0;
+        if (member == context.raft().envelope().nodeId() || decisions.isStoring() || !wasHeard) {
             return;
         }
         context.pool().grow(frame, HEAD_LENGTH + count * Checks.LENGTH, 0);
@@ -131,11 +121,6 @@ final class Reports {
                 .isHashDisabled(hasher.isDisabled() ? BooleanType.TRUE : BooleanType.FALSE)
                 .limit(Envelope.LENGTH + blockLength);
         report.putChecks(sent.bytes(), first * Checks.LENGTH, count * Checks.LENGTH);
-        if (hasher.format != 0
-                && versions.of(member, context.raft()) < CheckReportEncoder.stateHashFormatSinceVersion()) {
-            // That release would compare them with its stateHash().
-            Checks.clearStateHashes(frame, report.limit(), count);
-        }
         link.send(frame, 0, report.limit());
     }
 

@@ -1,14 +1,11 @@
 package io.balsa.internal.divergence;
 
-import io.balsa.api.Member;
 import io.balsa.codec.CheckReportDecoder;
 import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.divergence.Votes.Peer;
 import io.balsa.internal.request.LoopContext;
-import io.balsa.internal.request.MemberVersions;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.wire.Decision;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.SnapshotHead;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +25,6 @@ public final class Resolution {
 
     private final LoopContext context;
     private final GuardedStateMachine machine;
-    private final MemberVersions versions;
     private final Lineage lineage;
     private final Votes votes;
     private final Decisions decisions;
@@ -90,14 +86,12 @@ public final class Resolution {
     Resolution(
             LoopContext context,
             GuardedStateMachine machine,
-            MemberVersions versions,
             Lineage lineage,
             Votes votes,
             Decisions decisions,
             Replica replica) {
         this.context = context;
         this.machine = machine;
-        this.versions = versions;
         this.lineage = lineage;
         this.votes = votes;
         this.decisions = decisions;
@@ -167,12 +161,6 @@ public final class Resolution {
             }
         } else if (!hasDispute()) {
             return "it knows of no dispute; balsa status shows the members that are in one";
-        }
-        for (Member member : context.raft().membership().all()) {
-            int version = versions.of(member.id(), context.raft());
-            if (version != 0 && version < Features.DECISIONS) {
-                return "member " + member.id() + " runs a release before 0.4.0; upgrade it first";
-            }
         }
         return votes.members()
                 .map(this::incompatibility)
