@@ -82,15 +82,7 @@ public final class RaftHostClient implements AutoCloseable {
     }
 
     private CompletableFuture<RaftClient> clientOf(Catalogue.Entry group, @Nullable ClientSettings own) {
-        return shard.group(group, own).thenApply(handle -> {
-            handle.pendingCalls()
-                    .forms()
-                    .feeds()
-                    .source()
-                    .detectDeletionWith(() -> catalogue.isDeleted(
-                            group.spec().name(), group.spec().id()));
-            return new RaftClient(handle);
-        });
+        return shard.group(group, own).thenApply(RaftClient::new);
     }
 
     /** As {@link RaftHost#createGroup(String, String)}, with the settings of the host that leads the catalogue. */

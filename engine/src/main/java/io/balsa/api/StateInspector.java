@@ -1,7 +1,5 @@
 package io.balsa.api;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -38,16 +36,6 @@ public interface StateInspector {
      * application may compare the bytes of the snapshots that it takes, and pages differ between replicas.
      */
     default void allowPages(boolean isAllowed) {}
-
-    /**
-     * The state of a snapshot as it would have been written without pages. Every member gives the same bytes for the same snapshot. A thread that
-     * may wait.
-     *
-     * @param stored the caller closes it
-     */
-    default InputStream withoutPages(InputStream stored) throws IOException {
-        return stored;
-    }
 
     /** From now on, mistakes that a node would tolerate or detect later throw an {@link AssertionError}. For the simulator. */
     void enableTestChecks();

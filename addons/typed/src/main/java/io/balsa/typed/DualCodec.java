@@ -4,7 +4,6 @@ import io.balsa.api.Command.Returns;
 import io.balsa.typed.internal.binary.BinaryCodec;
 import io.balsa.typed.internal.binary.BinaryPartReader;
 import io.balsa.typed.internal.binary.BinaryValidator;
-import io.balsa.typed.internal.binary.CanonicalStream;
 import io.balsa.typed.internal.binary.Purpose;
 import io.balsa.typed.internal.model.SortOrder;
 import io.balsa.typed.internal.schema.Limits;
@@ -12,7 +11,6 @@ import io.balsa.typed.internal.schema.Schema;
 import io.balsa.typed.internal.state.IterationOrder;
 import io.balsa.typed.internal.state.Part;
 import io.balsa.typed.internal.state.PartReader;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -130,19 +128,6 @@ final class DualCodec<T> implements Codec<T> {
     @Override
     public T read(InputStream in) throws IOException {
         return readValue(afterHeader(in));
-    }
-
-    /** Converts a stored state of any revision and format while it is read. */
-    InputStream withoutPages(InputStream stored) throws IOException {
-        if (!isBuiltIn()) {
-            return stored;
-        }
-        InputStream whole = new BufferedInputStream(stored);
-        whole.mark(RevisionHeader.LENGTH + 1);
-        RevisionHeader header = RevisionHeader.read(whole);
-        boolean isBinary = BinaryCodec.isMarker(header.rest().read());
-        whole.reset();
-        return isBinary ? new CanonicalStream(whole, header.revision() == 1 ? 0 : RevisionHeader.LENGTH) : whole;
     }
 
     private InputStream afterHeader(InputStream stored) throws IOException {

@@ -2,8 +2,6 @@ package io.balsa.typed;
 
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -59,11 +57,6 @@ final class RevisedInspector implements StateInspector {
     @Override
     public void allowPages(boolean isAllowed) {
         plain.allowPages(isAllowed);
-    }
-
-    @Override
-    public InputStream withoutPages(InputStream stored) throws IOException {
-        return plain.withoutPages(stored);
     }
 
     @Override

@@ -129,11 +129,6 @@ final class StateKeeper<S> implements StateInspector {
     }
 
     @Override
-    public InputStream withoutPages(InputStream stored) throws IOException {
-        return codec.withoutPages(stored);
-    }
-
-    @Override
     public void enableTestChecks() {
         isUnderTest = true;
         testedTables = root == null ? null : new TableFinder(root);

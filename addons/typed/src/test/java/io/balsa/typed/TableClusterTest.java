@@ -10,6 +10,7 @@ import io.balsa.api.StateSnapshot;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.NondeterminismError;
 import io.balsa.typed.annotation.Default;
+import io.balsa.typed.internal.binary.CanonicalStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -86,7 +87,7 @@ class TableClusterTest {
         assertThat(verifiedBytes(canonical))
                 .isEqualTo(verifiedBytes(plain.snapshot()))
                 .isNotEqualTo(bytes);
-        assertThat(machine.stateInspector().withoutPages(new ByteArrayInputStream(bytes)))
+        assertThat(new CanonicalStream(new ByteArrayInputStream(bytes)))
                 .hasBinaryContent(verifiedBytes(plain.snapshot()));
         machine.restore(new ByteArrayInputStream(bytes)).run();
         assertThat(machine.state.counts()).isEqualTo(plain.state.counts());
@@ -126,24 +127,6 @@ class TableClusterTest {
         machine.restore(new ByteArrayInputStream(verifiedBytes(machine.snapshot())))
                 .run();
         assertThat(machine.state).isNotSameAs(state).isEqualTo(state);
-    }
-
-    @Test
-    void convertingPagesKeepsTheStoredRevisionAndFormat() throws IOException {
-        Tabled state = new Tabled(new Table<>());
-        LongStream.range(0, 5000).forEach(key -> state.counts().put(key, 1L));
-        Counter<Plain> later = new Counter<>(Plain.class, new Plain(new TreeMap<>()));
-        RevisedInspector inspector = new RevisedInspector(later.stateInspector(), 3, later);
-        for (var protocol : List.of(PROTOCOL, Protocol.of(Long.class, String.class, Long.class))) {
-            for (int revision = 1; revision <= 2; revision++) {
-                DualCodec<Tabled> codec = protocol.stateCodec(Tabled.class, revision);
-                ByteArrayOutputStream stored = new ByteArrayOutputStream();
-                codec.write(state, stored, true);
-
-                assertThat(inspector.withoutPages(new ByteArrayInputStream(stored.toByteArray())))
-                        .hasBinaryContent(codec.encode(state));
-            }
-        }
     }
 
     private static byte[] verifiedBytes(StateSnapshot snapshot) throws IOException {

@@ -545,7 +545,7 @@ final class FeedServer {
         }
         boolean isFenced = feed.withholdsState();
         if (reader.transfer == null && snapshots != null && !isFenced) {
-            reader.transfer = snapshots.begin(fetch, feed.service.stateMachine());
+            reader.transfer = snapshots.begin(fetch);
         }
         // A transfer from another member goes on after the repair.
         boolean mayBeElsewhere = isFenced || (reader.relay != null && fetch.from > 0);

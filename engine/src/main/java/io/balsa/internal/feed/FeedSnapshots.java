@@ -1,7 +1,5 @@
 package io.balsa.internal.feed;
 
-import io.balsa.api.StateInspector;
-import io.balsa.api.StateMachine;
 import io.balsa.codec.FeedMode;
 import io.balsa.codec.FeedStatus;
 import io.balsa.internal.client.feed.FeedFetch;
@@ -33,9 +31,6 @@ public final class FeedSnapshots {
     static final class Transfer {
         final SnapshotHead head;
         private final FeedMode mode;
-        private final boolean isWithoutPages;
-        /** Null if the state is sent as it is stored. */
-        private final @Nullable StateInspector converter;
 
         private boolean isReading;
         private boolean isEnded;
@@ -48,15 +43,13 @@ public final class FeedSnapshots {
         private long partOffset;
         private byte[] part = {};
 
-        private Transfer(SnapshotHead head, FeedFetch request, StateMachine machine) {
+        private Transfer(SnapshotHead head, FeedFetch request) {
             this.head = head;
             this.mode = request.mode;
-            this.isWithoutPages = request.isWithoutPages;
-            this.converter = isWithoutPages ? machine.stateInspector() : null;
         }
 
         boolean serves(FeedFetch request) {
-            return mode == request.mode && isWithoutPages == request.isWithoutPages && isWanted(head, request);
+            return mode == request.mode && isWanted(head, request);
         }
 
         boolean isReading() {
@@ -88,10 +81,10 @@ public final class FeedSnapshots {
 
     /** @return null if this node does not have the snapshot that is asked for */
     @Nullable
-    Transfer begin(FeedFetch request, StateMachine machine) {
+    Transfer begin(FeedFetch request) {
         for (SnapshotHead head : store.list()) {
             if (request.wantedSnapshot == FeedFetch.NEWEST_SNAPSHOT || isWanted(head, request)) {
-                Transfer transfer = new Transfer(head, request, machine);
+                Transfer transfer = new Transfer(head, request);
                 transfers.add(transfer);
                 return transfer;
             }
@@ -164,9 +157,7 @@ public final class FeedSnapshots {
             stored = store.open(transfer.head);
             transfer.stored = stored;
         }
-        SnapshotStore.Content content =
-                transfer.converter == null ? stored : ConvertedContent.of(stored, transfer.converter);
-        return transfer.mode == FeedMode.LOG ? WholeSnapshot.encode(transfer.head, content) : content.state();
+        return transfer.mode == FeedMode.LOG ? WholeSnapshot.encode(transfer.head, stored) : stored.state();
     }
 
     /** An offset beyond the state is the reader's mistake, and says nothing about the file. */

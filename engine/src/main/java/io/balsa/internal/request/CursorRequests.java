@@ -98,13 +98,7 @@ final class CursorRequests {
     private @Nullable Verdict checkPosition(CursorRequest request, @Nullable Cursor cursor) {
         Raft raft = context.raft();
         boolean opens = request.change() == CursorChange.OPEN;
-        if (request.claim() == null) {
-            // For this verdict, a client of 0.2.0 asks whether the position is from before a restore.
-            boolean isAmbiguous =
-                    opens && FeedPositions.checkIndex(raft, service, request.index(), cursor) == Verdict.AMBIGUOUS;
-            return isAmbiguous ? Verdict.BEYOND_LOG : null;
-        }
-        Checkpoint at = request.claim().checkpoint();
+        Checkpoint at = request.claim() == null ? null : request.claim().checkpoint();
         if (at != null && at.term() != 0) {
             return FeedPositions.checkCheckpoint(raft, service, at);
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * its reader the owner, three more numbers follow: the index of the entry that did so, and the term and time of the entry before the cursor, or 0.
  *
  * @param index for {@code OPEN} also {@link #KEEP} or {@link CommandFeed#END}
- * @param claim null in the form that 0.2.0 knows. With one, {@code OPEN} is encoded as {@code TAKE}, and {@code MOVE} as {@code COMMIT}
+ * @param claim null unless it opens or moves a cursor, and in the entries that 0.2.0 stored. With one, {@code OPEN} is encoded as {@code TAKE}, and {@code MOVE} as {@code COMMIT}
  */
 public record CursorRequest(
         CursorChange change,

@@ -245,9 +245,6 @@ class FeedResumeTest {
 
         assertLogChanged(local().tail("x", lost));
         assertLogChanged(remote().tail("x", lost));
-        assertThat(send(new CursorRequest(CursorChange.OPEN, "x", lost)))
-                .as("from 0.2.0")
-                .isEqualTo(Verdict.BEYOND_LOG);
 
         assertThat(cursors()).isEmpty();
         CommandFeed feed = local().tail("x", survived);

@@ -93,7 +93,7 @@ public final class FeedCalls {
 
     public synchronized FeedSource source() {
         if (source == null) {
-            source = new FeedSource(clock.nanoTime());
+            source = new FeedSource();
         }
         return source;
     }
@@ -162,14 +162,7 @@ public final class FeedCalls {
     }
 
     private <T> CompletableFuture<T> call(CursorRequest request, long timeoutNs, Function<ByteBuffer, T> reader) {
-        CompletableFuture<Outcome> answer = send(request.encode(), timeoutNs).thenCompose(outcome -> {
-            // A leader of 0.2.0 knows no claims.
-            boolean isUnknown = outcome instanceof Outcome.NotAppended refused && refused.reason() == Reason.FAILED;
-            return isUnknown && request.claim() != null
-                    ? send(request.withoutClaim().encode(), timeoutNs)
-                    : CompletableFuture.completedFuture(outcome);
-        });
-        return answer.thenApply(outcome -> switch (outcome) {
+        return send(request.encode(), timeoutNs).thenApply(outcome -> switch (outcome) {
             case Outcome.Applied applied -> read(request, applied.result(), reader);
             case Outcome.NotAppended refused -> throw refusal(request, refused.reason());
             case Outcome.Unknown unknown -> throw refusal(request, unknown.reason());
@@ -257,8 +250,6 @@ public final class FeedCalls {
 
     private static FeedException refusal(CursorRequest request, Reason reason) {
         return switch (reason) {
-            // That is how a leader answers a request that it does not know.
-            case FAILED -> refusal(request, Verdict.EARLIER_RELEASE);
             case OPERATE_ROLE_NEEDED ->
                 new Refusal(failure(request) + "that needs " + FeedFailures.NEEDED, false, null);
             case BUSY, NO_LEADER, NOT_LEADER, DEADLINE, SUPERSEDED, LEADER_LOST ->

@@ -14,15 +14,6 @@ final class FeedFailures {
 
     private FeedFailures() {}
 
-    /** The serving member does not know the mode. */
-    static final class EarlierReleaseException extends FeedException {
-        private static final long serialVersionUID = 1;
-
-        EarlierReleaseException(String message) {
-            super(message);
-        }
-    }
-
     static IOException noSnapshot(FeedFetch answer) {
         return new IOException(
                 answer.from == 0
@@ -40,12 +31,7 @@ final class FeedFailures {
                         "another reader has taken this feed's cursor over, or the cursor was deleted or lost in a"
                                 + " recovery; give each reader a cursor of its own");
             case BUSY -> new FeedException("the member has as many readers as balsa.limits.max-clients allows");
-            default ->
-                new EarlierReleaseException(
-                        mode == FeedMode.COMMANDS
-                                ? "the leader runs a release without a feed; upgrade it first"
-                                : "the member that serves this feed runs a release before 0.3.0, whose feed has only"
-                                        + " commands; upgrade all members first");
+            default -> new FeedException("the member has answered with the unexpected status " + answer.status);
         };
     }
 

@@ -8,7 +8,6 @@ import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.codec.FeedStatus;
 import io.balsa.internal.membership.HistoryId;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.Plausible;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
@@ -31,11 +30,8 @@ public final class FeedFetch {
     /** In place of {@link #wantedSnapshot}. */
     public static final long NEWEST_SNAPSHOT = -1;
 
-    /** A bit of {@code reader} on the wire: the client or relaying member takes pages that it has not asked for yet. Releases before 0.7.0 only echo it. */
+    /** A bit of {@code reader} on the wire: the client or relaying member takes pages that it has not asked for yet. */
     public static final long READS_AHEAD = 1L << 62;
-
-    /** In a relayed request for a snapshot, which has no {@link #previousTerm}, that field carries {@link #isWithoutPages}. */
-    private static final long WITHOUT_PAGES = -1;
 
     private static final byte[] EMPTY = {};
 
@@ -62,11 +58,9 @@ public final class FeedFetch {
     public long wantedSnapshot;
 
     public long wantedSnapshotId;
-    /** Whether the snapshot is for a release that cannot decode the pages of tables. */
-    public boolean isWithoutPages;
 
     // The answer.
-    /** {@code NULL_VAL} if the member's version is too early for the request. */
+    /** {@code NULL_VAL} until there is one. */
     public FeedStatus status = FeedStatus.NULL_VAL;
     /** Where the next request begins. Of a gap: the lowest index that can be read. */
     public long next;
@@ -137,7 +131,6 @@ public final class FeedFetch {
         knownHistory = isForCommands && HistoryId.isCommitted(answer.history) ? answer.history : answer.knownHistory;
         wantedSnapshot = isForCommands ? COMMANDS : answer.snapshotIndex;
         wantedSnapshotId = isForCommands ? 0 : answer.snapshotId;
-        isWithoutPages = answer.isWithoutPages;
         clear();
     }
 
@@ -169,11 +162,6 @@ public final class FeedFetch {
         page.wrap(other.page.byteArray());
         other.page.wrap(own);
         other.clear();
-    }
-
-    /** The lowest schema version of a member that can answer this request. */
-    public int neededVersion() {
-        return mode == FeedMode.COMMANDS ? Features.FEED : Features.FEED_MODES;
     }
 
     /** Gives up the memory of a page that is empty. */
@@ -230,7 +218,7 @@ public final class FeedFetch {
                 .mode(mode)
                 .fromIndex(from)
                 .previousIndex(previousIndex)
-                .previousTerm(isWithoutPages ? WITHOUT_PAGES : previousTerm)
+                .previousTerm(previousTerm)
                 .previousTimeMs(previousTimeMs)
                 .owner(owner)
                 .ownerSince(ownerSince)
@@ -245,23 +233,16 @@ public final class FeedFetch {
         from = request.fromIndex();
         previousIndex = request.previousIndex() == from ? from : from - 1;
         previousTerm = request.previousTerm();
-        // A field that the sender's version lacks is decoded as a negative number.
         previousTimeMs = Math.max(0, request.previousTimeMs());
         owner = request.owner();
         ownerSince = Math.max(0, request.ownerSince());
         knownHistory = request.historyId();
         wantedSnapshot = request.snapshotIndex();
         wantedSnapshotId = request.snapshotId();
-        isWithoutPages = isWithoutPages(request);
         clear();
     }
 
-    private static boolean isWithoutPages(FeedRequestDecoder request) {
-        return request.snapshotIndex() != COMMANDS
-                && (request.actingVersion() < Features.STORED_PAGES || request.previousTerm() == WITHOUT_PAGES);
-    }
-
-    /** A mode that is absent or unknown is answered as {@code COMMANDS}, and the answer says so. */
+    /** An unknown mode is answered as {@code COMMANDS}, and the answer says so. */
     private static FeedMode modeOf(short code) {
         return code > FeedMode.EVENTS.value() ? FeedMode.COMMANDS : FeedMode.get(code);
     }
@@ -274,8 +255,7 @@ public final class FeedFetch {
     public boolean isOfSameContent(FeedRequestDecoder request) {
         return mode == modeOf(request.modeRaw())
                 && wantedSnapshot == request.snapshotIndex()
-                && wantedSnapshotId == request.snapshotId()
-                && isWithoutPages == isWithoutPages(request);
+                && wantedSnapshotId == request.snapshotId();
     }
 
     /** Encodes the answer with a part of its page. */
@@ -298,12 +278,6 @@ public final class FeedFetch {
 
     /** Takes a part of an answer. @return false if it is ignored, because it neither begins an answer to this request nor continues one */
     public boolean readPart(FeedPageDecoder part) {
-        if (part.actingVersion() < neededVersion() && mode != FeedMode.COMMANDS && part.fromIndex() == from) {
-            // That member has not seen the mode, and has answered another question.
-            clear();
-            announcedLength = 0;
-            return true;
-        }
         int count = part.bytesLength();
         if (!answersRequest(part) || part.pageOffset() < 0 || count > (long) part.pageLength() - part.pageOffset()) {
             return false;

@@ -12,9 +12,8 @@ import java.time.Duration;
  * exceptions are those of the {@link CommandFeed}. The reader's thread.
  *
  * <p>Pass {@link #of} what {@code tail} returns on a node, a client or a group of hosts. For the catalogue of a cluster of hosts that is
- * {@code hostClient.catalogueClient().tail(...)}. A member serves the entries that it has applied, from the first one in its log. If its release
- * is before 0.3.0, both methods throw a {@link CommandFeed.FeedException}. A feed may alternate between entries and commands, at the cost of the
- * page that it has fetched.
+ * {@code hostClient.catalogueClient().tail(...)}. A member serves the entries that it has applied, from the first one in its log. A feed may
+ * alternate between entries and commands, at the cost of the page that it has fetched.
  */
 public interface LogFeed {
     /** Of a feed that {@code tail} has returned. */
@@ -45,7 +44,7 @@ public interface LogFeed {
      */
     long cursorIndex();
 
-    /** Whether the last page came from a member that is in a dispute. One of a release before 0.4.0 does not say. */
+    /** Whether the last page came from a member that is in a dispute. */
     boolean isSourceDisputed();
 
     /** The member that sent the last page to this client; 0 on a node, and for a page that was sent ahead. */

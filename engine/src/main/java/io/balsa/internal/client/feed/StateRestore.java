@@ -23,11 +23,7 @@ final class StateRestore {
         if (!(reader instanceof CheckedReader checked)) {
             return transfer.run(plain, Objects.requireNonNull(reader, "reader"));
         }
-        try {
-            return transfer.run(FeedMode.LOG, new WholeSnapshot((_, content) -> read(checked, content))::decode);
-        } catch (FeedFailures.EarlierReleaseException withoutSchemas) {
-            return transfer.run(plain, reader);
-        }
+        return transfer.run(FeedMode.LOG, new WholeSnapshot((_, content) -> read(checked, content))::decode);
     }
 
     private static void read(CheckedReader reader, SnapshotStore.Content content) throws IOException {

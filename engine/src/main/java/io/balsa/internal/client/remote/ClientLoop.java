@@ -176,7 +176,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         work += connection.keepAlive(mayRest(nowNs), nowNs);
         work += send(nowNs);
         int feedNodeId = connection.history.acceptsFeeds() ? search.nodeId() : 0;
-        work += fetches.send(sink, feedNodeId, connection.version(), connection.roundTripNs(), nowNs);
+        work += fetches.send(sink, feedNodeId, connection.roundTripNs(), nowNs);
         work += transport.flush();
         Reason refusal = connection.isAtLeader() ? null : transport.refusal();
         if (refusal != null) {

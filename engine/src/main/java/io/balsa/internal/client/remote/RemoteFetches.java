@@ -94,11 +94,10 @@ final class RemoteFetches {
      * Once a turn.
      *
      * @param nodeId at the other end; 0 for none
-     * @param leaderVersion the schema version of that node if it leads, else 0
      * @param roundTripNs to that node. A request that is repeated sooner makes it send its window again
      * @return how much there was to do
      */
-    int send(FrameSink sink, int nodeId, int leaderVersion, long roundTripNs, long nowNs) {
+    int send(FrameSink sink, int nodeId, long roundTripNs, long nowNs) {
         long repeatNs = Math.clamp(2 * roundTripNs, REPEAT_NS, LONGEST_REPEAT_NS);
         int work = 0;
         for (FeedFetch fetch = calls.take(); fetch != null; fetch = calls.take()) {
@@ -120,10 +119,6 @@ final class RemoteFetches {
             FeedFetch fetch = entry.fetch;
             if (fetch.isCancelled()) {
                 open.remove(i);
-            } else if (leaderVersion > 0 && leaderVersion < fetch.neededVersion()) {
-                open.remove(i);
-                fetch.clear();
-                fetch.complete();
             } else if (nodeId == 0) {
                 entry.nodeId = 0;
             } else if ((entry.nodeId != nodeId || nowNs - entry.atNs >= repeatNs)

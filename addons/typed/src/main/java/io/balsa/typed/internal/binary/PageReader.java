@@ -96,15 +96,7 @@ final class PageReader {
 
     /** @param decoder reads the key and the value of each row that is not copied */
     void readRows(Consumer<Input> decoder) {
-        boolean hasMore = true;
-        while (hasMore) {
-            hasMore = readNextPage(decoder);
-        }
-    }
-
-    /** One step of {@link #readRows}. Returns false once it has read and checked the end of the table. */
-    boolean readNextPage(Consumer<Input> decoder) {
-        if (rows < size) {
+        while (rows < size) {
             pages++;
             try {
                 hashOfRows += readPage(decoder);
@@ -112,13 +104,11 @@ final class PageReader {
                 throw locate("page " + pages + " (from row " + (rows + 1) + ")", e);
             }
             rows += leaf.size();
-            return true;
         }
         if (rows != size || hashOfRows != storedHash || !in.take(Tags.END)) {
             throw new IllegalArgumentException("the " + pages + " pages of " + name
                     + " decode to a different state: their rows do not have the number and hash that the table had");
         }
-        return false;
     }
 
     /** Returns the sum of the hashes that the rows had when they were written. */

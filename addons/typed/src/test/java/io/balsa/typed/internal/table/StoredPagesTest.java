@@ -473,7 +473,7 @@ class StoredPagesTest {
     }
 
     private static byte[] withoutPages(byte[] stored) throws IOException {
-        return new CanonicalStream(new ByteArrayInputStream(stored), 0).readAllBytes();
+        return new CanonicalStream(new ByteArrayInputStream(stored)).readAllBytes();
     }
 
     static byte[] canonical(Object state) {

@@ -5,11 +5,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.agrona.collections.IntArrayList;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A stored state with the pages of its tables converted to sorted maps, and all other bytes unchanged. It needs none of the state's classes,
- * and holds one page at a time. Malformed bytes throw {@link IllegalArgumentException}, so that they are not taken for a failure of the file.
+ * and so serves as a second decoder of the format.
  */
 public final class CanonicalStream extends InputStream {
     private static final int CHUNK_LENGTH = 8192;
@@ -24,15 +23,11 @@ public final class CanonicalStream extends InputStream {
     /** Bytes that are copied before the next tag. */
     private int verbatim;
 
-    private @Nullable PageReader table;
     private int delivered;
 
-    /**
-     * @param stored the caller closes it
-     * @param headerLength the bytes before the marker of the binary format
-     */
-    public CanonicalStream(InputStream stored, int headerLength) {
-        verbatim = headerLength + 1;
+    /** @param stored begins with the marker of the binary format; the caller closes it */
+    public CanonicalStream(InputStream stored) {
+        verbatim = 1;
         in = new Input(stored);
         open.pushInt(1);
     }
@@ -77,8 +72,6 @@ public final class CanonicalStream extends InputStream {
             int count = Math.min(verbatim, CHUNK_LENGTH);
             out.putRaw(in.readInto(chunk, 0, count), 0, count);
             verbatim -= count;
-        } else if (table != null) {
-            table = table.readNextPage(row -> out.putRaw(row.readRest())) ? table : null;
         } else {
             nextItem(open.popInt());
         }
@@ -117,8 +110,9 @@ public final class CanonicalStream extends InputStream {
 
     private void beginTagged(int tag) {
         if (tag == Tags.PAGES) {
-            table = new PageReader(in, "a table");
+            PageReader table = new PageReader(in, "a table");
             out.putHead(Tags.LIST, 2L * table.size);
+            table.readRows(row -> out.putRaw(row.readRest()));
             return;
         }
         out.putByte(tag);
