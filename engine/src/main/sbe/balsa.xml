@@ -594,7 +594,7 @@
 
     <!-- Between a client and a host. The envelope has the catalogue's group id. -->
 
-    <sbe:message name="HostReportRequest" id="40" sinceVersion="6" description="Answered by HostReport. From version 11 on, StatusRequest takes its place"/>
+    <!-- The ids 40 and 41 are retired, and must never be used again. Clients of 0.9.0 still send 40, which a host drops -->
 
     <sbe:message name="LogEndsRequest" id="92" sinceVersion="14" description="From a client to a host. Answered by LogEndsReply without waking a group; repeated until then">
         <field name="nonce" id="1" type="int64" sinceVersion="14" description="Echoed"/>
@@ -615,10 +615,6 @@
             <field name="voters" id="10" type="int32" sinceVersion="14" description="How many the configuration at lastIndex has"/>
             <field name="isDisputed" id="11" type="BooleanType" sinceVersion="14"/>
         </group>
-    </sbe:message>
-
-    <sbe:message name="HostReport" id="41" sinceVersion="6">
-        <data name="report" id="1" type="varDataEncoding" description="A version byte, and io.balsa.internal.host.HostReport"/>
     </sbe:message>
 
     <!-- Between an operator's tool and a node or host -->

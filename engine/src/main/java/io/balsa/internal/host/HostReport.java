@@ -2,22 +2,16 @@ package io.balsa.internal.host;
 
 import io.balsa.api.Member;
 import io.balsa.api.NodeStatus;
-import io.balsa.internal.host.catalogue.GroupSpec;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
  * What a host tells a client about itself. Its size does not depend on the number of groups. {@code RaftHost.Status} explains the counts.
- * It travels as the named values of a {@code StatusReply}. The binary encoding is for earlier releases, and does not change.
+ * It travels as the named values of a {@code StatusReply}.
  *
- * @param values further named values, among them the status of the catalogue's replica; empty from an earlier release
+ * @param values further named values, among them the status of the catalogue's replica
  */
 public record HostReport(
         int id,
@@ -34,7 +28,6 @@ public record HostReport(
         Tls tls,
         Snapshots snapshots,
         Map<String, String> values) {
-    public static final byte VERSION = 1;
     /** Names in one {@link Groups}. */
     public static final int NAMES = 20;
 
@@ -71,39 +64,12 @@ public record HostReport(
                             .filter(Objects::nonNull)
                             .toList());
         }
-
-        private void writeTo(DataOutput out) throws IOException {
-            out.writeInt(count);
-            out.writeInt(names.size());
-            for (String name : names) {
-                out.writeUTF(name);
-            }
-        }
-
-        private static Groups readFrom(DataInput in) throws IOException {
-            int count = in.readInt();
-            List<String> names = new ArrayList<>();
-            for (int left = in.readInt(); left > 0; left--) {
-                names.add(in.readUTF());
-            }
-            return new Groups(count, List.copyOf(names));
-        }
     }
 
     /** The security mode, and who uses plain text in spite of it: all such hosts, and the addresses of a few clients. */
     public record Tls(String mode, List<Integer> plainTextHosts, Groups plainTextClients) {
         public static Tls of(NodeStatus.Security links) {
             return new Tls(links.mode(), links.plainTextMembers(), Groups.of(links.plainTextClients()));
-        }
-
-        private void writeTo(DataOutput out) throws IOException {
-            out.writeUTF(mode);
-            GroupSpec.writeIds(plainTextHosts, out);
-            plainTextClients.writeTo(out);
-        }
-
-        private static Tls readFrom(DataInput in) throws IOException {
-            return new Tls(in.readUTF(), GroupSpec.readIds(in), Groups.readFrom(in));
         }
     }
 
@@ -120,41 +86,7 @@ public record HostReport(
             List<Member> hosts,
             int groups,
             List<Integer> drained,
-            Map<Integer, Integer> successors) {
-        private void writeTo(DataOutput out) throws IOException {
-            out.writeInt(leader);
-            out.writeLong(hostsIndex);
-            out.writeInt(hosts.size());
-            for (Member host : hosts) {
-                out.writeInt(host.id());
-                out.writeUTF(host.address());
-                out.writeInt(host.priority());
-            }
-            out.writeInt(groups);
-            GroupSpec.writeIds(drained, out);
-            out.writeInt(successors.size());
-            for (Map.Entry<Integer, Integer> replaced : successors.entrySet()) {
-                out.writeInt(replaced.getKey());
-                out.writeInt(replaced.getValue());
-            }
-        }
-
-        private static CatalogueView readFrom(DataInput in) throws IOException {
-            int leader = in.readInt();
-            long hostsIndex = in.readLong();
-            List<Member> hosts = new ArrayList<>();
-            for (int left = in.readInt(); left > 0; left--) {
-                hosts.add(new Member(in.readInt(), in.readUTF(), in.readInt()));
-            }
-            int groups = in.readInt();
-            List<Integer> drained = GroupSpec.readIds(in);
-            Map<Integer, Integer> successors = new TreeMap<>();
-            for (int left = in.readInt(); left > 0; left--) {
-                successors.put(in.readInt(), in.readInt());
-            }
-            return new CatalogueView(leader, hostsIndex, hosts, groups, drained, successors);
-        }
-    }
+            Map<Integer, Integer> successors) {}
 
     /**
      * The last request for snapshots that this process has finished.
@@ -164,38 +96,5 @@ public record HostReport(
      */
     public record Snapshots(long requestIndex, Groups failed) {
         public static final Snapshots NONE = new Snapshots(0, Groups.of(List.of()));
-    }
-
-    public void writeTo(DataOutput out) throws IOException {
-        out.writeInt(id);
-        catalogue.writeTo(out);
-        out.writeInt(replicas);
-        out.writeInt(asleep);
-        for (Groups groups : List.of(leaders, moving, leaderless, blocked, stopped)) {
-            groups.writeTo(out);
-        }
-        GroupSpec.writeIds(hostsDown, out);
-        out.writeLong(commands);
-        tls.writeTo(out);
-        out.writeLong(snapshots.requestIndex());
-        snapshots.failed().writeTo(out);
-    }
-
-    public static HostReport readFrom(DataInput in) throws IOException {
-        return new HostReport(
-                in.readInt(),
-                CatalogueView.readFrom(in),
-                in.readInt(),
-                in.readInt(),
-                Groups.readFrom(in),
-                Groups.readFrom(in),
-                Groups.readFrom(in),
-                Groups.readFrom(in),
-                Groups.readFrom(in),
-                GroupSpec.readIds(in),
-                in.readLong(),
-                Tls.readFrom(in),
-                new Snapshots(in.readLong(), Groups.readFrom(in)),
-                Map.of());
     }
 }

@@ -35,9 +35,6 @@ public final class Features {
     /** {@code SCHEMA} entries. */
     public static final int SCHEMAS = 10;
 
-    /** A host answers {@code StatusRequest} with its whole report. */
-    public static final int HOST_STATUS = 11;
-
     /** A session's commands are applied in the order of their numbers. */
     public static final int ORDER = 11;
     /** A host's heartbeat stands in for awake groups under load, and names its zone. The catalogue moves replicas. */

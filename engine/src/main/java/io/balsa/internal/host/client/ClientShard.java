@@ -1,7 +1,6 @@
 package io.balsa.internal.host.client;
 
 import io.balsa.codec.HostHeartbeatDecoder;
-import io.balsa.codec.HostReportDecoder;
 import io.balsa.codec.LogEndsReplyDecoder;
 import io.balsa.codec.StatusReplyDecoder;
 import io.balsa.internal.client.feed.PagesAhead;
@@ -315,7 +314,6 @@ public final class ClientShard implements Loop {
             return;
         }
         if (header.template() == StatusReplyDecoder.TEMPLATE_ID
-                || header.template() == HostReportDecoder.TEMPLATE_ID
                 || header.template() == LogEndsReplyDecoder.TEMPLATE_ID) {
             statusCalls.onReply(link, header, frame, offset, length, completers);
         } else if (header.template() == HostHeartbeatDecoder.TEMPLATE_ID) {

@@ -1,20 +1,15 @@
 package io.balsa.internal.host.client;
 
-import io.balsa.codec.HostReportDecoder;
-import io.balsa.codec.HostReportRequestEncoder;
 import io.balsa.codec.LogEndsReplyDecoder;
 import io.balsa.codec.LogEndsRequestEncoder;
 import io.balsa.internal.client.link.Link;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostValues;
 import io.balsa.internal.host.LogEnds;
-import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
 import io.balsa.internal.wire.TooOldPeers;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,7 +28,7 @@ public final class StatusCall<T> {
 
     private final long repeatNs;
     private final Reader<T> reader;
-    private final DirectBuffer[] frames;
+    private final DirectBuffer request;
     private boolean wasSent;
     private long sentAtNs;
 
@@ -42,11 +37,11 @@ public final class StatusCall<T> {
         T read(ReceivedFrame header, DirectBuffer frame, int offset, int length);
     }
 
-    private StatusCall(CompletableFuture<T> answer, long repeatNs, Reader<T> reader, DirectBuffer... frames) {
+    private StatusCall(CompletableFuture<T> answer, long repeatNs, Reader<T> reader, DirectBuffer request) {
         this.answer = answer;
         this.repeatNs = repeatNs;
         this.reader = reader;
-        this.frames = frames;
+        this.request = request;
     }
 
     /** Any request that a {@code StatusReply} answers, from whichever cluster. */
@@ -56,24 +51,21 @@ public final class StatusCall<T> {
                 answer, 20 * MS, (_, frame, at, length) -> readValues(frame, at, length, nonce), request);
     }
 
-    /** Also sends the request that hosts before {@link Features#HOST_STATUS} know. */
     static StatusCall<HostReport> report(Envelope envelope, long nonce, CompletableFuture<HostReport> answer) {
         var request = new UnsafeBuffer(new byte[StatusFrames.REQUEST_LENGTH]);
         StatusFrames.writeRequest(request, envelope, nonce);
-        var released = new UnsafeBuffer(new byte[Envelope.LENGTH]);
-        envelope.write(released, 0, HostReportRequestEncoder.TEMPLATE_ID, HostReportRequestEncoder.BLOCK_LENGTH);
         Reader<HostReport> reader = (header, frame, offset, length) -> {
             if (!header.isOfGroup(envelope)) {
                 return null;
             }
             try {
                 Map<String, String> values = readValues(frame, offset, length, nonce);
-                return values == null ? readReleasedReport(header, frame, length) : HostValues.parse(values);
-            } catch (UncheckedIOException | IllegalArgumentException damaged) {
+                return values == null ? null : HostValues.parse(values);
+            } catch (IllegalArgumentException damaged) {
                 return null;
             }
         };
-        return new StatusCall<>(answer, 100 * MS, reader, request, released);
+        return new StatusCall<>(answer, 100 * MS, reader, request);
     }
 
     static StatusCall<LogEnds> logEnds(
@@ -85,7 +77,6 @@ public final class StatusCall<T> {
         Reader<LogEnds> reader = (header, frame, offset, length) -> {
             if (header.template() != LogEndsReplyDecoder.TEMPLATE_ID
                     || !header.isOfGroup(envelope)
-                    || header.version() < Features.LOG_ENDS
                     || header.blockLength() < LogEndsReplyDecoder.BLOCK_LENGTH) {
                 return null;
             }
@@ -101,10 +92,8 @@ public final class StatusCall<T> {
         if ((wasSent && nowNs - sentAtNs < repeatNs) || !link.transport().isConnected()) {
             return false;
         }
-        for (DirectBuffer frame : frames) {
-            if (!link.send(frame, 0, frame.capacity())) {
-                return false;
-            }
+        if (!link.send(request, 0, request.capacity())) {
+            return false;
         }
         wasSent = true;
         sentAtNs = nowNs;
@@ -128,19 +117,5 @@ public final class StatusCall<T> {
     private static @Nullable Map<String, String> readValues(DirectBuffer frame, int offset, int length, long nonce) {
         String lines = StatusFrames.readReply(frame, offset, length, nonce);
         return lines == null ? null : StatusFrames.parse(lines);
-    }
-
-    private static @Nullable HostReport readReleasedReport(ReceivedFrame header, DirectBuffer frame, int length) {
-        int room = length - Envelope.LENGTH - header.blockLength() - HostReportDecoder.reportHeaderLength();
-        var reply = new HostReportDecoder().wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
-        if (header.template() != HostReportDecoder.TEMPLATE_ID
-                || room < 1
-                || reply.reportLength() < 1
-                || reply.reportLength() > room) {
-            return null;
-        }
-        byte[] bytes = new byte[reply.reportLength()];
-        reply.getReport(bytes, 0, bytes.length);
-        return bytes[0] == HostReport.VERSION ? CatalogueCalls.decode(bytes, HostReport::readFrom) : null;
     }
 }

@@ -1,18 +1,13 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.api.Membership;
-import io.balsa.codec.HostReportEncoder;
 import io.balsa.internal.core.RaftView;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.HostValues;
 import io.balsa.internal.host.catalogue.Catalogue;
-import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.runtime.CodeGauges;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.StatusValues;
-import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
-import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
 import io.balsa.node.Counter;
 import io.balsa.spi.Transport;
@@ -60,20 +55,6 @@ final class HostStatusAnswers {
             code.putInto(values);
         }
         return values;
-    }
-
-    /** A {@code HostReportRequest}. Current clients send one too, in case the host runs an earlier release, and need no answer. */
-    void onReleasedRequest(long link, ReceivedFrame header) {
-        LoopView loop = shard.catalogueLoop();
-        if (loop != null
-                && header.version() < Features.HOST_STATUS
-                && shard.hosts.isOfCluster(header)
-                && shard.security.mayRead(link)) {
-            byte[] report = CatalogueCalls.encode(HostReport.VERSION, recentReport(loop)::writeTo);
-            loop.raft().envelope().write(frame, 0, HostReportEncoder.TEMPLATE_ID, HostReportEncoder.BLOCK_LENGTH);
-            HostReportEncoder encoder = new HostReportEncoder().wrap(frame, Envelope.LENGTH);
-            reply(link, encoder.putReport(report, 0, report.length).limit());
-        }
     }
 
     private void reply(long link, int length) {
