@@ -5,7 +5,6 @@ import io.balsa.codec.LogEndsReplyDecoder;
 import io.balsa.codec.LogEndsReplyEncoder;
 import io.balsa.internal.membership.NameSource;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,16 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param logs by group id; empty if the request named that digest
  */
 public record LogEnds(int host, int lastGroupId, long digest, Map<Integer, Log> logs) {
-    /** Among the values of a {@link HostReport}: the host's schema version, by which a client knows whether it may ask. */
-    public static final String WIRE_VERSION = "wire_version";
 
     /** {@code LogEndsReply} describes the components. */
     public record Log(
             long lastIndex, long lastTerm, long history, long snapshotIndex, int voters, boolean isDisputed) {}
-
-    public static boolean isOfferedBy(HostReport host) {
-        return Integer.parseInt(host.values().getOrDefault(WIRE_VERSION, "0")) >= Features.LOG_ENDS;
-    }
 
     /** How many logs fit into a frame. */
     public static int capacity(int frameLength) {

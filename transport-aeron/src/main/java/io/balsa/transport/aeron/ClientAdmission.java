@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientAdmission {
     /** Links beyond the limit for the commands of an operator. Any client can claim one, so they are few. */
     static final int OPERATOR_LINKS = 8;
-    /** Marks them in setup frames, beside {@link Channels#SPARE_FLAG}. Nodes of 0.8.0 and earlier ignore it. */
+    /** Marks them in setup frames, beside {@link Channels#SPARE_FLAG}. */
     static final byte OPERATOR_FLAG = 2;
 
     /** By then an admitted stream has its buffers, or never gets them. */

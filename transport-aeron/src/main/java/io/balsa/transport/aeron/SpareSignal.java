@@ -2,7 +2,7 @@ package io.balsa.transport.aeron;
 
 /**
  * Tells a node that a client keeps a link only for a later change of leader. The node opens such links last, and closes them when it is short of
- * room. Nodes before 0.8.0 ignore both parts of the signal:
+ * room. The signal has two parts:
  *
  * <ul>
  *   <li>While the link opens, its setup frames carry {@link Channels#SPARE_FLAG}. An external driver neither sets nor reads it.

@@ -31,8 +31,8 @@ final class UnreachableClients {
                     + " check whether it or this node is short of processor time or memory");
         } else {
             log.warn("a client at " + host.getHostAddress()
-                    + " reaches this node, but is not reached in return: it may be short of processor time. If it is"
-                    + " older than 0.3.0, or either end has an external media driver, nodes must also be able to"
+                    + " reaches this node, but is not reached in return: it may be short of processor time. If either"
+                    + " end has an external media driver, nodes must also be able to"
                     + " send UDP to any of its ports, without address translation");
         }
     }

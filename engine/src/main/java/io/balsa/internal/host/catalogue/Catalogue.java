@@ -47,7 +47,7 @@ public final class Catalogue implements StateMachine {
     static final byte DEFAULTS = 7;
     /** Only a command. It changes nothing, but each host that applies it takes snapshots. */
     static final byte SNAPSHOT = 8;
-    // Only commands, and only once all hosts know them: an older release would refuse them, and its state would differ.
+    // Only commands.
     static final byte MOVE = 9;
     static final byte MOVED = 10;
     static final byte EVACUATE = 11;
@@ -79,16 +79,8 @@ public final class Catalogue implements StateMachine {
      * What the answering host would create a group with. A client puts it into its command, so that all replicas decide alike.
      *
      * @param candidates of the hosts, those that the catalogue should choose from
-     * @param outdated of the hosts, those that are not known to support moves
-     * @param down of the hosts, those that are not heard
      */
-    public record Defaults(
-            int maxGroups,
-            int replicas,
-            List<Integer> hosts,
-            List<Integer> candidates,
-            List<Integer> outdated,
-            List<Integer> down) {}
+    public record Defaults(int maxGroups, int replicas, List<Integer> hosts, List<Integer> candidates) {}
 
     /** Hears of changes, while a command is applied. */
     public interface Listener {
@@ -560,8 +552,9 @@ public final class Catalogue implements StateMachine {
         out.writeInt(now.replicas());
         GroupSpec.writeIds(now.hosts(), out);
         GroupSpec.writeIds(now.candidates(), out);
-        GroupSpec.writeIds(now.outdated(), out);
-        GroupSpec.writeIds(now.down(), out);
+        // A client of 0.9.0 evacuates no host unless two more lists follow, of which the first is empty.
+        GroupSpec.writeIds(List.of(), out);
+        GroupSpec.writeIds(List.of(), out);
     }
 
     private static void write(Entry entry, DataOutput out) throws IOException {

@@ -11,7 +11,6 @@ import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -90,19 +89,9 @@ public final class CatalogueCalls {
     }
 
     private CompletableFuture<Catalogue.Defaults> defaults() {
-        return result(query.apply(new byte[] {Catalogue.DEFAULTS}), CatalogueCalls::readDefaults);
-    }
-
-    private static Catalogue.Defaults readDefaults(DataInput in) throws IOException {
-        int maxGroups = in.readInt();
-        int replicas = in.readInt();
-        List<Integer> hosts = GroupSpec.readIds(in);
-        try {
-            return new Catalogue.Defaults(
-                    maxGroups, replicas, hosts, GroupSpec.readIds(in), GroupSpec.readIds(in), GroupSpec.readIds(in));
-        } catch (EOFException fromOlderRelease) {
-            return new Catalogue.Defaults(maxGroups, replicas, hosts, hosts, hosts, List.of());
-        }
+        return result(
+                query.apply(new byte[] {Catalogue.DEFAULTS}),
+                in -> new Catalogue.Defaults(in.readInt(), in.readInt(), GroupSpec.readIds(in), GroupSpec.readIds(in)));
     }
 
     /** The result is whether the group existed. */
@@ -129,14 +118,6 @@ public final class CatalogueCalls {
     public CompletableFuture<Integer> evacuate(int host) {
         return defaults().thenCompose(given -> {
             requireHost(host, given.hosts());
-            List<Integer> outdated = given.outdated().stream()
-                    .filter(id -> id != host || !given.down().contains(id))
-                    .toList();
-            if (!outdated.isEmpty()) {
-                throw new IllegalArgumentException(
-                        "replicas move only once all hosts run release 0.3 or later; start or upgrade the hosts "
-                                + outdated + ", or use balsa host replace");
-            }
             byte[] command = encode(Catalogue.EVACUATE, out -> {
                 out.writeInt(host);
                 GroupSpec.writeIds(given.hosts(), out);

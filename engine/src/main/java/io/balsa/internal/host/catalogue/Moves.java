@@ -58,7 +58,7 @@ public final class Moves {
         return !pinned.contains(groupId) && groupId > lastUnrecordedId;
     }
 
-    /** Whether the state has anything that an older release would miss. */
+    /** Whether a replica has ever moved, or a host is evacuated. */
     public boolean isUsed() {
         return !byGroup.isEmpty() || !evacuated.isEmpty();
     }

@@ -7,12 +7,10 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.host.server.PlacementPolicy.Move;
 import io.balsa.internal.runtime.LoopView;
-import io.balsa.internal.wire.Features;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -45,18 +43,8 @@ final class Balancer {
     private int unscanned;
     private int cursor;
 
-    /**
-     * What the choice of moves depends on. While it stays the same, one scan is enough.
-     *
-     * @param reporting the steady hosts that can prove that they have applied a log. No replica moves to another just for balance
-     */
-    private record View(
-            long index,
-            List<Integer> members,
-            List<Integer> steady,
-            List<Integer> reporting,
-            List<Long> zones,
-            boolean hasRoom) {}
+    /** What the choice of moves depends on. While it stays the same, one scan is enough. */
+    private record View(long index, List<Integer> members, List<Integer> steady, List<Long> zones, boolean hasRoom) {}
 
     Balancer(Shard shard) {
         this.shard = shard;
@@ -72,12 +60,7 @@ final class Balancer {
         List<Integer> members = shard.memberHosts();
         int replicas = shard.hostConfig.replicas();
         return new Catalogue.Defaults(
-                shard.hostConfig.maxGroups(),
-                replicas,
-                members,
-                policy.candidates(members, replicas),
-                members.stream().filter(host -> !isUpgraded(host)).toList(),
-                hosts.down());
+                shard.hostConfig.maxGroups(), replicas, members, policy.candidates(members, replicas));
     }
 
     void poll(long nowNs) {
@@ -92,9 +75,6 @@ final class Balancer {
             retreatIfFailed(groupId);
         }
         RaftView leader = settledLeader(Catalogue.GROUP_ID);
-        if (leader != null && catalogue.moves().isUsed()) {
-            Objects.requireNonNull(shard.find(Catalogue.GROUP_ID)).requireVersion(Features.HOST_BALANCE);
-        }
         boolean isScanning = leader != null && config.moveRate() > 0 && !shard.load.isOverloaded() && scan(nowNs);
         stepAtNs = nowNs + (isScanning || !moving.isEmpty() ? SECOND_NS / Math.max(1, config.moveRate()) : SECOND_NS);
     }
@@ -153,9 +133,6 @@ final class Balancer {
     /** Looks at some groups, and begins at most one move. @return whether there is more to do */
     private boolean scan(long nowNs) {
         View view = view(nowNs);
-        if (!view.members().stream().allMatch(this::allowsMoves)) {
-            return false;
-        }
         if (!view.equals(scanned)) {
             scanned = view;
             unscanned = catalogue.size() + 1;
@@ -183,14 +160,10 @@ final class Balancer {
         long active = beganAtNs.entrySet().stream()
                 .filter(move -> nowNs - move.getValue() < timeoutNs && !hasLostMajority(move.getKey(), members))
                 .count();
-        List<Integer> steady = steadyHosts();
         return new View(
                 catalogue.index(),
                 members,
-                steady,
-                steady.stream()
-                        .filter(host -> host == hosts.self() || hosts.isPeerWith(host, Features.APPLIED_REPORTS))
-                        .toList(),
+                steadyHosts(),
                 members.stream().map(hosts::zoneOf).toList(),
                 active < config.maxMoves());
     }
@@ -214,21 +187,13 @@ final class Balancer {
                 .toList();
     }
 
-    private boolean allowsMoves(int host) {
-        return isUpgraded(host) || (catalogue.moves().isEvacuated(host) && !hosts.isUp(host));
-    }
-
-    private boolean isUpgraded(int host) {
-        return hosts.supports(host, Features.HOST_BALANCE, shard.clusterVersion());
-    }
-
     private @Nullable Move moveOf(Catalogue.Entry group, View view, boolean balances) {
         boolean isMoving = beganAtNs.containsKey(group.spec().id());
         // A move whose target is being removed needs a new one, and has its place among the moves already.
         Move move = view.hasRoom() || isMoving ? policy.evacuation(group, view.members(), view.steady()) : null;
         boolean mayImprove =
                 balances && view.hasRoom() && !isMoving && view.steady().containsAll(group.hosts());
-        return move == null && mayImprove ? policy.improvement(group, view.reporting()) : move;
+        return move == null && mayImprove ? policy.improvement(group, view.steady()) : move;
     }
 
     /** A command that fails is made again by a later step. */

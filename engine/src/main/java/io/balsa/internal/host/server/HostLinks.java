@@ -17,7 +17,6 @@ import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.membership.Generations;
 import io.balsa.internal.peer.PortWatch;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReportedLimits;
 import io.balsa.internal.wire.ReportedTimeout;
@@ -40,9 +39,7 @@ final class HostLinks implements Quiescence.Hosts {
     private static final int FRAME_LENGTH =
             Envelope.LENGTH + HostHeartbeatEncoder.BLOCK_LENGTH + GroupSleepEncoder.BLOCK_LENGTH;
 
-    /** Of the heartbeat before it had {@code busy} and {@code zone}. */
-    private static final int FIRST_BLOCK_LENGTH = HostHeartbeatDecoder.busyEncodingOffset();
-    /** Where a heartbeat has {@link Peer#downHosts}. Its block ends before that while all hosts are up, and in releases up to 0.8.0. */
+    /** Where a heartbeat has {@link Peer#downHosts}. Its block ends before that while all hosts are up. */
     private static final int DOWN_HOSTS_OFFSET = HostHeartbeatEncoder.BLOCK_LENGTH;
     /** Election timeouts after which load no longer explains the silence of a replica. Its notice that it stopped leading may be lost. */
     private static final int EXCUSED_TIMEOUTS = 20;
@@ -88,7 +85,7 @@ final class HostLinks implements Quiescence.Hosts {
     /** Whether a newer history has stopped the catalogue, and with it every group (Rule 84). */
     boolean isReplaced;
 
-    /** That of the catalogue's replica, which names this directory and process. Heartbeats carry it too, but do not up to 0.8.0. */
+    /** That of the catalogue's replica, which names this directory and process. Heartbeats carry it too. */
     int origin;
 
     interface Listener {
@@ -128,7 +125,6 @@ final class HostLinks implements Quiescence.Hosts {
 
         long zone;
         long syncNs;
-        int version;
         short reportedTimeout;
         int electionTimeoutMs = ReportedLimits.NONE;
         /** How many groups of {@code givenUp} were announced to it. */
@@ -251,7 +247,7 @@ final class HostLinks implements Quiescence.Hosts {
     /** @return false when the frame is damaged, or not from a host of the catalogue */
     boolean onHeartbeat(ReceivedFrame header, DirectBuffer buffer, int length) {
         Peer peer = byId.get(header.sender());
-        if (peer == null || header.receiver() != self() || !hasBlock(header, FIRST_BLOCK_LENGTH, length)) {
+        if (peer == null || header.receiver() != self() || !hasBlock(header, DOWN_HOSTS_OFFSET, length)) {
             return false;
         }
         // One of an earlier incarnation is late, unless the later one is silent: a damaged number must not shut the
@@ -262,7 +258,11 @@ final class HostLinks implements Quiescence.Hosts {
         received.wrap(buffer, header.bodyOffset(), header.blockLength(), header.version());
         peer.receivedAtNs = nowNs;
         peer.heartbeatAtNs = nowNs;
-        readLaterFields(peer, header);
+        peer.saysBusy = received.busy() != 0;
+        peer.zone = received.zone();
+        peer.refusesReplicas = received.refusesReplicas() == 1;
+        peer.syncNs = Math.max(0, received.syncNs());
+        peer.holdsUpgrade = received.holdsUpgrade() != 0;
         readDownHosts(peer, header, buffer);
         if (received.hearsReceiver() == 0) {
             // Its leaders step down without a word, because they hear no majority.
@@ -279,21 +279,6 @@ final class HostLinks implements Quiescence.Hosts {
             listener.onGivenUp(peer.id, received.givenUp());
         }
         return true;
-    }
-
-    /** Those of {@link #received} that earlier releases do not send. */
-    private void readLaterFields(Peer peer, ReceivedFrame header) {
-        peer.version = header.version();
-        boolean isExtended = peer.version >= Features.HOST_BALANCE
-                && header.blockLength() >= HostHeartbeatDecoder.refusesReplicasEncodingOffset();
-        peer.saysBusy = isExtended && received.busy() != 0;
-        peer.zone = isExtended ? received.zone() : 0;
-        peer.refusesReplicas = header.blockLength() > HostHeartbeatDecoder.refusesReplicasEncodingOffset()
-                && received.refusesReplicas() == 1;
-        boolean hasSyncTime = header.blockLength() >= HostHeartbeatDecoder.syncNsEncodingOffset() + Long.BYTES;
-        peer.syncNs = hasSyncTime ? Math.max(0, received.syncNs()) : 0;
-        peer.holdsUpgrade = header.blockLength() <= HostHeartbeatDecoder.holdsUpgradeEncodingOffset()
-                || received.holdsUpgrade() != 0;
     }
 
     private void readDownHosts(Peer peer, ReceivedFrame header, DirectBuffer buffer) {
@@ -583,23 +568,16 @@ final class HostLinks implements Quiescence.Hosts {
 
     @Override
     public boolean coversHeartbeatsTo(int id) {
-        return load.isBusy() && isFit && isUp(id) && supports(id, Features.HOST_BALANCE, 0);
+        return load.isBusy() && isFit && isUp(id);
     }
 
     boolean explainsSlowSync() {
         return load.explainsSlowSync();
     }
 
-    /** Whether a host's release has a feature. One that this process has not heard has at least the cluster's version (Rule 80). */
-    boolean supports(int id, int feature, int clusterVersion) {
-        Peer peer = byId.get(id);
-        return id == self() || (peer == null || peer.version == 0 ? clusterVersion : peer.version) >= feature;
-    }
-
-    /** Whether that is another host, which was last heard with a release that has the feature. */
-    boolean isPeerWith(int id, int feature) {
-        Peer peer = byId.get(id);
-        return peer != null && peer.version >= feature;
+    /** Whether that is another host of the catalogue. */
+    boolean isPeer(int id) {
+        return byId.containsKey(id);
     }
 
     /** Whether this host keeps the cluster's version from being raised (Rule 80). The next heartbeats announce it. */

@@ -177,7 +177,6 @@ final class HostReadmission {
         int host = header.sender();
         if (catalogue == null
                 || !HostLinks.hasBlock(header, ReadmissionRequestDecoder.BLOCK_LENGTH, length)
-                || header.version() < ReadmissionRequestDecoder.groupIdSinceVersion()
                 || Generations.of(header.senderIncarnation()) == 0
                 || !catalogue
                         .raft()

@@ -10,7 +10,6 @@ import io.balsa.internal.host.LogEnds;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -37,7 +36,6 @@ final class LogEndAnswers {
         LoopView catalogue = shard.catalogueLoop();
         if (catalogue == null
                 || !shard.hosts.isOfCluster(header)
-                || header.version() < Features.LOG_ENDS
                 || !HostLinks.hasBlock(header, LogEndsRequestDecoder.BLOCK_LENGTH, length)
                 || !shard.security.mayRead(link)) {
             return;

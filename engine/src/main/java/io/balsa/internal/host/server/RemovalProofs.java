@@ -7,7 +7,6 @@ import io.balsa.codec.MembershipQueryDecoder;
 import io.balsa.codec.MembershipQueryEncoder;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -113,7 +112,7 @@ final class RemovalProofs {
                 .nonce(query.nonce)
                 .groupId(query.groupId);
         Stream.concat(placed.stream(), shard.catalogue.moves().sourcesOf(query.groupId).stream())
-                .filter(host -> shard.hosts.isPeerWith(host, Features.REMOVAL_PROOFS))
+                .filter(shard.hosts::isPeer)
                 .forEach(host -> shard.hosts.send(
                         host, frame, MembershipQueryEncoder.TEMPLATE_ID, MembershipQueryEncoder.BLOCK_LENGTH));
     }
@@ -159,8 +158,7 @@ final class RemovalProofs {
 
     private boolean isSound(ReceivedFrame header, int blockLength, int length) {
         return HostLinks.hasBlock(header, blockLength, length)
-                && header.version() >= Features.REMOVAL_PROOFS
                 && header.receiver() == shard.hosts.self()
-                && shard.hosts.isPeerWith(header.sender(), Features.REMOVAL_PROOFS);
+                && shard.hosts.isPeer(header.sender());
     }
 }

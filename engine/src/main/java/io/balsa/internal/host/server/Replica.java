@@ -139,11 +139,6 @@ public final class Replica extends RunQueue.Item {
         return loop;
     }
 
-    /** Admits no member of an earlier wire version from now on. */
-    void requireVersion(int version) {
-        Objects.requireNonNull(loop).raft().members().requireVersion(version);
-    }
-
     /** Has a majority confirm that this replica leads; see {@link Raft#openRead()}. */
     long openRead() {
         return Objects.requireNonNull(loop).raft().openRead();

@@ -25,7 +25,7 @@ final class HostLogs {
     private @Nullable CompletableFuture<ClusterOutcome> listing;
     private long listedChanges = -1;
 
-    /** @param pages by the id after which each begins; none from a host of an earlier release */
+    /** @param pages by the id after which each begins */
     private record Answer(long askedAtMs, NavigableMap<Integer, LogEnds> pages) {}
 
     HostLogs(RaftHostClient client) {
@@ -56,13 +56,7 @@ final class HostLogs {
 
     private CompletableFuture<Answer> request(Member host) {
         Answer next = new Answer(System.currentTimeMillis(), new TreeMap<>());
-        if (answers.get(host.id()) instanceof Answer last && !last.pages.isEmpty()) {
-            return readPages(host, 0, last.pages, next);
-        }
-        return client.report(host.address(), TIMEOUT)
-                .thenCompose(report -> LogEnds.isOfferedBy(report)
-                        ? readPages(host, 0, Map.of(), next)
-                        : CompletableFuture.completedFuture(next));
+        return readPages(host, 0, answers.get(host.id()) instanceof Answer last ? last.pages : Map.of(), next);
     }
 
     private CompletableFuture<Answer> readPages(Member host, int afterId, Map<Integer, LogEnds> known, Answer next) {
