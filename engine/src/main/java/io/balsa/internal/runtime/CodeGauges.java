@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * then only read. There are no lambdas here, because linking one would hold up the event loop.
  */
 public final class CodeGauges {
-    /** The status value that counts the replicas which take no snapshot until their schema is in force. Absent before 0.5.0. */
+    /** The status value that counts the replicas which take no snapshot until their schema is in force. */
     public static final String SNAPSHOTS_DEFERRED = "snapshots_deferred";
 
     /** How many of those are held. */
@@ -34,10 +34,10 @@ public final class CodeGauges {
     /** Counts the replicas that have applied no entry of their term, and so may not know of a hold. */
     public static final String REPLAYING = "upgrade_replaying";
 
-    /** Counts the replicas whose own version or schema is not the one in force. Absent before 0.5.0. */
+    /** Counts the replicas whose own version or schema is not the one in force. */
     public static final String PENDING = "upgrade_pending";
 
-    /** The cluster's version; on a host the lowest of its replicas. Absent before 0.6.0. */
+    /** The cluster's version; on a host the lowest of its replicas. */
     public static final String CLUSTER_VERSION = "cluster_version";
 
     /** That of this release. */

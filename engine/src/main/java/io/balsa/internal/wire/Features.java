@@ -17,9 +17,6 @@ public final class Features {
     /** Callers in entries, and refusals for a missing role. */
     public static final int CALLERS = 7;
 
-    /** Status requests on the Raft port. */
-    public static final int STATUS = 8;
-
     /** Session events and timeouts, and stale reads from clients. */
     public static final int SESSION_EVENTS = 8;
 

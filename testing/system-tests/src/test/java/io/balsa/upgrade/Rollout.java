@@ -31,8 +31,6 @@ final class Rollout {
     private static final String PLAIN_TEXT = "balsa.security.mode = off";
     private static final int SIGTERM_EXIT = 143;
     private static final Duration UPGRADE_WAIT = Duration.ofSeconds(2);
-    /** The first cluster version at which a voter can be demoted. */
-    private static final int DEMOTION_VERSION = 17;
 
     private static final int VERSION = MessageHeaderEncoder.SCHEMA_VERSION;
     private static final String RAISED = "cluster version " + VERSION + "\n";
@@ -232,16 +230,6 @@ final class Rollout {
         await().during(UPGRADE_WAIT.multipliedBy(3))
                 .untilAsserted(
                         () -> assertThat(operate("status")).contains(expected).doesNotContain(wrong));
-        if (old.wireVersion() < DEMOTION_VERSION) {
-            checkDemotionIsRefused();
-        }
-    }
-
-    private void checkDemotionIsRefused() {
-        step = "asking for a demotion, which the old build could not carry out";
-        StringWriter out = new StringWriter();
-        assertThat(execute(out, "member", "demote", "3")).as(out::toString).isNotZero();
-        assertThat(out.toString()).contains("a demotion needs cluster version");
     }
 
     private void release() {

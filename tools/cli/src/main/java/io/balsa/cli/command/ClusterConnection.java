@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -212,6 +213,11 @@ final class ClusterConnection implements AutoCloseable {
     }
 
     String silence() {
+        if (!survey().refusals().isEmpty()) {
+            return survey().refusals().entrySet().stream()
+                    .map(host -> host.getKey() + ": " + host.getValue())
+                    .collect(Collectors.joining("\n"));
+        }
         return "no host of the cluster " + cluster.name() + " answers at " + String.join(", ", addresses)
                 + "; check that they are running, and that the file has their addresses and the name of their cluster";
     }

@@ -69,8 +69,7 @@ final class DisputeCall {
     private String explainSilence() {
         Inquiry status = probe(chosen).ask();
         if (status.info() != null) {
-            return " ignores the request. If it runs a release before 0.4.0, upgrade it first; otherwise see balsa"
-                    + " status";
+            return " ignores the request; see balsa status";
         }
         return status.refusal().isEmpty()
                 ? " does not answer; start it, or name another member"

@@ -171,7 +171,6 @@ final class HostChanges {
         if (!holdsReplicas(id)) {
             hosts.await(hosts.client().drain(id, true));
         }
-        // An empty host is removed without an evacuation, which hosts of an older release lack.
         if (holdsReplicas(id) || isAnyReplicaMoving()) {
             evacuate(id);
         }

@@ -170,9 +170,8 @@ final class MemberCommand {
                 .report(host.address(), hosts.timeout)
                 .exceptionally(silent -> null)
                 .join();
-        if (report == null || !report.values().containsKey(HostValues.READMITTING)) {
-            return new ClusterOutcome.Refused(
-                    report == null ? ClusterRefusal.SILENT_MEMBER : ClusterRefusal.EARLIER_RELEASE);
+        if (report == null) {
+            return new ClusterOutcome.Refused(ClusterRefusal.SILENT_MEMBER);
         }
         ClusterOutcome outcome =
                 hosts.client().readmitHost(host.id(), hosts.timeout).join();
@@ -189,7 +188,7 @@ final class MemberCommand {
                         left.count(),
                         state,
                         state + ": " + HostsStatus.names(left)
-                                + "\nEach needs a leader that runs this release, and a majority without that host.");
+                                + "\nEach needs a leader, and a majority without that host.");
             } else {
                 break;
             }

@@ -22,8 +22,7 @@ final class RefusalText {
             case NOT_CAUGHT_UP -> "the new member did not catch up within balsa.raft.learner-timeout";
             case TRANSFER_UNDER_WAY -> "a leadership transfer is already in progress";
             case NO_SUCCESSOR ->
-                "no other member can take over now: it does not answer, lacks entries, is a learner,"
-                        + " or runs the first release";
+                "no other member can take over now: it does not answer, lacks entries, or is a learner";
             case NOT_TAKEN_OVER ->
                 "the member did not take over in time; the leader is unchanged. balsa status shows whether it is still"
                         + " catching up";

@@ -48,7 +48,6 @@ final class SnapshotCall {
         return new Failure(
                 isWriting
                         ? address + " is still writing the snapshot; pass a longer --timeout to wait for it"
-                        : address + " does not answer the request: it has stopped, or runs a release before 0.3.0,"
-                                + " where BGSAVE or balsa group snapshot takes one");
+                        : address + " does not answer the request: check that it is still running");
     }
 }

@@ -43,7 +43,7 @@ final class SnapshotCommand implements Callable<Integer> {
                     GroupCommand.snapshotAll(connection);
                     break;
                 }
-                long index = take(connection, address, groupOf(connection, address, member));
+                long index = take(connection, address, groupOf(connection, member));
                 connection.print((RaftPorts.isHost(member) ? "host " : "node ") + member.number("node_id") + " at "
                         + address + " has a snapshot" + (group.name == null ? "" : " of group " + group.name)
                         + " up to index " + index);
@@ -72,14 +72,14 @@ final class SnapshotCommand implements Callable<Integer> {
         }
     }
 
-    private int groupOf(ClusterConnection connection, String address, NodeInfo member) throws Failure {
+    private int groupOf(ClusterConnection connection, NodeInfo member) throws Failure {
         if (!RaftPorts.isHost(member)) {
             if (group.name != null) {
                 throw new UserError("this is a node of a single group, not a host; leave out --group");
             }
             return (int) member.number("group_id");
         }
-        int host = hostId(address, member);
+        int host = (int) member.number("node_id");
         connection.hosts();
         RaftHost.Group found = connection.findGroup(Objects.requireNonNull(group.name));
         if (!found.hosts().contains(host)) {
@@ -87,15 +87,6 @@ final class SnapshotCommand implements Callable<Integer> {
                     "host " + host + " has no replica of group " + group.name + "; ask one of " + found.hosts());
         }
         return found.id();
-    }
-
-    /** A host of an earlier release reports only its kind and its cluster. */
-    static int hostId(String address, NodeInfo host) throws Failure {
-        int id = (int) host.number("node_id");
-        if (id == 0) {
-            throw new Failure(address + " runs a release before 0.3.0; upgrade it first, or leave out --group");
-        }
-        return id;
     }
 
     /** @return the index of the snapshot */

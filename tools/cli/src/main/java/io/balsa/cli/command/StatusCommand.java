@@ -117,7 +117,7 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static String releases(List<ReleaseReport> members) {
-        if (members.stream().allMatch(member -> member.release().isEmpty())) {
+        if (members.isEmpty()) {
             return "";
         }
         Table table =

@@ -116,9 +116,7 @@ final class SurveyOptions implements AutoCloseable {
                     .anyMatch(info -> info != null && info.isOf(cluster) && RaftPorts.isHost(info));
         }
         NodeInfo node = AddressOption.identify(ports, addresses);
-        BalsaConfig named = AddressOption.named(first, node);
-        nodes = List.of(named);
-        ports.expect(named.cluster().name(), named.cluster().groupId());
+        nodes = List.of(AddressOption.named(first, node));
         return RaftPorts.isHost(node);
     }
 

@@ -9,7 +9,6 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.cli.command.ClusterConnection.Failure;
 import io.balsa.cli.survey.HostsStatus;
-import io.balsa.cli.survey.RaftPorts;
 import io.balsa.cli.survey.StatusProbe;
 import io.balsa.cli.survey.UpgradeState;
 import java.time.Duration;
@@ -91,12 +90,7 @@ final class UpgradeCommand {
                 throw new Failure(failure);
             }
             connection.print(headline(isHeld, isUnchanged, ""));
-            UpgradeState after = await(state, isHeld);
-            if (after.members().stream().anyMatch(RaftPorts::isHost)) {
-                connection.print("host " + present.leaderId()
-                        + " runs a release before 0.5.0, and reports on all its groups together:");
-            }
-            after.describe(isHeld).forEach(connection::print);
+            await(state, isHeld).describe(isHeld).forEach(connection::print);
         }
     }
 

@@ -6,7 +6,6 @@ import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Reason;
 import io.balsa.api.ReplicatedStateMachine;
-import io.balsa.internal.wire.Features;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -123,10 +122,6 @@ final class VoterChange {
             case NO_MAJORITY ->
                 "the change needs a majority of the present voters and of the new ones, and too few answer; balsa"
                         + " status shows which";
-            case EARLIER_RELEASE ->
-                "a demotion needs cluster version " + Features.DEMOTION
-                        + ", which balsa status shows. Upgrade all members, release a"
-                        + " hold on upgrades, and wait for balsa.raft.upgrade-wait; see docs/upgrading.md";
             default -> null;
         };
         if (reason != null) {

@@ -195,7 +195,7 @@ final class Diagnosis {
         return answersOfVoters().filter(own -> own.leaderId() == id).count();
     }
 
-    /** Learners are in no majority. A node of an earlier release does not name them. */
+    /** Learners are in no majority. */
     private List<Place> voters() {
         List<String> learners = answers.values().stream()
                 .max(Comparator.comparingLong(NodeInfo::lastIndex))
@@ -259,7 +259,7 @@ final class Diagnosis {
                                 StorageReport.slowDisk(own),
                                 holdingCursor(own),
                                 StorageReport.heldLog(member.id(), answers.values().stream()),
-                                ClockNotes.of(own, leader),
+                                ClockNotes.of(own),
                                 ReleaseReport.problemOf(own),
                                 DivergenceNotes.of(own))
                         .filter(text -> !text.isEmpty())
@@ -317,7 +317,7 @@ final class Diagnosis {
         if (leader == null && isHeardByFollower(member.id())) {
             return "is connected to its followers, but does not answer clients: " + whyNotClients(member, end);
         }
-        return "does not answer: " + (end.isEmpty() ? LOOK_THERE : end);
+        return isRunning(end) ? end : "does not answer: " + (end.isEmpty() ? LOOK_THERE : end);
     }
 
     private static String whyNotClients(Place member, String end) {

@@ -44,10 +44,8 @@ public final class Histories {
         return info.lastIndex() > 0 && !HistoryId.isTentative(timelineOf(info).origin());
     }
 
-    /** A release before 0.7.0 reports only its term. */
     public static Timeline timelineOf(NodeInfo info) {
-        String text = info.text(StatusFrames.HISTORY);
-        return text.isEmpty() ? Timeline.of(HistoryId.UNKNOWN, info.term()) : Timeline.decode(text);
+        return Timeline.decode(info.text(StatusFrames.HISTORY));
     }
 
     private void add(Timeline timeline, long node, String remark) {
@@ -81,7 +79,7 @@ public final class Histories {
         return (found.size() == 2 ? "two" : Integer.toString(found.size())) + " histories: " + names + "; " + summary;
     }
 
-    /** A sentence for each, and advice if there are several. Empty if only earlier releases have answered, and agree. */
+    /** A sentence for each, and advice if there are several. Empty if the only history has no name. */
     List<String> lines() {
         if (!areSeveral()) {
             return found.stream()

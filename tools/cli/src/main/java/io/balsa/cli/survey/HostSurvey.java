@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -26,6 +28,7 @@ public final class HostSurvey {
     private final List<String> given;
     private List<Member> hosts = List.of();
     private List<NodeInfo> values = List.of();
+    private Map<String, String> refusals = Map.of();
 
     /** @param addresses of some hosts; one that answers is enough, because it names the others */
     public HostSurvey(RaftHostClient client, List<String> addresses) {
@@ -38,6 +41,7 @@ public final class HostSurvey {
         long beganNs = System.nanoTime();
         Map<String, CompletableFuture<HostReport>> questions = new LinkedHashMap<>();
         Map<String, HostReport> answers = new HashMap<>();
+        Map<String, String> tooOld = new TreeMap<>();
         List<String> addresses = new ArrayList<>(given);
         while (true) {
             hosts.forEach(host -> addresses.add(host.address()));
@@ -46,17 +50,23 @@ public final class HostSurvey {
             questions.forEach((address, question) -> {
                 if (question.state() == CompletableFuture.State.SUCCESS) {
                     answers.put(address, question.resultNow());
+                } else if (question.state() == CompletableFuture.State.FAILED
+                        && question.exceptionNow() instanceof IllegalStateException refused) {
+                    tooOld.put(address, String.valueOf(refused.getMessage()));
                 }
             });
             HostReport best = bestInformed(answers);
             hosts = best == null ? hosts : best.catalogue().hosts();
             long tookNs = System.nanoTime() - beganNs;
-            if (tookNs >= patience.toNanos() || (best != null && isComplete(best, answers, tookNs))) {
+            if (tookNs >= patience.toNanos()
+                    || tooOld.size() == questions.size()
+                    || (best != null && isComplete(best, answers, tooOld.keySet(), tookNs))) {
                 questions.values().forEach(question -> question.cancel(false));
+                refusals = tooOld;
                 values = answers.values().stream()
                         .map(report -> new NodeInfo(report.values()))
                         .toList();
-                return best == null ? null : HostsStatus.of(best.catalogue(), answers);
+                return best == null ? null : HostsStatus.of(best.catalogue(), answers, tooOld);
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
@@ -65,6 +75,11 @@ public final class HostSurvey {
     /** The status values of the hosts that answered the last {@link #take}. */
     public List<NodeInfo> values() {
         return values;
+    }
+
+    /** Why hosts that answered the last {@link #take} were refused, by their addresses. Their releases are too old. */
+    public Map<String, String> refusals() {
+        return refusals;
     }
 
     private static @Nullable HostReport bestInformed(Map<String, HostReport> answers) {
@@ -80,9 +95,10 @@ public final class HostSurvey {
                 .orElse(null);
     }
 
-    private boolean isComplete(HostReport best, Map<String, HostReport> answers, long tookNs) {
+    private boolean isComplete(HostReport best, Map<String, HostReport> answers, Set<String> refused, long tookNs) {
         return hosts.stream()
                 .allMatch(host -> answers.containsKey(host.address())
+                        || refused.contains(host.address())
                         || (tookNs >= FOR_A_DOWN_HOST_NS && best.hostsDown().contains(host.id())));
     }
 }

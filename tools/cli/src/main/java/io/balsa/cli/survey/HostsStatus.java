@@ -60,11 +60,15 @@ public record HostsStatus(
             Groups stopped,
             String note) {}
 
-    /** @param answers by address */
-    static HostsStatus of(CatalogueView catalogue, Map<String, HostReport> answers) {
+    /**
+     * @param answers by address
+     * @param refusals why the answers of others were refused, by address
+     */
+    static HostsStatus of(CatalogueView catalogue, Map<String, HostReport> answers, Map<String, String> refusals) {
         List<Host> hosts = catalogue.hosts().stream()
                 .sorted(Comparator.comparingInt(Member::id))
-                .map(member -> host(member, catalogue, answers))
+                .map(member ->
+                        host(member, catalogue, answers, refusals.getOrDefault(member.address(), "does not answer")))
                 .toList();
         List<TlsReport> tls = answers.values().stream()
                 .map(TlsReport::of)
@@ -91,7 +95,8 @@ public record HostsStatus(
                 histories.lines());
     }
 
-    private static Host host(Member member, CatalogueView catalogue, Map<String, HostReport> answers) {
+    /** @param ifAbsent its note if nothing is known from its address */
+    private static Host host(Member member, CatalogueView catalogue, Map<String, HostReport> answers, String ifAbsent) {
         int id = member.id();
         HostReport found = answers.get(member.address());
         // A configuration file may spell the address in another way than the catalogue does.
@@ -101,7 +106,7 @@ public record HostsStatus(
                         .filter(any -> any.id() == id)
                         .findAny()
                         .orElse(null);
-        List<String> notes = report != null ? problems(report) : new ArrayList<>(List.of(silence(found)));
+        List<String> notes = report != null ? problems(report) : new ArrayList<>(List.of(silence(found, ifAbsent)));
         addHeldLog(notes, id, answers);
         boolean isWell = notes.isEmpty();
         boolean isDrained = catalogue.drained().contains(id);
@@ -139,8 +144,8 @@ public record HostsStatus(
         }
     }
 
-    private static String silence(@Nullable HostReport other) {
-        return other == null ? "does not answer" : "host " + other.id() + " answers at its address";
+    private static String silence(@Nullable HostReport other, String ifAbsent) {
+        return other == null ? ifAbsent : "host " + other.id() + " answers at its address";
     }
 
     private static List<String> problems(HostReport report) {
@@ -178,7 +183,7 @@ public record HostsStatus(
                         Diagnosis.awaitingFounders(catalogue),
                         ReleaseReport.problemOf(catalogue),
                         DivergenceNotes.of(catalogue),
-                        ClockNotes.of(catalogue, null))
+                        ClockNotes.of(catalogue))
                 .filter(note -> !note.isEmpty())
                 .forEach(problems::add);
         return problems;

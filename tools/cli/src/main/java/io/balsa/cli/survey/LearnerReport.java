@@ -36,12 +36,8 @@ public record LearnerReport(
                 own.number("standby_lag_entries"),
                 own.number("standby_lag_ms"),
                 own.text("standby_lag_estimated").equals("yes"),
-                known(own, "standby_unapplied_entries"),
-                known(own, "standby_apply_lag_ms"));
-    }
-
-    private static long known(NodeInfo own, String name) {
-        return own.text(name).isEmpty() ? -1 : own.number(name);
+                own.number("standby_unapplied_entries"),
+                own.number("standby_apply_lag_ms"));
     }
 
     /** The time comes first, because only that is a bound: a learner that is cut off knows of no entry that it lacks. */

@@ -9,8 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The load of a member in the last one or two seconds. The numbers are -1 for a member before 0.9.0. Overload is no fault of a member, and so
- * does not make it unwell.
+ * The load of a member in the last one or two seconds. Overload is no fault of a member, and so does not make it unwell.
  *
  * @param utilizationPercent the share of the time that the state machine took; on a host, those of all groups
  * @param refusalsPerSecond for overload. A call counts each time that it is refused
@@ -45,24 +44,22 @@ public record LoadReport(
     }
 
     private static LoadReport of(NodeInfo member) {
-        boolean isKnown = !member.text(RecentLoad.UTILIZATION).isEmpty();
         return new LoadReport(
                 (int) member.number("node_id"),
-                isKnown ? member.number(RecentLoad.UTILIZATION) : -1,
-                isKnown ? member.number(RecentLoad.REFUSALS) : -1,
+                member.number(RecentLoad.UTILIZATION),
+                member.number(RecentLoad.REFUSALS),
                 member.text(HostValues.MOST_REFUSED),
                 member.number(RecentLoad.TIMER_UTILIZATION),
                 member.number(RecentLoad.TIMERS_BEHIND));
     }
 
     /**
-     * A line with the utilizations, and one for each member that refuses calls or whose timers are behind. Empty if no member reports its load.
+     * A line with the utilizations, and one for each member that refuses calls or whose timers are behind. Empty without members.
      *
      * @param noun {@code node} or {@code host}
      */
     public static List<String> lines(List<LoadReport> members, String noun) {
         String utilizations = members.stream()
-                .filter(member -> member.utilizationPercent >= 0)
                 .map(member -> noun + " " + member.id + " " + member.utilizationPercent + "%"
                         + (member.timerPercent > 0 ? " (timers " + member.timerPercent + "%)" : ""))
                 .collect(Collectors.joining(", "));

@@ -30,9 +30,8 @@ public record NodeInfo(Map<String, String> fields) {
         return number(CLOCK_AHEAD);
     }
 
-    /** Whether the node is of that cluster, as far as it tells: one of an earlier release does not. */
     public boolean isOf(String cluster) {
-        return fields.getOrDefault("cluster_name", cluster).equals(cluster);
+        return text("cluster_name").equals(cluster);
     }
 
     public boolean isLeader() {

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 public final class RaftPorts implements AutoCloseable {
     private final Map<String, StatusProbe> probes = new HashMap<>();
     private final Supplier<ClientTransport> transports;
-    private NodeIdentity expected;
+    private final NodeIdentity expected;
 
     /** @param cluster its name; empty if that is not known */
     public RaftPorts(Supplier<ClientTransport> transports, String cluster, int groupId) {
@@ -23,12 +23,7 @@ public final class RaftPorts implements AutoCloseable {
         this.expected = new NodeIdentity(cluster, groupId, 0);
     }
 
-    /** Sets the cluster once it is known, so that nodes of an earlier release do not log a client of another one. */
-    public synchronized void expect(String cluster, int groupId) {
-        expected = new NodeIdentity(cluster, groupId, 0);
-    }
-
-    /** Asks all at the same time, and returns the results in the same order. Hosts and earlier releases say who they are, too. */
+    /** Asks all at the same time, and returns the results in the same order. Hosts say who they are, too. */
     public List<Inquiry> identify(List<String> addresses) {
         return Survey.inParallel(addresses, address -> probe(address).ask());
     }
@@ -45,22 +40,14 @@ public final class RaftPorts implements AutoCloseable {
                 .findAny();
     }
 
-    /** Only a node with a full status counts as having answered. */
+    /** Only a node counts as having answered. */
     Inquiry ask(InetSocketAddress address) {
         Inquiry inquiry = probe(textOf(address)).ask();
         NodeInfo info = inquiry.info();
-        if (info == null || info.text(StatusFrames.KIND).equals(StatusFrames.NODE)) {
+        if (info == null || !isHost(info)) {
             return inquiry;
         }
-        if (isHost(info)) {
-            return new Inquiry(
-                    Inquiry.Outcome.FOREIGN, null, "it is a host of the cluster " + info.text("cluster_name"));
-        }
-        return new Inquiry(
-                Inquiry.Outcome.REFUSED,
-                null,
-                "it runs a release before 0.2.0, which reports only on a Redis port; use INFO raft there, or balsa"
-                        + " member list");
+        return new Inquiry(Inquiry.Outcome.FOREIGN, null, "it is a host of the cluster " + info.text("cluster_name"));
     }
 
     /** The transport resolves names, and does so again when a machine has moved. */

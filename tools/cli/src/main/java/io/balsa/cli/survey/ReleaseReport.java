@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a member runs, and what is in force there. The texts are empty for a member before 0.4.0, and lists where a host's groups differ.
+ * What a member runs, and what is in force there. The texts are lists where a host's groups differ.
  *
  * @param release of Balsa
- * @param clusterVersion empty for a member before 0.6.0
  * @param version the state machine's highest
  * @param schema a hash of it, or {@code none}
  * @param held replicas whose upgrades are held

@@ -2,9 +2,6 @@ package io.balsa.cli.survey;
 
 import io.balsa.api.Reason;
 import io.balsa.cli.survey.Inquiry.Outcome;
-import io.balsa.codec.ClientHelloEncoder;
-import io.balsa.codec.ElsewhereDecoder;
-import io.balsa.codec.WelcomeDecoder;
 import io.balsa.internal.client.link.ClientLinks;
 import io.balsa.internal.client.link.Link;
 import io.balsa.internal.client.link.LinkSource;
@@ -12,14 +9,12 @@ import io.balsa.internal.client.remote.ClientSettings.Times;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.host.client.StatusCall;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.StatusFrames;
 import io.balsa.spi.ClientTransport;
 import io.balsa.spi.NodeIdentity;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
@@ -31,26 +26,18 @@ import org.jspecify.annotations.Nullable;
  * questions that follow closely. Thread safe.
  */
 public final class StatusProbe implements AutoCloseable {
-    /** The {@link StatusFrames#KIND} of a node that does not know the request. It reveals only its id, cluster and group. */
-    public static final String EARLIER_RELEASE = "earlier_release";
 
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
     /** The settings of the link. They are longer than a client's, because there is no other node to turn to. */
     private static final Times TIMES = new Times(2000 * MS, Times.DEFAULT.keepAliveNs(), 2000 * MS);
-    /** An earlier release ignores the request and answers a hello. It comes late, because a wrong cluster name in it is logged. */
-    private static final long HELLO_AFTER_NS = 500 * MS;
 
     /** A longer step means that this process stood still or loaded classes, which is no silence of the node. */
     private static final long LONGEST_STEP_NS = 50 * MS;
-
-    /** A node of another cluster answers with no more than it was sent, and needs room for its name. */
-    private static final int HELLO_BLOCK_LENGTH = NodeIdentity.MAX_NAME_LENGTH + ElsewhereDecoder.clusterHeaderLength();
 
     private static final int FRAMES_PER_POLL = 16;
 
     private final UnsafeBuffer request = new UnsafeBuffer(
             new byte[Math.max(StatusFrames.TAKE_SNAPSHOT_LENGTH, StatusFrames.RESOLVE_DISPUTE_LENGTH)]);
-    private final UnsafeBuffer hello = new UnsafeBuffer(new byte[Envelope.LENGTH + HELLO_BLOCK_LENGTH]);
     private final ClientLinks links;
     private final Link link;
     private final Envelope envelope;
@@ -62,14 +49,12 @@ public final class StatusProbe implements AutoCloseable {
 
     private long nonce;
     private long askedAtNs = System.nanoTime();
-    private boolean isEarlierRelease;
 
     /** @param expected the cluster and group, as far as they are known; the name may be empty */
     public StatusProbe(ClientTransport transport, String address, NodeIdentity expected) {
         links = new ClientLinks(LinkSource.of(() -> transport), Times.DEFAULT.ofLinks(0), this::onFrame);
         link = links.acquire(address);
         this.envelope = new Envelope(expected, 0);
-        envelope.write(hello, 0, ClientHelloEncoder.TEMPLATE_ID, HELLO_BLOCK_LENGTH);
     }
 
     /** Blocks for a few seconds at most. The outcome is {@code ANSWERED}, {@code REFUSED} or {@code NOBODY}. */
@@ -77,7 +62,7 @@ public final class StatusProbe implements AutoCloseable {
         return ask(0);
     }
 
-    /** As {@link #ask()}, about the code of a host's replica of that group. A host before 0.5.0 reports on itself. */
+    /** As {@link #ask()}, about the code of a host's replica of that group. */
     public synchronized Inquiry ask(int groupId) {
         StatusFrames.writeRequest(request, envelope, ++nonce, groupId);
         return exchange(StatusFrames.REQUEST_LENGTH);
@@ -104,45 +89,39 @@ public final class StatusProbe implements AutoCloseable {
         pending = call;
         long generation = link.generation();
         boolean wasUp = link.transport().isConnected();
-        NodeInfo info = await(call, !isRenewed && link.state() == Link.State.DOWN);
-        if (info == null && wasUp && link.generation() != generation) {
+        await(call, !isRenewed && link.state() == Link.State.DOWN);
+        if (!answer.isDone() && wasUp && link.generation() != generation) {
             // The node has restarted since the last question.
-            info = await(call, false);
+            await(call, false);
         }
         askedAtNs = System.nanoTime();
-        if (answer.isCompletedExceptionally()) {
-            return new Inquiry(
-                    Outcome.REFUSED, null, String.valueOf(answer.exceptionNow().getMessage()));
-        }
-        if (info == null) {
+        if (!answer.isDone()) {
             Reason refusal = link.transport().refusal();
             return refusal == null
                     ? new Inquiry(Outcome.NOBODY, null, "")
                     : new Inquiry(Outcome.REFUSED, null, explain(refusal));
         }
-        isEarlierRelease = info.text(StatusFrames.KIND).equals(EARLIER_RELEASE);
+        if (answer.isCompletedExceptionally()) {
+            // Its release is too old.
+            return new Inquiry(
+                    Outcome.REFUSED, null, String.valueOf(answer.exceptionNow().getMessage()));
+        }
+        NodeInfo info = new NodeInfo(answer.resultNow());
         return info.text(StatusFrames.REFUSED).isEmpty()
                 ? new Inquiry(Outcome.ANSWERED, info.heard(beforeMs, System.currentTimeMillis()), "")
                 : new Inquiry(Outcome.REFUSED, null, explain(Reason.REMOVED_MEMBER));
     }
 
     /** @param wasDown a moment ago. The link goes on connecting where it left off, so it is not waited for once it is slow */
-    private @Nullable NodeInfo await(StatusCall<?> call, boolean wasDown) {
-        long helloAtNs = isEarlierRelease ? 0 : HELLO_AFTER_NS;
+    private void await(StatusCall<?> call, boolean wasDown) {
         Link.Use use = link.use(TIMES.connectNs());
         for (long waitedNs = 0; !answer.isDone(); waitedNs += step()) {
             Link.State state = use.update(TIMES.answerNs(), TIMES.answerNs());
             if (state == Link.State.DOWN || (wasDown && state == Link.State.SLOW)) {
                 break;
             }
-            if (!use.isConnected() && !isEarlierRelease) {
-                helloAtNs = waitedNs + HELLO_AFTER_NS;
-            }
-            if (call.send(link, waitedNs) && waitedNs >= helloAtNs) {
-                link.transport().send(hello, 0, hello.capacity());
-            }
+            call.send(link, waitedNs);
         }
-        return answer.state() == Future.State.SUCCESS ? new NodeInfo(answer.join()) : null;
     }
 
     /** @return the time that counts as waiting */
@@ -159,34 +138,9 @@ public final class StatusProbe implements AutoCloseable {
 
     private void onFrame(Link from, DirectBuffer frame, int offset, int length) {
         ReceivedFrame header = new ReceivedFrame();
-        if (pending != null
-                && header.wrap(frame, offset, length)
-                && !pending.onFrame(header, frame, offset, length, Runnable::run)
-                && header.isOfSchema()
-                && header.version() < Features.STATUS) {
-            String cluster = clusterOf(header, frame, length);
-            if (cluster != null) {
-                answer.complete(Map.ofEntries(
-                        Map.entry(StatusFrames.KIND, EARLIER_RELEASE),
-                        Map.entry("cluster_name", cluster),
-                        Map.entry("group_id", Integer.toString(header.groupId())),
-                        Map.entry("node_id", Integer.toString(header.sender()))));
-            }
+        if (pending != null && header.wrap(frame, offset, length)) {
+            pending.onFrame(header, frame, offset, length, Runnable::run);
         }
-    }
-
-    /** The cluster of a node that answers a hello; null for any other frame. */
-    private @Nullable String clusterOf(ReceivedFrame header, DirectBuffer frame, int length) {
-        if (header.template() == WelcomeDecoder.TEMPLATE_ID && header.isOfGroup(envelope)) {
-            return envelope.clusterName();
-        }
-        int room = length - Envelope.LENGTH - header.blockLength() - ElsewhereDecoder.clusterHeaderLength();
-        if (header.template() != ElsewhereDecoder.TEMPLATE_ID || room < 1) {
-            return null;
-        }
-        ElsewhereDecoder elsewhere =
-                new ElsewhereDecoder().wrap(frame, header.bodyOffset(), header.blockLength(), header.version());
-        return elsewhere.clusterLength() < 1 || elsewhere.clusterLength() > room ? null : elsewhere.cluster();
     }
 
     private static String explain(Reason refusal) {

@@ -20,18 +20,15 @@ public record StorageReport(
     static StorageReport of(NodeInfo info) {
         return new StorageReport(
                 (int) info.number("node_id"),
-                count(info, "journal_damaged"),
-                count(info, "journal_repaired"),
-                count(info, "snapshots_damaged"),
-                count(info, "snapshots_repaired"),
-                count(info, "missing_state_index"));
+                info.number("journal_damaged"),
+                info.number("journal_repaired"),
+                info.number("snapshots_damaged"),
+                info.number("snapshots_repaired"),
+                info.number("missing_state_index"));
     }
 
-    /** What is wrong with the disk of a host, from its status values. A host of an earlier release has none. */
+    /** What is wrong with the disk of a host, from its status values. */
     public static List<String> problemsOfHost(Map<String, String> values) {
-        if (!values.containsKey("disk_full")) {
-            return List.of();
-        }
         NodeInfo own = new NodeInfo(values);
         String cursor = Diagnosis.holdingCursor(own);
         String group = cursor.isEmpty() ? "" : " --group " + own.text(HostStorage.CURSOR_GROUP);
@@ -47,8 +44,8 @@ public record StorageReport(
 
     /** Empty unless one of these members keeps its log for that one. */
     static String heldLog(int member, Stream<NodeInfo> members) {
-        long entries = members.filter(other -> count(other, "holding_member") == member)
-                .mapToLong(other -> count(other, "member_held_entries"))
+        long entries = members.filter(other -> other.number("holding_member") == member)
+                .mapToLong(other -> other.number("member_held_entries"))
                 .max()
                 .orElse(0);
         return entries == 0 ? "" : "the others keep " + entries + " more entries of their logs while it catches up";
@@ -60,11 +57,6 @@ public record StorageReport(
                 ? "its disk is slow: a sync takes " + own.text("sync_ms")
                         + " ms; check the device, and what else writes to it"
                 : "";
-    }
-
-    /** A node of an earlier release reports none of these. */
-    private static long count(NodeInfo info, String field) {
-        return info.text(field).isEmpty() ? 0 : info.number(field);
     }
 
     /** Whether there is anything to show. */

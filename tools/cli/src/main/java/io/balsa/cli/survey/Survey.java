@@ -73,9 +73,8 @@ public final class Survey {
 
     /** What the members that answered {@link #take} say of the cluster time, in milliseconds; 0 unless it is ahead of the clocks. */
     public long clusterTimeAheadMs() {
-        NodeInfo leader = Diagnosis.leaderOf(lastWords);
         return lastWords.values().stream()
-                .mapToLong(member -> ClockNotes.clusterTimeAheadMs(member, leader))
+                .mapToLong(ClockNotes::clusterTimeAheadMs)
                 .max()
                 .orElse(0);
     }

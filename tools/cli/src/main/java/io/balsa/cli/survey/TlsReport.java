@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param authorities number of trusted certificates; 0 with {@code off}
  * @param plainTextMembers ids of the members with which it exchanges plain text
  * @param plainTextClients addresses of the clients that use plain text on its Raft port
- * @param plainTextRedisClients number of connections in plain text on its Redis port; -1 if its release does not report them
+ * @param plainTextRedisClients number of connections in plain text on its Redis port
  * @param reloadFailure why its changed settings or files are not in force; empty if they are
  */
 public record TlsReport(
@@ -34,14 +34,8 @@ public record TlsReport(
                 info.number("tls_authorities"),
                 list(info, "plain_text_members").map(Integer::valueOf).toList(),
                 list(info, "raft_plain_text_clients").toList(),
-                mode.equals("off") ? 0 : redisClients(info),
+                mode.equals("off") ? 0 : info.number("redis_plain_text_clients"),
                 info.text("tls_reload_failure"));
-    }
-
-    /** Releases before 0.5.0 report neither these clients nor the time of their syncs on the Raft port. */
-    private static long redisClients(NodeInfo info) {
-        String field = "redis_plain_text_clients";
-        return info.text(field).isEmpty() && info.text("sync_ms").isEmpty() ? -1 : info.number(field);
     }
 
     /** A host names only the first of many clients. */
@@ -78,8 +72,6 @@ public record TlsReport(
         plainTextClients.forEach(client -> who.add("client " + client));
         if (plainTextRedisClients > 0) {
             who.add(plainTextRedisClients + (plainTextRedisClients == 1 ? " Redis client" : " Redis clients"));
-        } else if (plainTextRedisClients < 0) {
-            who.add("possibly Redis clients, which its release does not report");
         }
         return who.isEmpty() ? "none" : String.join(", ", who);
     }

@@ -16,27 +16,18 @@ public final class UpgradeNotes {
 
     /** Why a member does not compact its log, and what ends that; empty if no upgrade prevents it. */
     public static String ofDeferredSnapshots(NodeInfo member) {
-        boolean isReported = !member.text(CodeGauges.SNAPSHOTS_DEFERRED).isEmpty();
-        // 0.4.0 does not say whether the schemas differ in the state.
-        boolean defers = isReported ? member.number(CodeGauges.SNAPSHOTS_DEFERRED) > 0 : differs(member, "schema");
-        if (!defers) {
+        if (member.number(CodeGauges.SNAPSHOTS_DEFERRED) == 0) {
             return "";
         }
-        String effect = (isReported ? " keeps" : " may keep") + " its log from being compacted: ";
-        return member.number(isReported ? CodeGauges.SNAPSHOTS_HELD : "upgrade_held") > 0
+        String effect = " keeps its log from being compacted: ";
+        return member.number(CodeGauges.SNAPSHOTS_HELD) > 0
                 ? "a hold" + effect + "run balsa upgrade release, or roll back"
                 : "an unfinished upgrade" + effect + "upgrade the other members, or roll back";
     }
 
-    /** Whether a member's {@code version} or {@code schema} is not the one in force. */
-    static boolean differs(NodeInfo member, String name) {
-        return !member.text(name).equals(member.text(name + "_in_force"));
-    }
-
     /** Whether a member runs a release of Balsa whose version is not the cluster's yet. */
     static boolean awaitsClusterVersion(NodeInfo member) {
-        return !member.text(CodeGauges.CLUSTER_VERSION).isEmpty()
-                && member.number(CodeGauges.CLUSTER_VERSION) < member.number(CodeGauges.WIRE_VERSION);
+        return member.number(CodeGauges.CLUSTER_VERSION) < member.number(CodeGauges.WIRE_VERSION);
     }
 
     /** The lines that {@code balsa status} prints below the table of releases. Members may repeat each other's. */
@@ -50,7 +41,7 @@ public final class UpgradeNotes {
                 notes.add("member " + member.number("node_id") + " cannot apply its log without a leader, so the"
                         + " cluster's version may have risen already; do not roll back on this report");
             }
-        } else if (!member.text(CodeGauges.CLUSTER_VERSION).isEmpty()) {
+        } else {
             notes.add("cluster version " + member.number(CodeGauges.CLUSTER_VERSION));
         }
         Groups holding = Groups.in(member.fields(), HostValues.HOLDING_VERSION);
@@ -67,10 +58,6 @@ public final class UpgradeNotes {
         for (String schema : member.list(CodeGauges.SCHEMAS_WITHOUT_COMMANDS)) {
             notes.add("schema " + schema + " is an interim schema: the releases have no command in common, so all"
                     + " commands are rejected until the upgrade is finished or rolled back");
-        }
-        if (member.text(CodeGauges.SNAPSHOTS_DEFERRED).isEmpty() && differs(member, "schema")) {
-            notes.add("a schema in force that no member runs is that of the earlier release, or an interim schema"
-                    + " without the commands that the newer release has removed");
         }
         String deferred = ofDeferredSnapshots(member);
         if (!deferred.isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.List;
  * @param members the status of one log's leader, or of each host that answers; empty if nobody reports
  */
 public record UpgradeState(List<NodeInfo> members) {
-    /** Drops the members of a release before 0.4.0, and hosts without replicas. */
+    /** Drops hosts without replicas. */
     public UpgradeState {
         members = members.stream()
                 .filter(member -> !member.text("version_in_force").isEmpty())
@@ -92,10 +92,7 @@ public record UpgradeState(List<NodeInfo> members) {
     }
 
     private boolean isPending() {
-        return members.stream()
-                .anyMatch(member -> member.number(CodeGauges.PENDING) > 0
-                        || UpgradeNotes.differs(member, "version")
-                        || UpgradeNotes.differs(member, "schema"));
+        return members.stream().anyMatch(member -> member.number(CodeGauges.PENDING) > 0);
     }
 
     private List<String> behind() {

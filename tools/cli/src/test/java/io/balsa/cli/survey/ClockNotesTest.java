@@ -22,16 +22,7 @@ class ClockNotesTest {
     void aFollowerSpeaksOnlyOfItsOwnClock() {
         NodeInfo follower =
                 new NodeInfo(Map.of("role", "follower", "clock_skew_ms", "-7200000", "cluster_time_ahead_ms", "9000"));
-        NodeInfo leader = new NodeInfo(Map.of("role", "leader", "cluster_time_ahead_ms", "0"));
-        assertThat(ClockNotes.of(follower, leader))
+        assertThat(ClockNotes.of(follower))
                 .isEqualTo("its clock is 2.0 hours behind the others' and is not used: set it");
-    }
-
-    @Test
-    void unlessItsLeaderIsOfAnEarlierRelease() {
-        NodeInfo leader = new NodeInfo(Map.of("role", "leader"));
-        NodeInfo follower = new NodeInfo(Map.of("role", "follower", "cluster_time_ahead_ms", "9000"));
-        assertThat(ClockNotes.of(leader, leader)).isEmpty();
-        assertThat(ClockNotes.of(follower, leader)).contains("9.0 s ahead", "balsa time reset");
     }
 }

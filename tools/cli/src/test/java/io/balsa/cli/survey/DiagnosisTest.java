@@ -2,6 +2,8 @@ package io.balsa.cli.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.Timeline;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +62,7 @@ class DiagnosisTest {
 
         assertThat(report.isWell()).isTrue();
         assertThat(report.load())
-                .containsExactly(new LoadReport(1, 99, 5000, "", 0, 0), new LoadReport(2, -1, -1, "", 0, 0));
+                .containsExactly(new LoadReport(1, 99, 5000, "", 0, 0), new LoadReport(2, 0, 0, "", 0, 0));
     }
 
     @Test
@@ -279,10 +281,22 @@ class DiagnosisTest {
                 .startsWith("there is no leader");
     }
 
+    @Test
+    void aMemberThatIsRefusedIsNotCalledSilent() {
+        Map<Integer, NodeInfo> answers = Map.of(1, leader(100, "no"));
+        Diagnosis diagnosis =
+                new Diagnosis(MEMBERS, answers, answers, _ -> Diagnosis.REFUSED + "it has wire version 17");
+
+        assertThat(diagnosis.report().members().getLast().note()).isEqualTo("cannot be asked: it has wire version 17");
+    }
+
     private static String noteOfRejected(String role, long term, String why) {
         Map<String, String> fields = new HashMap<>(leader(100, "no").fields());
         fields.putAll(Map.of("role", role, "term", "" + term, "member2_refused", why));
-        Map<Integer, NodeInfo> answers = Map.of(1, new NodeInfo(fields), 2, follower(0));
+        fields.put("history", Timeline.of(HistoryId.UNKNOWN, term).encode());
+        Map<String, String> own = new HashMap<>(follower(0).fields());
+        own.put("history", Timeline.of(HistoryId.UNKNOWN, 1).encode());
+        Map<Integer, NodeInfo> answers = Map.of(1, new NodeInfo(fields), 2, new NodeInfo(own));
         return diagnosis(answers, answers).report().members().getLast().note();
     }
 

@@ -32,9 +32,4 @@ class LearnerReportTest {
                         .describeBacklog())
                 .isEqualTo("800 entries, 180.0 s behind");
     }
-
-    @Test
-    void aLearnerOfAnEarlierReleaseIsNotCalledUpToDate() {
-        assertThat(report(Map.of()).describeBacklog()).isEqualTo("-");
-    }
 }

@@ -8,16 +8,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LoadReportTest {
-    private static final NodeInfo EARLIER_RELEASE = new NodeInfo(Map.of("node_id", "3"));
 
     @Test
-    void aMemberOfAnEarlierReleaseIsLeftOutOfTheText() {
-        List<LoadReport> earlier = LoadReport.of(Stream.of(EARLIER_RELEASE));
-        assertThat(earlier).containsExactly(new LoadReport(3, -1, -1, "", 0, 0));
-        assertThat(LoadReport.lines(earlier, "node")).isEmpty();
-
-        List<LoadReport> mixed = LoadReport.of(Stream.of(member(2, 0, 0), EARLIER_RELEASE, member(1, 41, 0)));
-        assertThat(LoadReport.lines(mixed, "node")).containsExactly("state machine utilization: node 1 41%, node 2 0%");
+    void membersAreListedByTheirIds() {
+        assertThat(LoadReport.lines(List.of(), "node")).isEmpty();
+        assertThat(LoadReport.lines(LoadReport.of(Stream.of(member(2, 0, 0), member(1, 41, 0))), "node"))
+                .containsExactly("state machine utilization: node 1 41%, node 2 0%");
     }
 
     @Test

@@ -2,56 +2,82 @@ package io.balsa.cli.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.codec.ClientHelloDecoder;
-import io.balsa.codec.ElsewhereEncoder;
-import io.balsa.codec.MessageHeaderDecoder;
+import io.balsa.RaftClient;
+import io.balsa.RaftHostClient;
+import io.balsa.api.Member;
 import io.balsa.codec.MessageHeaderEncoder;
-import io.balsa.codec.WelcomeEncoder;
+import io.balsa.internal.host.HostReport.CatalogueView;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.StatusFrames;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.testing.SilentClientTransport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 class StatusProbeTest {
-    private static final int RELEASED_VERSION = 4;
-
-    @ParameterizedTest
-    @ValueSource(strings = {"app", ""})
-    void aReleaseThatIsTooOldIsRefusedWithBothVersions(String cluster) {
-        try (StatusProbe probe = new StatusProbe(new ReleasedNode(), "node:1", new NodeIdentity(cluster, 3, 0))) {
-            assertThat(probe.ask().toString())
-                    .contains("REFUSED", "member 2: it has wire version 4, and this release has ");
+    private static Inquiry ask(int version) {
+        try (StatusProbe probe = new StatusProbe(new Node(version), "node:1", new NodeIdentity("", 0, 0))) {
+            return probe.ask();
         }
     }
 
-    /** Drops a status request, and answers a hello. */
-    private static final class ReleasedNode extends SilentClientTransport {
+    @Test
+    void aNodeOfTheLastReleaseIsHeard() {
+        assertThat(ask(18).info()).isEqualTo(new NodeInfo(Map.of("node_id", "2")));
+    }
+
+    @Test
+    void aNodeThatIsTooOldIsRefusedWithBothVersions() {
+        Inquiry inquiry = ask(17);
+
+        assertThat(inquiry.outcome()).isEqualTo(Inquiry.Outcome.REFUSED);
+        assertThat(inquiry.refusal())
+                .contains("wire version 17, and this release has " + MessageHeaderEncoder.SCHEMA_VERSION);
+    }
+
+    @Test
+    void aSurveyOfHostsNamesOneThatIsTooOld() {
+        try (RaftHostClient client = RaftHostClient.start(RaftClient.builder(List.of("node:1"))
+                .cluster("app")
+                .closeTimeout(Duration.ofMillis(1))
+                .transport(() -> new Node(17)))) {
+            HostSurvey survey = new HostSurvey(client, List.of("node:1"));
+
+            assertThat(survey.take(Duration.ofMinutes(1))).isNull();
+            assertThat(survey.refusals().get("node:1")).contains("wire version 17");
+
+            CatalogueView catalogue =
+                    new CatalogueView(0, 1, List.of(new Member(2, "node:1", 0)), 0, List.of(), Map.of());
+            assertThat(HostsStatus.of(catalogue, Map.of(), survey.refusals())
+                            .hosts()
+                            .getFirst()
+                            .note())
+                    .contains("wire version 17");
+        }
+    }
+
+    /** Answers a status request in that wire version. */
+    private static final class Node extends SilentClientTransport {
         private final Envelope envelope = new Envelope(new NodeIdentity("app", 3, 2), 1);
         private final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
+        private final int version;
         private int replyLength;
+
+        Node(int version) {
+            this.version = version;
+        }
 
         @Override
         public boolean send(DirectBuffer frame, int offset, int length) {
-            MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(frame, offset);
-            if (header.templateId() != ClientHelloDecoder.TEMPLATE_ID) {
-                return true;
+            if (StatusFrames.isRequest(frame, offset, length)) {
+                replyLength = StatusFrames.writeReply(
+                        reply, envelope, StatusFrames.nonceOf(frame, offset), Map.of("node_id", 2));
+                new MessageHeaderEncoder().wrap(reply, 0).version(version);
             }
-            if (header.clusterId() == envelope.clusterId()) {
-                envelope.write(reply, 0, WelcomeEncoder.TEMPLATE_ID, WelcomeEncoder.BLOCK_LENGTH);
-                WelcomeEncoder welcome = new WelcomeEncoder().wrap(reply, Envelope.LENGTH);
-                welcome.memberCount(0);
-                replyLength = welcome.limit();
-            } else {
-                envelope.write(reply, 0, ElsewhereEncoder.TEMPLATE_ID, ElsewhereEncoder.BLOCK_LENGTH);
-                replyLength = new ElsewhereEncoder()
-                        .wrap(reply, Envelope.LENGTH)
-                        .cluster("app")
-                        .limit();
-            }
-            new MessageHeaderEncoder().wrap(reply, 0).version(RELEASED_VERSION);
             return true;
         }
 

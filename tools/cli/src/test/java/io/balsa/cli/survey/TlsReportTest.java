@@ -7,11 +7,11 @@ import org.junit.jupiter.api.Test;
 
 class TlsReportTest {
     @Test
-    void redisClientsOfAnEarlierReleaseAreUnknownAndNotNone() {
-        assertThat(TlsReport.of(new NodeInfo(Map.of("tls_mode", "prefer"))).plainText())
-                .startsWith("possibly Redis clients");
-        assertThat(TlsReport.of(new NodeInfo(Map.of("tls_mode", "prefer", "sync_ms", "0")))
+    void redisClientsInPlainTextAreCounted() {
+        assertThat(TlsReport.of(new NodeInfo(Map.of("tls_mode", "prefer", "redis_plain_text_clients", "2")))
                         .plainText())
+                .isEqualTo("2 Redis clients");
+        assertThat(TlsReport.of(new NodeInfo(Map.of("tls_mode", "prefer"))).plainText())
                 .isEqualTo("none");
     }
 }

@@ -8,10 +8,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class UpgradeStateTest {
-    /** A member of 0.4.0 without a hold, unless the {@code name=value} pairs say otherwise. */
+    /** A member without a hold, unless the {@code name=value} pairs say otherwise. */
     private static NodeInfo member(String... pairs) {
         Map<String, String> values = new HashMap<>(Map.of(
                 "node_id", "1", "version", "0", "version_in_force", "0", "schema", "none", "schema_in_force", "none"));
+        values.putAll(Map.of("cluster_version", "19", "wire_version", "19"));
         for (String pair : pairs) {
             values.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
         }
@@ -24,7 +25,7 @@ class UpgradeStateTest {
 
     @Test
     void aHoldInTimeSaysWhatItHoldsBack() {
-        assertThat(state(member("version=1")).describe(true))
+        assertThat(state(member("version=1", "upgrade_pending=1")).describe(true))
                 .containsExactly("version 0 is in force", "the newer release is held back until balsa upgrade release");
     }
 
@@ -50,7 +51,8 @@ class UpgradeStateTest {
     @Test
     void theReplicasThatHoldTheClustersVersionAreNamed() {
         assertThat(UpgradeNotes.of(member("node_id=2", "holding_version=3", "holding_version_0=orders")))
-                .singleElement()
+                .hasSize(2)
+                .last()
                 .asString()
                 .startsWith("host 2 holds the cluster's version")
                 .endsWith("orders and 2 more");
@@ -109,7 +111,6 @@ class UpgradeStateTest {
                 .startsWith("an unfinished upgrade keeps");
         assertThat(problemsOfFullHost("snapshots_deferred=0", "upgrade_held=1", "schema=a"))
                 .startsWith("its disk is full");
-        assertThat(problemsOfFullHost("upgrade_held=1", "schema=a")).as("0.4.0").startsWith("a hold may keep");
     }
 
     private static String problemsOfFullHost(String... pairs) {
@@ -121,12 +122,10 @@ class UpgradeStateTest {
     @Test
     void interimSchemasAreExplained() {
         assertThat(UpgradeNotes.of(member("snapshots_deferred=0", "schemas_without_commands=0a")))
-                .singleElement()
+                .hasSize(2)
+                .last()
                 .asString()
                 .contains("schema 0a is an interim schema", "all commands are rejected");
-        assertThat(UpgradeNotes.of(member("schema=0b", "schema_in_force=0a")))
-                .as("0.4.0")
-                .anyMatch(note -> note.contains("or an interim schema"));
-        assertThat(UpgradeNotes.of(member())).isEmpty();
+        assertThat(UpgradeNotes.of(member())).containsExactly("cluster version 19");
     }
 }
