@@ -23,9 +23,6 @@ public final class Features {
     /** The feed and its cursors. */
     public static final int FEED = 8;
 
-    /** {@code CheckReport}. */
-    public static final int DIVERGENCE_CHECKS = 9;
-
     /** Owners of cursors. */
     public static final int CURSOR_OWNERS = 10;
 
@@ -34,26 +31,12 @@ public final class Features {
 
     /** A session's commands are applied in the order of their numbers. */
     public static final int ORDER = 11;
-    /** A host's heartbeat stands in for awake groups under load, and names its zone. The catalogue moves replicas. */
-    public static final int HOST_BALANCE = 11;
 
     /** A rejection ends a guarded chain, and sessions hold reserved numbers. Also the reason {@code NO_FREE_SESSION}. */
     public static final int STRICT_ORDER = 14;
 
     /** Feeds that deliver more than commands. */
     public static final int FEED_MODES = 12;
-
-    /** {@code MembershipQuery}. */
-    public static final int REMOVAL_PROOFS = 14;
-
-    /** A member reports what it has applied, and a host that a new replica has failed. */
-    public static final int APPLIED_REPORTS = 14;
-
-    /** A host answers {@code LogEndsRequest}. */
-    public static final int LOG_ENDS = 14;
-
-    /** An operator's decision ends a dispute. */
-    public static final int DECISIONS = 14;
 
     /** {@code CodeReport}, and {@code UPGRADE} entries. */
     public static final int UPGRADES = 14;
