@@ -7,12 +7,7 @@
     - A frame on the wire starts with `messageHeader`, which also is the envelope: what does not fit the receiver is
       dropped after reading these 48 bytes and nothing else.
     - A field `history` is the `io.balsa.internal.membership.HistoryId` of the sender's log. `Envelope.write` fills it.
-    - Up to four int32 may follow the block of `VoteReply` and `AppendReply`: the sender's longest command, its election timeout in ms,
-      its longest entry while it waits at a longer one, and the ns in which it applies a command. The highest int32 means none.
-      See `io.balsa.internal.wire.ReportedLimits`.
-    - The block of `Requests` may hold an int32: the sender's round trip in microseconds. See `io.balsa.internal.wire.ReportedTrip`.
-    - The block of `HostHeartbeat` may hold an int64 after `holdsUpgrade`: the hosts that the sender cannot reach. Releases with version 18
-      read those bytes in any longer block, so a new field must follow them.
+    - A block may end before its last fields where their descriptions say so. `ReceivedFrame` has the least length of each.
     - `entry` and the templates 30 to 39 carry no messageHeader: `entry` is framed by its own length, and the journal's
       records by the store that holds them.
 -->
@@ -90,7 +85,7 @@
             <validValue name="UPGRADE" sinceVersion="14" description="Payload: an int32. Above 0, the state machine's version in force from here on; -1 holds upgrades, and -2 releases them">16</validValue>
             <validValue name="CLOCK_STEP" sinceVersion="15" description="The time of this entry is not that of the last one plus the time that has passed. Sessions age by `sequence` milliseconds instead. No payload. Written only while the cluster's version is 15">17</validValue>
             <validValue name="CLUSTER_VERSION" sinceVersion="16" description="`sequence` is the cluster's version from here on. Also switches on all that BEGIN_LEADER_EXPIRY does. No payload">18</validValue>
-            <validValue name="EXPIRY" sinceVersion="16" description="Payload: three int64 for each session: its id, the index of its last activity, and for how many milliseconds it has been silent since. It ends if that reaches its timeout. Later activity voids the record">19</validValue>
+            <validValue name="EXPIRY" sinceVersion="16" description="Payload: templates `SessionSilence`">19</validValue>
         </enum>
         <enum name="RequestKind" encodingType="uint8">
             <validValue name="SUBMIT" description="Through the log">1</validValue>
@@ -151,7 +146,7 @@
         <enum name="FeedMode" encodingType="uint8" description="What the pages of a feed hold">
             <validValue name="COMMANDS" description="The commands that were applied, and the state in a snapshot">0</validValue>
             <validValue name="LOG" description="Every entry, and a snapshot as io.balsa.internal.client.feed.WholeSnapshot encodes it">1</validValue>
-            <validValue name="EVENTS" description="As COMMANDS, and at each index that has events first a NO_OP with them, each an io.balsa.internal.wire.FeedEvent">2</validValue>
+            <validValue name="EVENTS" description="As COMMANDS, and at each index that has events first a NO_OP with them, each a template `FeedEvent`">2</validValue>
         </enum>
         <enum name="FeedStatus" encodingType="uint8">
             <validValue name="COMMANDS" description="The page holds templates `Entry`: those that were applied, and one CALLER wherever the caller changes">1</validValue>
@@ -254,6 +249,13 @@
         <field name="heardMembers" id="101" type="int64" sinceVersion="16" description="Bit n: the sender hears every other member whose id is n modulo 64, and there is one"/>
     </sbe:message>
 
+    <sbe:message name="ReportedLimits" id="121" sinceVersion="18" description="Follows the block of VoteReply and AppendReply, and is no part of it: no messageHeader. Absent from 0.8.0. The highest int32 means none (Rules 88 and 89)">
+        <field name="maxCommandLength" id="1" type="int32"/>
+        <field name="electionTimeoutMs" id="2" type="int32" description="Rounded up"/>
+        <field name="maxEntryLength" id="3" type="int32" description="Of the longest entry that the sender stores, while it waits at a longer one"/>
+        <field name="commandCostNs" id="4" type="int32" description="How long the sender takes to apply a command"/>
+    </sbe:message>
+
     <sbe:message name="ReadIndexRequest" id="5" description="ReadIndex (dissertation 6.4), asked by a follower">
         <field name="correlationId" id="1" type="int64"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
@@ -293,12 +295,13 @@
         <data name="bytes" id="3" type="varDataEncoding" description="None: the sender does not have this snapshot any more"/>
     </sbe:message>
 
-    <sbe:message name="SnapshotWanted" id="54" sinceVersion="9" description="To all members, from one that has no snapshot of what precedes its log; answered by SnapshotOffer. One that has a state, and waits at a hole or rebuilds its log, adds a byte 1 to the block">
+    <sbe:message name="SnapshotWanted" id="54" sinceVersion="9" description="To all members, from one that has no snapshot of what precedes its log; answered by SnapshotOffer">
         <field name="term" id="1" type="int64" description="Of the sender"/>
         <field name="leastIndex" id="2" type="int64" description="That the snapshot must reach"/>
         <field name="committedIndex" id="3" type="int64" description="Of the last entry that the sender has purged"/>
         <field name="committedTerm" id="4" type="int64" description="Of that entry"/>
         <field name="history" id="40" type="int64" sinceVersion="9"/>
+        <field name="hasState" id="5" type="BooleanType" sinceVersion="18" description="The sender has a state, and waits at a hole or rebuilds its log. Absent if not"/>
     </sbe:message>
 
     <sbe:message name="BackfillRequest" id="56" sinceVersion="10" description="To the leader, from a member whose snapshot is ahead of its log (Rule 56)">
@@ -333,6 +336,7 @@
     <!-- From clients to nodes, and from followers to the leader -->
 
     <sbe:message name="Requests" id="10" description="A batch of requests; Replies answers each by its correlation id">
+        <field name="roundTripUs" id="9" type="int32" sinceVersion="18" description="How long the sender waits for a refusal (Rule 89). Absent, and so 0, in a probe and where the longest request leaves no room"/>
         <group name="request" id="1" dimensionType="groupSizeEncoding">
             <field name="correlationId" id="2" type="int64"/>
             <field name="session" id="3" type="int64"/>
@@ -448,6 +452,13 @@
         <data name="bytes" id="11" type="varDataEncoding"/>
     </sbe:message>
 
+    <sbe:message name="FeedEvent" id="124" description="An input of a state machine other than a command, in pages of the feed and in snapshots: no messageHeader. The owner follows, as the payload of an entry CALLER">
+        <field name="kind" id="1" type="int32" description="0 timer, 1 reset of the time, 2 reset that keeps deadlines; a session was 3 opened, 4 closed, 5 expired, 6 evicted"/>
+        <field name="ownerLength" id="2" type="int32" description="0 except for an opened session with an owner"/>
+        <field name="subject" id="3" type="int64" description="The timer, the session, or the time before a reset"/>
+        <field name="clusterTimeMs" id="4" type="int64"/>
+    </sbe:message>
+
     <sbe:message name="CursorEntry" id="64" sinceVersion="8" description="Payload of entries of type CURSOR and of their requests: no messageHeader. Only TAKE and COMMIT have the fields of version 10. The cursor's name follows, in ASCII">
         <field name="kind" id="1" type="ClusterRequestKind" description="Always CURSOR"/>
         <field name="change" id="2" type="CursorChange"/>
@@ -526,7 +537,14 @@
         <field name="commitIndex" id="27" type="int64" sinceVersion="14" description="Of the sender"/>
         <field name="awaitsWitness" id="28" type="BooleanType" sinceVersion="19" description="The sender's newest snapshot has no witness, so a sleeping replica answers too"/>
         <field name="isHashDisabled" id="29" type="BooleanType" sinceVersion="19" description="The sender has disabled its state hash"/>
-        <data name="checks" id="6" type="varDataEncoding" description="Oldest first, four int64 each: index, index after which the digest begins, digest, state hash or 0"/>
+        <data name="checks" id="6" type="varDataEncoding" description="Templates `StateCheck`, oldest first"/>
+    </sbe:message>
+
+    <sbe:message name="StateCheck" id="122" description="In `CheckReport.checks`: no messageHeader">
+        <field name="index" id="1" type="int64"/>
+        <field name="fromIndex" id="2" type="int64" description="After which the digest begins"/>
+        <field name="digest" id="3" type="int64"/>
+        <field name="stateHash" id="4" type="int64" description="0 for none"/>
     </sbe:message>
 
     <!-- Between members, to repair a journal -->
@@ -552,13 +570,18 @@
         <field name="leaderTerm" id="9" type="int64" description="In which the sender leads; 0 if it does not"/>
         <field name="lastIndex" id="10" type="int64" description="Of its log"/>
         <field name="history" id="40" type="int64"/>
-        <data name="held" id="11" type="varDataEncoding" description="First and last index, int64 each, of the ranges that it has from `index` on. The last range may have holes"/>
+        <data name="held" id="11" type="varDataEncoding" description="Templates `HeldRange`: what it has from `index` on. The last range may have holes"/>
         <data name="frames" id="12" type="varDataEncoding" description="Templates `entry` from `index` on, back to back"/>
+    </sbe:message>
+
+    <sbe:message name="HeldRange" id="123" description="In `RepairReply.held`: no messageHeader">
+        <field name="firstIndex" id="1" type="int64"/>
+        <field name="lastIndex" id="2" type="int64"/>
     </sbe:message>
 
     <!-- Between hosts of many groups. The envelope has the catalogue's group id, and the incarnation of the host's directory. -->
 
-    <sbe:message name="HostHeartbeat" id="28" sinceVersion="6" description="Stands in for the heartbeats of all sleeping groups; serves liveness only. While a link of the sender is down, it adds an int64 to the block, with a bit for that host's id modulo 64">
+    <sbe:message name="HostHeartbeat" id="28" sinceVersion="6" description="Stands in for the heartbeats of all sleeping groups; serves liveness only">
         <field name="givenUp" id="1" type="int32" description="A group whose replica has ended or is blocked on the sender; 0 for none. Extra heartbeats name each at once, and the regular ones all in turn"/>
         <field name="fit" id="2" type="uint8" description="0 while the sender closes or its journal is stalled: it should not lead"/>
         <field name="hearsReceiver" id="3" type="uint8" description="0 when the sender has had no heartbeat from the receiver for an election timeout. Otherwise 16 * log2 of that timeout in ms, rounded up, or 1 if it is not reported"/>
@@ -567,6 +590,7 @@
         <field name="refusesReplicas" id="80" type="uint8" sinceVersion="14" description="1 once a replica has failed while it joined the sender: no more should move there"/>
         <field name="syncNs" id="91" type="int64" sinceVersion="15" description="How long the sender's current or a recent sync has taken"/>
         <field name="holdsUpgrade" id="92" type="uint8" sinceVersion="16" description="1 while a replica on the sender is held, or may be: the catalogue does not raise the cluster's version"/>
+        <field name="downHosts" id="93" type="int64" sinceVersion="18" description="Bit n: the sender cannot reach a host whose id is n modulo 64. Absent if it would be 0"/>
     </sbe:message>
 
     <sbe:message name="GroupSleep" id="29" sinceVersion="6" description="The leader of a group sends no heartbeats until its next append">
@@ -673,8 +697,7 @@
         <field name="sequence" id="7" type="int64" description="By `entryType`. ONCE: the command's `io.balsa.spi.CommandNumber`. COMMAND: the sequence that its sender gave it. A batch: that of its first command. CONFIGURATION at index 1: the founders' version. CLUSTER_VERSION: the raised version. CLOCK_STEP: the milliseconds by which sessions age. SESSION, from version 16: the milliseconds that the leader has counted since its last such entry. NO_OP, unless 0: the schema version of an older member that the leader has heard"/>
         <field name="payloadLength" id="8" type="int32"/>
         <field name="entryType" id="9" type="EntryType"/>
-        <!-- Since version 11, the byte of padding here is the `CommandOrder` of ONCE and ONCE_BATCH. Earlier versions wrote 0.
-             Since version 17, its highest bit records in an entry of any type that all members have agreed to batches (Rule 37). -->
+        <field name="order" id="11" type="uint8" description="From version 11, the `CommandOrder` of ONCE and ONCE_BATCH; else 0. From version 17, its highest bit records in an entry of any type that all members have agreed to batches (Rule 37)"/>
         <field name="callerId" id="10" type="uint16" offset="54" sinceVersion="7" description="Who sent it, as an earlier entry CALLER of the same term defined; 0: not authenticated"/>
     </sbe:message>
 
@@ -709,12 +732,25 @@
         <field name="token" id="1" type="int64" description="Drawn by the client, and the same in each repetition; not 0. A session with this token is answered instead of a new one"/>
     </sbe:message>
 
-    <sbe:message name="SessionReply" id="68" sinceVersion="8" description="Result of BEGIN, KEEP_ALIVE, CLOSE and RESUME. If the session was resumed with a token, its own check follows as an int32">
+    <sbe:message name="SessionReply" id="68" sinceVersion="8" description="Result of BEGIN, KEEP_ALIVE, CLOSE and RESUME">
         <field name="holder" id="1" type="int64" description="The id that commands of the session have now; 0: the session has ended"/>
         <field name="idleMs" id="2" type="int64" description="As granted"/>
         <field name="messages" id="3" type="int64" description="Number of the newest message to the session"/>
         <field name="ordered" id="4" type="BooleanType" sinceVersion="11" description="Absent until `CommandOrder` is on"/>
         <field name="strict" id="5" type="BooleanType" sinceVersion="14" description="Absent until the change STRICT"/>
+        <field name="ownCheck" id="6" type="int32" sinceVersion="18" description="The check in the commands of a session that was resumed with a token; else absent"/>
+    </sbe:message>
+
+    <sbe:message name="SettledCommand" id="125" description="Result of SETTLE and RESOLVE. Only an applied command has more than `outcome`, and its result follows">
+        <field name="outcome" id="1" type="uint8" description="0 forgotten, 1 never applied, 2 applied"/>
+        <field name="index" id="2" type="int64"/>
+        <field name="term" id="3" type="int64"/>
+    </sbe:message>
+
+    <sbe:message name="SessionSilence" id="126" description="In the payload of an entry EXPIRY, one for each session">
+        <field name="session" id="1" type="int64"/>
+        <field name="activeIndex" id="2" type="int64" description="Of its last activity. A later one voids this record"/>
+        <field name="silentMs" id="3" type="int64" description="Since then. The session ends if this reaches its timeout"/>
     </sbe:message>
 
     <!-- In the journal: templates from 30 on. A record is RecordHeader, one of the others, and a trailing copy of the checksum. -->

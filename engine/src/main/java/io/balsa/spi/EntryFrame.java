@@ -28,7 +28,7 @@ public final class EntryFrame implements Command {
     private static final int PAYLOAD_LENGTH = EntryDecoder.payloadLengthEncodingOffset();
     private static final int TYPE_SHIFT = (EntryDecoder.entryTypeEncodingOffset() - PAYLOAD_LENGTH) * Byte.SIZE;
     private static final int CALLER_SHIFT = (EntryDecoder.callerIdEncodingOffset() - PAYLOAD_LENGTH) * Byte.SIZE;
-    private static final int ORDER = EntryDecoder.entryTypeEncodingOffset() + 1;
+    private static final int ORDER = EntryDecoder.orderEncodingOffset();
     /** In the byte of the order. */
     private static final int BATCH_MARK = 0x80;
 

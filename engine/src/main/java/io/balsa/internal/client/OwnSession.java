@@ -802,8 +802,8 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
                 boolean isForeign = wanted.lastMessage() > reply.messages() && wanted.lastMessage() != Long.MAX_VALUE;
                 heardBefore = isForeign ? ~reply.messages() : Math.min(wanted.lastMessage(), reply.messages());
                 onKept(index, resumed, level);
-                if (length >= SessionReplyDecoder.BLOCK_LENGTH + Integer.BYTES) {
-                    check = result.getInt(offset + SessionReplyDecoder.BLOCK_LENGTH, SessionReplyDecoder.BYTE_ORDER);
+                if (length >= SessionReplyDecoder.BLOCK_LENGTH) {
+                    check = reply.ownCheck();
                 }
             } else {
                 replaced = reply.holder();

@@ -7,16 +7,15 @@ import io.balsa.codec.RequestsEncoder.RequestEncoder;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
-import io.balsa.internal.wire.ReportedTrip;
 import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes requests, as many in one frame as fit its usual length. Loop thread. */
 final class RequestFrame {
-    private static final int FRAME_OVERHEAD =
-            Envelope.LENGTH + RequestsEncoder.BLOCK_LENGTH + RequestEncoder.HEADER_SIZE;
+    private static final int FRAME_OVERHEAD = Envelope.LENGTH + RequestEncoder.HEADER_SIZE;
     private static final int REQUEST_OVERHEAD = RequestEncoder.sbeBlockLength() + RequestEncoder.payloadHeaderLength();
+    private static final long NS_PER_US = 1_000;
     private static final long NS_PER_MS = 1_000_000;
 
     private final Envelope envelope;
@@ -32,19 +31,20 @@ final class RequestFrame {
         this.envelope = envelope;
     }
 
-    /** Length of a frame that holds one request with a payload of that length. */
+    /** Length of a frame that holds one request with a payload of that length, and no round trip. */
     static int length(int payloadLength) {
         return FRAME_OVERHEAD + REQUEST_OVERHEAD + payloadLength;
     }
 
     /** @param roundTripNs negative to leave it out, because limits that fit exactly have no room for it beside the longest command */
     void begin(int nodeId, int maxLength, long roundTripNs) {
-        pool.grow(frame, length(ReportedTrip.LENGTH), 0);
+        pool.grow(frame, length(RequestsEncoder.BLOCK_LENGTH), 0);
         usualLength = Math.min(Envelope.USUAL_FRAME_LENGTH, maxLength);
-        int blockLength = roundTripNs < 0 ? 0 : ReportedTrip.LENGTH;
+        int blockLength = roundTripNs < 0 ? 0 : RequestsEncoder.BLOCK_LENGTH;
         envelope.write(frame, nodeId, RequestsEncoder.TEMPLATE_ID, blockLength);
-        ReportedTrip.put(frame, roundTripNs);
-        group = encoder.wrap(frame, Envelope.LENGTH + blockLength).requestCount(RequestEncoder.countMaxValue());
+        encoder.wrap(frame, Envelope.LENGTH).roundTripUs(Math.clamp(roundTripNs / NS_PER_US, 0, Integer.MAX_VALUE));
+        encoder.limit(Envelope.LENGTH + blockLength);
+        group = encoder.requestCount(RequestEncoder.countMaxValue());
         emptyLength = encoder.limit();
     }
 

@@ -4,12 +4,12 @@ import io.balsa.api.Reason;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.ReplyStatus;
+import io.balsa.codec.RequestsEncoder;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.Request.Stage;
 import io.balsa.internal.client.Request.State;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
-import io.balsa.internal.wire.ReportedTrip;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.WarmUpAwareLogger;
@@ -205,7 +205,7 @@ public final class Sender {
 
     /** What a frame that begins with this request reports. */
     private long roundTripNs(Request request, FrameSink sink) {
-        int needed = request.length() + ReportedTrip.LENGTH;
+        int needed = request.length() + RequestsEncoder.BLOCK_LENGTH;
         if (needed > callLimit || frameLength(needed) > sink.maxFrameLength()) {
             return -1;
         }

@@ -6,7 +6,7 @@ import io.balsa.internal.membership.Quorum;
 
 /**
  * What a leader makes of the costs of a command that its followers report (Rule 89). The fastest majority sets the pace, so that a failover
- * inherits no backlog. A member of an earlier release reports no cost, and sets no pace. Safety depends on none of this.
+ * inherits no backlog. A member that reports no cost sets no pace. Safety depends on none of this.
  */
 final class ApplyPace {
     /** A member that is ready still catches up while it lags by this part of {@code max-apply-lag}. */

@@ -2,6 +2,7 @@ package io.balsa.internal.divergence;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.balsa.codec.StateCheckDecoder;
 import io.balsa.internal.platform.BufferPool;
 import java.util.Arrays;
 import java.util.Objects;
@@ -13,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@link #from} up to {@link #index}, and the state machine's hash after them, or 0.
  */
 final class Checks {
-    static final int LENGTH = 4 * Long.BYTES;
+    static final int LENGTH = StateCheckDecoder.BLOCK_LENGTH;
 
     /** About a minute of load: a member that is further behind is compared once it has caught up. */
     static final int MAX_COUNT = 64;
@@ -22,10 +23,10 @@ final class Checks {
     static final int NONE = -1;
 
     private static final int KEPT_ASLEEP = 2;
-    private static final int INDEX = 0;
-    private static final int FROM = 8;
-    private static final int DIGEST = 16;
-    private static final int STATE_HASH = 24;
+    private static final int INDEX = StateCheckDecoder.indexEncodingOffset();
+    private static final int FROM = StateCheckDecoder.fromIndexEncodingOffset();
+    private static final int DIGEST = StateCheckDecoder.digestEncodingOffset();
+    private static final int STATE_HASH = StateCheckDecoder.stateHashEncodingOffset();
 
     private final UnsafeBuffer bytes = BufferPool.emptyBuffer();
     private int count;

@@ -1,6 +1,8 @@
 package io.balsa.internal.repair;
 
 import io.balsa.api.RoleName;
+import io.balsa.codec.HeldRangeDecoder;
+import io.balsa.codec.HeldRangeEncoder;
 import io.balsa.codec.RepairReplyDecoder;
 import io.balsa.codec.RepairReplyEncoder;
 import io.balsa.codec.RepairRequestDecoder;
@@ -35,7 +37,7 @@ final class RepairMessages {
     /** Ranges in one reply. The last one stands for all that follow. */
     private static final int MOST_RANGES = 32;
 
-    private static final int RANGE_LENGTH = 2 * Long.BYTES;
+    private static final int RANGE_LENGTH = HeldRangeEncoder.BLOCK_LENGTH;
     private static final int REPLY_OVERHEAD = Envelope.LENGTH
             + RepairReplyEncoder.BLOCK_LENGTH
             + RepairReplyEncoder.heldHeaderLength()
@@ -208,8 +210,10 @@ final class RepairMessages {
         UnsafeBuffer out = new UnsafeBuffer(bytes);
         for (int i = 0; i < count; i++) {
             long last = (i == count - 1 ? ranges.getLast() : ranges.get(i)).last();
-            out.putLong(i * RANGE_LENGTH, ranges.get(i).first(), RepairReplyEncoder.BYTE_ORDER);
-            out.putLong(i * RANGE_LENGTH + Long.BYTES, last, RepairReplyEncoder.BYTE_ORDER);
+            new HeldRangeEncoder()
+                    .wrap(out, i * RANGE_LENGTH)
+                    .firstIndex(ranges.get(i).first())
+                    .lastIndex(last);
         }
         return bytes;
     }
@@ -246,9 +250,9 @@ final class RepairMessages {
     private static List<Range> decode(DirectBuffer held, long term) {
         List<Range> ranges = new ArrayList<>();
         for (int at = 0; at + RANGE_LENGTH <= held.capacity() && ranges.size() < MOST_RANGES; at += RANGE_LENGTH) {
-            long last = held.getLong(at + Long.BYTES, RepairReplyEncoder.BYTE_ORDER);
-            if (Plausible.isCount(last)) {
-                ranges.add(new Range(held.getLong(at, RepairReplyEncoder.BYTE_ORDER), last, term));
+            var range = new HeldRangeDecoder().wrap(held, at, RANGE_LENGTH, HeldRangeDecoder.SCHEMA_VERSION);
+            if (Plausible.isCount(range.lastIndex())) {
+                ranges.add(new Range(range.firstIndex(), range.lastIndex(), term));
             }
         }
         return ranges;

@@ -17,7 +17,6 @@ import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.Features;
-import io.balsa.internal.wire.ReportedTrip;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.spi.Checksum;
@@ -124,7 +123,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
 
     private void onRemote(int kind, long source, DuplicateFilter seen, RequestsDecoder frame) {
         client = kind == Requester.CLIENT ? context.authorizer().principalOf(source) : null;
-        long roundTripNs = ReportedTrip.ns(frame);
+        boolean hasRoundTrip = frame.encodedLength() >= RequestsDecoder.BLOCK_LENGTH;
+        long roundTripNs = hasRoundTrip ? TimeUnit.MICROSECONDS.toNanos(Math.max(0, frame.roundTripUs())) : 0;
         if (kind == Requester.MEMBER) {
             // A refusal queues behind the entries on its way to a member, and a queue must not pass for a distance.
             roundTripNs = Math.min(roundTripNs, raft.members().replication().shortestRoundTripNs((int) source));

@@ -590,8 +590,8 @@ final class NodeSnapshots
             return;
         }
         if (received.template() == SnapshotWantedDecoder.TEMPLATE_ID) {
-            boolean hasState = SnapshotSearch.senderHasState(frame, body, block);
-            onWanted(received.sender(), new SnapshotWantedDecoder().wrap(frame, body, block, version), hasState);
+            SnapshotWantedDecoder wanted = new SnapshotWantedDecoder().wrap(frame, body, block, version);
+            onWanted(received.sender(), wanted, SnapshotSearch.senderHasState(wanted));
         } else if (lost != null) {
             long lastIndex = new SnapshotUnavailableDecoder()
                     .wrap(frame, body, block, version)

@@ -1,12 +1,13 @@
 package io.balsa.internal.snapshot;
 
 import io.balsa.api.Member;
+import io.balsa.codec.BooleanType;
+import io.balsa.codec.SnapshotWantedDecoder;
 import io.balsa.codec.SnapshotWantedEncoder;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.peer.Links;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.wire.Envelope;
-import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Asks all other members for a snapshot that reaches an index (Rule 52). Loop thread. */
@@ -30,10 +31,10 @@ public final class SnapshotSearch {
         this.leastIndex = leastIndex;
     }
 
-    /** Whether the sender of a whole {@code SnapshotWanted} still has its state. It says so in one more byte of the block. */
-    public static boolean senderHasState(DirectBuffer frame, int bodyOffset, int blockLength) {
-        return blockLength > SnapshotWantedEncoder.BLOCK_LENGTH
-                && frame.getByte(bodyOffset + SnapshotWantedEncoder.BLOCK_LENGTH) != 0;
+    /** Whether the sender still has its state. */
+    public static boolean senderHasState(SnapshotWantedDecoder wanted) {
+        return wanted.encodedLength() >= SnapshotWantedDecoder.BLOCK_LENGTH
+                && wanted.hasStateRaw() == BooleanType.TRUE.value();
     }
 
     public long leastIndex() {
@@ -56,16 +57,15 @@ public final class SnapshotSearch {
 
     private void ask(Link link) {
         long purged = raft.firstIndex() - 1;
-        int blockLength = SnapshotWantedEncoder.BLOCK_LENGTH + (hasState ? 1 : 0);
+        int blockLength =
+                hasState ? SnapshotWantedEncoder.BLOCK_LENGTH : SnapshotWantedEncoder.hasStateEncodingOffset();
         link.envelope(frame, SnapshotWantedEncoder.TEMPLATE_ID, blockLength);
         wanted.wrap(frame, Envelope.LENGTH)
                 .term(raft.term())
                 .leastIndex(leastIndex)
                 .committedIndex(purged)
-                .committedTerm(raft.termAt(purged));
-        if (hasState) {
-            frame.putByte(wanted.limit(), (byte) 1);
-        }
+                .committedTerm(raft.termAt(purged))
+                .hasState(hasState ? BooleanType.TRUE : BooleanType.FALSE);
         link.send(frame, 0, Envelope.LENGTH + blockLength);
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.balsa.codec.SessionSilenceDecoder;
 import io.balsa.spi.EntryFrame;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,9 +20,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class SessionDeadlines {
     // The records of an entry.
-    private static final int ACTIVE_INDEX = Long.BYTES;
-    private static final int SILENT_MS = 2 * Long.BYTES;
-    private static final int RECORD_LENGTH = 3 * Long.BYTES;
+    private static final int ACTIVE_INDEX = SessionSilenceDecoder.activeIndexEncodingOffset();
+    private static final int SILENT_MS = SessionSilenceDecoder.silentMsEncodingOffset();
+    private static final int RECORD_LENGTH = SessionSilenceDecoder.BLOCK_LENGTH;
 
     /** The state machine hears of all these ends in one turn. */
     private static final int MAX_RECORDS = 1024;

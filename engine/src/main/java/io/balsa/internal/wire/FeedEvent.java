@@ -5,23 +5,20 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
+import io.balsa.codec.FeedEventDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/**
- * An input of a state machine other than a command, as pages of the feed and snapshots hold it: int32 kind, int32 length of the owner, int64
- * subject, int64 cluster time, and the owner of an opened session as {@link CallerCodec} encodes it. The subject is the timer, the session, or the
- * time before a reset.
- */
+/** Writes and reads the template {@code FeedEvent}: an input of a state machine other than a command, in pages of the feed and in snapshots. */
 public final class FeedEvent {
     /** Without an owner. */
-    public static final int LENGTH = 24;
+    public static final int LENGTH = FeedEventDecoder.BLOCK_LENGTH;
 
     public static final byte[] NO_OWNER = {};
 
-    private static final int OWNER_LENGTH = 4;
-    private static final int SUBJECT = 8;
-    private static final int TIME = 16;
+    private static final int OWNER_LENGTH = FeedEventDecoder.ownerLengthEncodingOffset();
+    private static final int SUBJECT = FeedEventDecoder.subjectEncodingOffset();
+    private static final int TIME = FeedEventDecoder.clusterTimeMsEncodingOffset();
     private static final Kind[] KINDS = Kind.values();
 
     /** The stored code is the ordinal, so new ones go last. */

@@ -8,6 +8,7 @@ import io.balsa.codec.BooleanType;
 import io.balsa.codec.CampaignNowEncoder;
 import io.balsa.codec.ReadmissionEncoder;
 import io.balsa.codec.ReadmissionReplyEncoder;
+import io.balsa.codec.ReportedLimitsEncoder;
 import io.balsa.codec.VoteKind;
 import io.balsa.codec.VoteReplyEncoder;
 import io.balsa.codec.VoteRequestEncoder;
@@ -28,8 +29,8 @@ public final class Outbox {
 
     private final Transport transport;
     private final Envelope envelope;
-    private final ExpandableArrayBuffer frame =
-            new ExpandableArrayBuffer(Envelope.LENGTH + AppendReplyEncoder.BLOCK_LENGTH + ReportedLimits.LENGTH);
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(
+            Envelope.LENGTH + AppendReplyEncoder.BLOCK_LENGTH + ReportedLimitsEncoder.BLOCK_LENGTH);
     private final VoteRequestEncoder voteRequest = new VoteRequestEncoder();
     private final VoteReplyEncoder voteReply = new VoteReplyEncoder();
     private final AppendEntriesEncoder append = new AppendEntriesEncoder();
@@ -213,7 +214,7 @@ public final class Outbox {
         int blockEnd = Envelope.LENGTH + blockLength;
         ReportedLimits.put(frame, blockEnd, maxCommandLength, electionTimeoutMs, maxEntryLength);
         ReportedLimits.putCommandCost(frame, blockEnd, commandCostNs);
-        return transport.send(peer, frame, 0, blockEnd + ReportedLimits.LENGTH);
+        return transport.send(peer, frame, 0, blockEnd + ReportedLimitsEncoder.BLOCK_LENGTH);
     }
 
     private boolean send(int peer, int templateId, int blockLength) {

@@ -220,12 +220,12 @@ public final class ReceivedFrame {
             case AppendReplyDecoder.TEMPLATE_ID -> AppendReplyDecoder.BLOCK_LENGTH;
             case ReadIndexRequestDecoder.TEMPLATE_ID -> ReadIndexRequestDecoder.BLOCK_LENGTH;
             case ReadIndexReplyDecoder.TEMPLATE_ID -> ReadIndexReplyDecoder.BLOCK_LENGTH;
-            case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.BLOCK_LENGTH;
+            case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.roundTripUsEncodingOffset();
             case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.lastTermEncodingOffset();
             case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.decisionIdEncodingOffset();
             case SnapshotRequestDecoder.TEMPLATE_ID -> SnapshotRequestDecoder.BLOCK_LENGTH;
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
-            case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.BLOCK_LENGTH;
+            case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.hasStateEncodingOffset();
             case SnapshotUnavailableDecoder.TEMPLATE_ID -> SnapshotUnavailableDecoder.BLOCK_LENGTH;
             case PauseRequestDecoder.TEMPLATE_ID -> PauseRequestDecoder.BLOCK_LENGTH;
             case PauseReplyDecoder.TEMPLATE_ID -> PauseReplyDecoder.BLOCK_LENGTH;
@@ -250,7 +250,7 @@ public final class ReceivedFrame {
     /** As {@link #ofMember}, for what a client says to a node. */
     private static int ofClient(int templateId) {
         return switch (templateId) {
-            case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.BLOCK_LENGTH;
+            case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.roundTripUsEncodingOffset();
             case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.BLOCK_LENGTH;
             case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;

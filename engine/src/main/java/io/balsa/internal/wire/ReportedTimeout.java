@@ -7,7 +7,7 @@ public final class ReportedTimeout {
     private static final int HEARTBEATS_PER_TIMEOUT = 10;
     /** Fits the longest timeout, a minute, into a byte. */
     private static final double STEPS_PER_DOUBLING = 16;
-    /** What earlier releases send. */
+    /** For a timeout that a byte cannot express. */
     private static final short NOT_REPORTED = 1;
 
     private static final int MAX_BYTE = 255;
@@ -25,7 +25,7 @@ public final class ReportedTimeout {
         return ownIntervalNs < timeoutNs / 2 ? ownIntervalNs : timeoutNs / HEARTBEATS_PER_TIMEOUT;
     }
 
-    /** For {@code HostHeartbeat.hearsReceiver}, which earlier releases only compare with 0. Never 0. */
+    /** For {@code HostHeartbeat.hearsReceiver}, where 0 means that the receiver is not heard. So never 0. */
     public static short toByte(int timeoutMs) {
         double steps = Math.ceil(STEPS_PER_DOUBLING * StrictMath.log(timeoutMs) / StrictMath.log(2));
         return steps > NOT_REPORTED && steps <= MAX_BYTE ? (short) steps : NOT_REPORTED;

@@ -8,12 +8,12 @@ import io.balsa.api.Reason;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.ReplyStatus;
+import io.balsa.codec.RequestsEncoder;
 import io.balsa.config.LoopConfig;
 import io.balsa.internal.client.NodeFrames.Reply;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.ReportedTrip;
 import io.balsa.testing.SilentClientTransport;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
@@ -28,7 +28,7 @@ class AllocationTest {
 
     /** A leader that answers every request at once, out of one buffer. */
     private static final class Echo extends SilentClientTransport {
-        private static final int FIRST_CORRELATION = Envelope.LENGTH + ReportedTrip.LENGTH + 4;
+        private static final int FIRST_CORRELATION = Envelope.LENGTH + RequestsEncoder.BLOCK_LENGTH + 4;
         private static final int REPLY_CORRELATION = Envelope.LENGTH + RepliesEncoder.BLOCK_LENGTH + 4;
 
         private final NodeFrames node = new NodeFrames(1);

@@ -72,7 +72,7 @@ public final class EchoTransport extends SilentClientTransport {
 
     /** All its bytes are ASCII. */
     private static String openedSession() {
-        UnsafeBuffer reply = new UnsafeBuffer(new byte[SessionReplyEncoder.BLOCK_LENGTH]);
+        UnsafeBuffer reply = new UnsafeBuffer(new byte[SessionReplyEncoder.ownCheckEncodingOffset()]);
         new SessionReplyEncoder()
                 .wrap(reply, 0)
                 .holder(42)

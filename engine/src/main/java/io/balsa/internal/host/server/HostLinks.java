@@ -1,6 +1,5 @@
 package io.balsa.internal.host.server;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.api.Member;
@@ -40,7 +39,7 @@ final class HostLinks implements Quiescence.Hosts {
             Envelope.LENGTH + HostHeartbeatEncoder.BLOCK_LENGTH + GroupSleepEncoder.BLOCK_LENGTH;
 
     /** Where a heartbeat has {@link Peer#downHosts}. Its block ends before that while all hosts are up. */
-    private static final int DOWN_HOSTS_OFFSET = HostHeartbeatEncoder.BLOCK_LENGTH;
+    private static final int DOWN_HOSTS_OFFSET = HostHeartbeatEncoder.downHostsEncodingOffset();
     /** Election timeouts after which load no longer explains the silence of a replica. Its notice that it stopped leading may be lost. */
     private static final int EXCUSED_TIMEOUTS = 20;
 
@@ -263,7 +262,7 @@ final class HostLinks implements Quiescence.Hosts {
         peer.refusesReplicas = received.refusesReplicas() == 1;
         peer.syncNs = Math.max(0, received.syncNs());
         peer.holdsUpgrade = received.holdsUpgrade() != 0;
-        readDownHosts(peer, header, buffer);
+        readDownHosts(peer, header);
         if (received.hearsReceiver() == 0) {
             // Its leaders step down without a word, because they hear no majority.
             return true;
@@ -281,9 +280,8 @@ final class HostLinks implements Quiescence.Hosts {
         return true;
     }
 
-    private void readDownHosts(Peer peer, ReceivedFrame header, DirectBuffer buffer) {
-        boolean isReported = header.blockLength() >= DOWN_HOSTS_OFFSET + Long.BYTES;
-        long down = isReported ? buffer.getLong(header.bodyOffset() + DOWN_HOSTS_OFFSET, LITTLE_ENDIAN) : 0;
+    private void readDownHosts(Peer peer, ReceivedFrame header) {
+        long down = header.blockLength() >= HostHeartbeatDecoder.BLOCK_LENGTH ? received.downHosts() : 0;
         boolean isReconnected = (peer.downHosts & ~down) != 0;
         peer.downHosts = down;
         if (isReconnected && peer.isSteady) {
@@ -337,9 +335,9 @@ final class HostLinks implements Quiescence.Hosts {
 
     /** A client reads only its envelope. */
     void sendHeartbeatToClient(long link) {
-        envelope.write(frame, 0, HostHeartbeatEncoder.TEMPLATE_ID, HostHeartbeatEncoder.BLOCK_LENGTH);
-        frame.setMemory(Envelope.LENGTH, HostHeartbeatEncoder.BLOCK_LENGTH, (byte) 0);
-        transport.reply(link, frame, 0, Envelope.LENGTH + HostHeartbeatEncoder.BLOCK_LENGTH);
+        envelope.write(frame, 0, HostHeartbeatEncoder.TEMPLATE_ID, DOWN_HOSTS_OFFSET);
+        frame.setMemory(Envelope.LENGTH, DOWN_HOSTS_OFFSET, (byte) 0);
+        transport.reply(link, frame, 0, Envelope.LENGTH + DOWN_HOSTS_OFFSET);
     }
 
     static boolean hasBlock(ReceivedFrame header, int blockLength, int length) {
@@ -473,8 +471,11 @@ final class HostLinks implements Quiescence.Hosts {
         for (int i = 0; i < peers.size(); i++) {
             down |= peers.get(i).isUp ? 0 : 1L << peers.get(i).id;
         }
-        frame.putLong(Envelope.LENGTH + DOWN_HOSTS_OFFSET, down, LITTLE_ENDIAN);
-        return send(peer.id, HostHeartbeatEncoder.TEMPLATE_ID, DOWN_HOSTS_OFFSET + (down == 0 ? 0 : Long.BYTES));
+        heartbeat.downHosts(down);
+        return send(
+                peer.id,
+                HostHeartbeatEncoder.TEMPLATE_ID,
+                down == 0 ? DOWN_HOSTS_OFFSET : HostHeartbeatEncoder.BLOCK_LENGTH);
     }
 
     /** What the next heartbeats say of the disk. */
