@@ -15,9 +15,6 @@ public interface StateMachineSchema {
     /** The schema as ASCII text without {@code |}. Constant. */
     String text();
 
-    /** Whether the usual commands are rejected until a schema is in force. Constant. */
-    boolean isRequired();
-
     /**
      * Checks that this state machine can replay the commands of a stored schema.
      *

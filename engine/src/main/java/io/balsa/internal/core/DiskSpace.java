@@ -51,11 +51,6 @@ public final class DiskSpace {
         return isLeader() && roles.leader.space().isUsedUp();
     }
 
-    /** Leader: a request that keeps a session alive was refused while {@link #isUsedUp}. If that lasts, appending resumes in a new term. */
-    public void onKeepAliveRefused() {
-        roles.leader.space().onKeepAliveRefused();
-    }
-
     /**
      * Appends an entry that moves or deletes a cursor, after {@link Raft#append} found no room for it. Such entries release the log, so a
      * few may use the share of the reserves that is closed to commands. Returns as {@link Raft#append} does.

@@ -4,7 +4,6 @@ import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.membership.KnownIncarnations;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.Journal;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +46,9 @@ final class FoundingBatches {
      *
      * @return whether that entry records the agreement. It does not if a member was heard, and has not reported support
      */
-    boolean found(int self, Membership founders, long term, int version) {
-        boolean assumes = version >= Features.BATCH_AGREEMENT
-                && journal.isShipped()
-                && !config.mixedJournals()
-                && (host == null || host.mayFoundWithBatches());
+    boolean found(int self, Membership founders, long term) {
+        boolean assumes =
+                journal.isShipped() && !config.mixedJournals() && (host == null || host.mayFoundWithBatches());
         foundedTerm = assumes ? term : -1;
         boolean isAgreed = assumes;
         for (Member member : founders.all()) {

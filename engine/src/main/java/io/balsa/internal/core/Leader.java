@@ -45,7 +45,6 @@ final class Leader extends Role {
     private @Nullable RoundPacer pacer;
 
     private long openingIndex;
-    private boolean hasGivenTime;
     private @Nullable Quorum heardQuorum;
     private long quorumHeardNs;
     private long journalSeenNs;
@@ -82,11 +81,10 @@ final class Leader extends Role {
         // The timeouts assume that a round takes less than a heartbeat interval.
         long boundNs = Math.min(state.log.maxSyncDelayNs(), state.config.heartbeatIntervalNs() / 2);
         pacer = boundNs > 0 ? new RoundPacer(state.log, boundNs, state.nowNs()) : null;
-        space.beginLeadership();
+        space.update();
         succession.beginLeadership(lostLeader, ledNs);
         journalSeenNs = state.nowNs();
         commitStalledNs = 0;
-        hasGivenTime = false;
         roles.present(RoleName.LEADER);
         return this;
     }
@@ -100,22 +98,6 @@ final class Leader extends Role {
         long index = state.log.append(type, state.term(), nothing, 0, 0);
         state.log.origin(0, 0, timeMs);
         return index;
-    }
-
-    /**
-     * As {@link RaftLog#origin}. While sessions follow the cluster time, a {@code CLOCK_STEP} precedes the first time of a leadership, so that
-     * they do not age by an outage (Rule 77). The time stands still while the log has no room for it.
-     */
-    void origin(long session, long sequence, long timeMs) {
-        if (!hasGivenTime && state.surroundings.sessionsFollowTime()) {
-            state.log.origin(0, 0, timeMs);
-            if (append(EntryType.CLOCK_STEP, nothing, 0, 0) < 0) {
-                state.log.origin(session, sequence, state.log.clusterTimeMs());
-                return;
-            }
-        }
-        hasGivenTime = true;
-        state.log.origin(session, sequence, timeMs);
     }
 
     /** Ends a leadership: nothing that it had begun stays behind. */
@@ -151,7 +133,7 @@ final class Leader extends Role {
         if (!space.fitsCursor(isDeletion, EntryFrame.frameLength(length))) {
             return Raft.BUSY;
         }
-        // The time stands still, or sessions would expire whose keep-alives are being refused.
+        // The time stands still, or timers would fire whose cancellations are being refused.
         state.log.origin(0, 0, state.log.clusterTimeMs());
         long index = appendUnlessBusy(EntryType.CURSOR, payload, offset, length);
         if (index > 0) {
@@ -183,20 +165,8 @@ final class Leader extends Role {
         space.onTick();
         boolean isStalled = succession.onTick(isReadStalled(nowNs), space.isFullInMinority());
         transfer.onTick();
-        if (space.isNewTermDue() && !transfer.isUnderWay()) {
-            return beginNewTerm();
-        }
         boolean lostQuorum = hasLostQuorum(nowNs);
         return lostQuorum || isStalled ? roles.follower.stepDown(0) : this;
-    }
-
-    /** Rule 47: it hands over to itself. That takes one round of votes, and its lease ends before any is asked for. */
-    private Role beginNewTerm() {
-        state.observer.onHandover(0, HandoverReason.NEW_TERM.text);
-        Follower follower = roles.follower.stepDown(0);
-        boolean maySucceed =
-                state.mayCampaign() && !state.isFenced && state.quorum().isVoter(state.nodeId);
-        return maySucceed ? roles.candidate.succeed(state.nodeId, progress.majoritySyncNs(state)) : follower;
     }
 
     /** When a majority was heard only rises while the configuration stays: as long as that is not long ago, nobody need count. */

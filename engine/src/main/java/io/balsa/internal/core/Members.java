@@ -11,7 +11,6 @@ import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
 import io.balsa.internal.membership.ChangeState;
 import io.balsa.internal.membership.Quorum;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.MessageCheck;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Plausible;
@@ -127,11 +126,6 @@ public final class Members implements RaftView.Configuration {
         return state.configurations.generationOf(id);
     }
 
-    /** Whether the configuration in force has what only nodes from {@link Features#GENERATIONS} on know. Then every member knows it. */
-    public boolean needLaterRelease() {
-        return state.configurations.needLaterRelease();
-    }
-
     /** What is known of the change that this node began last, whatever its role is by now. */
     public ChangeState changeState() {
         return roles.leader.reconfiguration().changeState();
@@ -244,11 +238,6 @@ public final class Members implements RaftView.Configuration {
     /** The log has entries that need this version of the schema: no member that speaks an earlier one is added from now on. */
     public void requireVersion(int version) {
         state.leastVersion = Math.max(state.leastVersion, version);
-    }
-
-    /** Whether a leader may record in the log that all members have agreed to batches (Rule 37). */
-    public void logBatchAgreement(boolean isAllowed) {
-        state.logsBatchAgreement = isAllowed;
     }
 
     /** Whether this node calls the members at new addresses from its file, which the log does not have yet. */

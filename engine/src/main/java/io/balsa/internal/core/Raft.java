@@ -242,7 +242,7 @@ public final class Raft implements RaftView {
     /** Leader: what the next entries say of their origin. */
     public void origin(long session, long sequence, long clusterTimeMs) {
         if (takesCommands()) {
-            roles.leader.origin(session, sequence, clusterTimeMs);
+            state.log.origin(session, sequence, clusterTimeMs);
         }
     }
 

@@ -93,9 +93,6 @@ final class RaftState {
     /** Version of the schema that a new member must speak to read this log; 0 for any. */
     int leastVersion;
 
-    /** Whether the cluster's version allows the mark of {@link io.balsa.spi.EntryFrame#enablesBatches}. */
-    boolean logsBatchAgreement;
-
     /**
      * Index of the committed configuration in which a leader last offered batches to this node, or -1. It carries the agreement over an election
      * in a group that has had no entry to record it (Rule 37).

@@ -321,8 +321,7 @@ final class Reconfiguration {
         payload.wrap(configuration);
         boolean isFirst = state.log.lastIndex() == 0;
         int version = isFirst ? state.surroundings.firstVersion() : 0;
-        boolean enablesBatches =
-                isFirst && state.foundingBatches.found(state.nodeId, state.membership(), state.term(), version);
+        boolean enablesBatches = isFirst && state.foundingBatches.found(state.nodeId, state.membership(), state.term());
         state.log.origin(0, version, state.log.clusterTimeMs());
         long index =
                 state.log.append(EntryType.CONFIGURATION, state.term(), payload, 0, payload.capacity(), enablesBatches);

@@ -52,7 +52,7 @@ final class Replicator {
 
     /** Whether the next entry should record the agreement, so that later leaders need not ask a member that is down. */
     boolean isAgreementUnlogged() {
-        return haveAllAgreedToBatches && state.logsBatchAgreement && !state.log.hasBatches();
+        return haveAllAgreedToBatches && !state.log.hasBatches();
     }
 
     /** Longest batch that this leader takes; 0 for none. */

@@ -29,28 +29,15 @@ final class SpaceQuorum {
     private boolean isReadOnly;
     private long cursorBytes;
 
-    private boolean isRefusing;
-    private long firstRefusalNs;
-    private long lastRefusalNs;
-
-    /** Keep-alives were refused for so long that the next entry could expire live sessions. Only a new term gives them time. */
-    private boolean isTermOver;
-
     SpaceQuorum(RaftState state, ProgressTracker progress) {
         this.state = state;
         this.progress = progress;
     }
 
-    void beginLeadership() {
-        isRefusing = false;
-        isTermOver = false;
-        update();
-    }
-
     /** Once a turn, after the replies were read. */
     void onTick() {
         update();
-        if (cursorBytes > 0 && hasRoom(CURSOR_BYTES)) {
+        if (cursorBytes > 0 && fits(CURSOR_BYTES)) {
             cursorBytes = 0;
         }
     }
@@ -60,7 +47,8 @@ final class SpaceQuorum {
         return isAnyFull && !isReadOnly && state.log.isDiskFull();
     }
 
-    private void update() {
+    /** At the start of a leadership, and once a turn. */
+    void update() {
         boolean isVoterFull = state.log.isDiskFull();
         boolean isFull = isVoterFull;
         for (Progress peer : progress.all()) {
@@ -95,30 +83,8 @@ final class SpaceQuorum {
         return isReadOnly;
     }
 
-    /** Whether an entry with a frame of that length may be appended. */
-    boolean fits(int frameLength) {
-        return !isTermOver && hasRoom(frameLength);
-    }
-
     boolean isUsedUp() {
         return !fits(SHORT_FRAME_LENGTH);
-    }
-
-    /** Clients repeat a refused keep-alive within milliseconds. Refusals for less than half an election timeout cost no election. */
-    void onKeepAliveRefused() {
-        long nowNs = state.nowNs();
-        long timeoutNs = state.config.electionTimeoutNs();
-        if (!isRefusing || nowNs - lastRefusalNs > timeoutNs) {
-            isRefusing = true;
-            firstRefusalNs = nowNs;
-        }
-        lastRefusalNs = nowNs;
-        isTermOver |= nowNs - firstRefusalNs >= timeoutNs / 2;
-    }
-
-    /** Whether there is room again, but only a leader of a later term may use it. */
-    boolean isNewTermDue() {
-        return isTermOver && hasRoom(SHORT_FRAME_LENGTH);
     }
 
     /** Whether the closed share still has room for a change of a cursor. */
@@ -131,7 +97,7 @@ final class SpaceQuorum {
     }
 
     /** Whether this node and a majority can store a frame of that length, after all that they still have to store. */
-    private boolean hasRoom(int frameLength) {
+    boolean fits(int frameLength) {
         long needed = (long) OVERHEAD_FACTOR * frameLength;
         return spareOf(state.nodeId) >= needed && (!isReadOnly || state.quorum().reached(spare) >= needed);
     }

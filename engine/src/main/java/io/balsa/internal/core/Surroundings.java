@@ -52,11 +52,6 @@ public interface Surroundings {
         return true;
     }
 
-    /** Whether a new leader records that sessions have not aged since the last entry (Rule 77). */
-    default boolean sessionsFollowTime() {
-        return false;
-    }
-
     /** Whether another member has not been heard for some election timeouts. A change needs {@link Members#onConditionsChanged}. */
     default boolean isSilent(int member) {
         return false;

@@ -165,12 +165,6 @@ public final class Configurations {
         return history.getLast().generations();
     }
 
-    /** Whether the configuration in force has something that earlier releases would pass over. */
-    public boolean needLaterRelease() {
-        return !generations().isEmpty()
-                || isFromLog() && !membership().learners().isEmpty();
-    }
-
     /** How often a member was readmitted. */
     public int generationOf(int id) {
         return generations().getOrDefault(id, 0);

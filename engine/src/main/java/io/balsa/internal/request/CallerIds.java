@@ -5,7 +5,6 @@ import io.balsa.codec.EntryType;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Callers;
 import io.balsa.internal.wire.CallerCodec;
-import io.balsa.internal.wire.Features;
 import org.agrona.collections.Object2IntHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -19,27 +18,25 @@ final class CallerIds {
 
     private final LoopContext context;
     private final Raft raft;
-    private final ClusterVersion version;
     /** Null until this node defines a caller. */
     private @Nullable Object2IntHashMap<Identity> ids;
 
     private long term;
 
-    CallerIds(LoopContext context, ClusterVersion version) {
+    CallerIds(LoopContext context) {
         this.context = context;
         this.raft = context.raft();
-        this.version = version;
     }
 
     /**
      * The id of a caller. Appends its definition first if this term has none.
      *
-     * @return 0 while the log takes no callers; {@link Raft#BUSY} or {@link Raft#NOT_LEADER} if the definition was not appended
+     * @return {@link Raft#BUSY} or {@link Raft#NOT_LEADER} if the definition was not appended
      */
     long idOf(Identity caller) {
         Object2IntHashMap<Identity> defined = term == raft.term() ? ids : null;
         int known = defined == null ? NONE : defined.getValue(caller);
-        if (known != NONE || (defined == null && !mayBegin())) {
+        if (known != NONE) {
             return known;
         }
         if (defined == null || defined.size() == Callers.MAX_ID) {
@@ -57,10 +54,5 @@ final class CallerIds {
         ids = defined;
         term = raft.term();
         return id;
-    }
-
-    /** A member of an earlier release stops at the first definition. It has no TLS either, so it cannot be a member where that is required. */
-    private boolean mayBegin() {
-        return version.has(Features.CALLERS) || context.transport().requiresTls();
     }
 }

@@ -13,7 +13,6 @@ import io.balsa.internal.membership.ChangeState;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.statemachine.Service;
-import io.balsa.internal.wire.Features;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,11 +59,11 @@ public final class ClusterRequests implements LoopPart {
         this.version = version;
         this.context = context;
         this.answers = answers;
-        this.resets = new TimeResets(context, answers, version, clocks, this::reply);
+        this.resets = new TimeResets(context, answers, clocks, this::reply);
     }
 
     public Upgrades upgrades() {
-        upgrades = upgrades == null ? new Upgrades(context, service, version, answers) : upgrades;
+        upgrades = upgrades == null ? new Upgrades(context, service, version.members, answers) : upgrades;
         return upgrades;
     }
 
@@ -126,7 +125,7 @@ public final class ClusterRequests implements LoopPart {
         } else if (request.kind() == ClusterRequestKind.CHANGE
                 || request.kind() == ClusterRequestKind.CHANGE_OF_LEARNERS
                 || request.kind() == ClusterRequestKind.CHANGE_WITH_DEMOTION) {
-            change(from, change);
+            changer = begin(changer, from, context.raft().members().change(change));
         } else if (request.kind() == ClusterRequestKind.TRANSFER) {
             transfer(from, request.target());
         } else if (request.kind() == ClusterRequestKind.READMIT) {
@@ -144,21 +143,10 @@ public final class ClusterRequests implements LoopPart {
         return kind != ClusterRequestKind.MEMBERS && kind != ClusterRequestKind.TRANSFER;
     }
 
-    private void change(TrackedRequest from, MembershipChange change) {
-        if ((!change.learners().isEmpty() && !version.has(Features.GENERATIONS))
-                || (!change.demoted().isEmpty() && !version.has(Features.DEMOTION))) {
-            refused(from, ClusterRefusal.EARLIER_RELEASE);
-        } else {
-            changer = begin(changer, from, context.raft().members().change(change));
-        }
-    }
-
     private void readmit(TrackedRequest from, int member) {
         Raft raft = context.raft();
         if (member == raft.envelope().nodeId()) {
             done(from);
-        } else if (!version.has(Features.GENERATIONS)) {
-            refused(from, ClusterRefusal.EARLIER_RELEASE);
         } else {
             changer = begin(changer, from, raft.members().readmit(member));
         }

@@ -5,7 +5,6 @@ import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.statemachine.Service;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.CarrierSafeLogger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -57,16 +56,6 @@ public final class ClusterVersion {
         this.service = service;
     }
 
-    /**
-     * Only version 15 has steps of the clocks in its log, and no expiry by the leader. A leader that is replaying may not know its sessions,
-     * and one that has applied nothing does not know the version of its log.
-     */
-    public boolean sessionsFollowTime() {
-        return inForce() == Features.LEADER_EXPIRY - 1
-                && !service.hasLeaderExpiry()
-                && (service.sessions() > 0 || (service.reachedIndex() > 0 && service.reachedTerm() != raft.term()));
-    }
-
     /** A group on a host has the version of the catalogue, unless it is held. Before the first turn. */
     public void follow(IntSupplier versionOfCatalogue) {
         catalogue = versionOfCatalogue;
@@ -100,7 +89,7 @@ public final class ClusterVersion {
 
     /** Whether this leader has to append the entry that migrates its log. */
     boolean isMigrationDue() {
-        // A member of an earlier release can have opened sessions before it was refused.
+        // A leader of 0.5.0 or earlier can have opened sessions in a log that a later release had founded.
         boolean lacksExpiry = service.sessions() > 0 && !service.hasLeaderExpiry() && imitated == 0;
         return (!isMigrated() || lacksExpiry) && mayAppend();
     }
@@ -109,23 +98,9 @@ public final class ClusterVersion {
         return raft.isActiveLeader() && service.reachedTerm() == raft.term() && raisedIndex <= service.reachedIndex();
     }
 
-    /** Whether the log may have the entries of a {@linkplain Features feature}. */
-    boolean has(int feature) {
-        return inForce() >= feature;
-    }
-
-    /** Allocates nothing. */
+    /** 0 until this node has applied an entry or a snapshot that stores a version. */
     public int inForce() {
-        int stored = Math.max(service.clusterVersion(), foundedTerm == raft.term() ? founded : 0);
-        return stored >= Features.CLUSTER_VERSION ? stored : Math.max(stored, unstored());
-    }
-
-    /** Earlier releases cannot store a version, so theirs follows from the entries that they have written, or from hearing every member. */
-    private int unstored() {
-        int proven = Math.max(service.provenVersion(), raft.members().needLaterRelease() ? Features.GENERATIONS : 0);
-        int assumed = catalogue == null ? service.assumedVersion() : catalogue.getAsInt();
-        int heard = Math.max(Math.min(assumed, members.lowest(raft, OWN)), lowestOfAll());
-        return Math.max(proven, Math.min(heard, Features.CLUSTER_VERSION - 1));
+        return Math.max(service.clusterVersion(), foundedTerm == raft.term() ? founded : 0);
     }
 
     /** 0 unless every member was heard. The configuration has to be committed, or a truncation could bring back one that was not. */
@@ -133,21 +108,9 @@ public final class ClusterVersion {
         return raft.members().configurationIndex() <= raft.commitIndex() ? members.lowest(raft, 0) : 0;
     }
 
-    /** Whether this is a group whose host has restarted, and does not know the catalogue's version yet. */
-    boolean awaitsCatalogue() {
-        return catalogue != null && catalogue.getAsInt() == 0;
-    }
-
-    /** Whether a member was heard that lacks a feature. One that is merely away does not count. */
-    boolean isAnyMemberBefore(int feature) {
-        return members.lowest(raft, OWN) < feature;
-    }
-
     /** Once a turn. @param isHeld whether the end of the log has the operator's hold */
     void poll(boolean isHeld) {
-        int version = inForce();
-        raft.members().requireVersion(version);
-        raft.members().logBatchAgreement(version >= Features.BATCH_AGREEMENT);
+        raft.members().requireVersion(inForce());
         raisedIndex = service.reachedTerm() == raft.term() ? raisedIndex : 0;
         if (isMigrationDue()) {
             raisedIndex = raft.appendMigration(Math.max(service.clusterVersion(), MIGRATED));

@@ -10,7 +10,6 @@ import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Verdict;
-import io.balsa.internal.wire.Features;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
@@ -22,13 +21,11 @@ final class CursorRequests {
 
     private final LoopContext context;
     private final Service service;
-    private final ClusterVersion version;
     private final Answers answers;
 
-    CursorRequests(LoopContext context, Service service, ClusterVersion version, Answers answers) {
+    CursorRequests(LoopContext context, Service service, Answers answers) {
         this.context = context;
         this.service = service;
-        this.version = version;
         this.answers = answers;
     }
 
@@ -41,7 +38,7 @@ final class CursorRequests {
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (request == null) {
             answers.notAppended(from, Reason.FAILED);
-        } else if (!hasAppliedEarlierTerms() || (!version.isMigrated() && request.change() != CursorChange.LIST)) {
+        } else if (!hasAppliedEarlierTerms()) {
             // The state may lack cursors. The sender asks again.
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (request.change() == CursorChange.LIST) {
@@ -63,9 +60,8 @@ final class CursorRequests {
     }
 
     private @Nullable CursorRequest admitKeepEvents(Requester from) {
-        Verdict verdict = service.feed().events().isRequested() ? Verdict.DONE : whyNotBegin(Features.FEED_MODES);
-        if (verdict != null) {
-            answer(from, verdict, new byte[Long.BYTES]);
+        if (service.feed().events().isRequested()) {
+            answer(from, Verdict.DONE, new byte[Long.BYTES]);
             return null;
         }
         return new CursorRequest(CursorChange.KEEP_EVENTS, "", 0);
@@ -87,7 +83,7 @@ final class CursorRequests {
                     since.putLong(cursor == null ? 0 : cursor.ownerSince()).array());
             return null;
         }
-        return request.reader() != 0 && version.has(Features.CURSOR_OWNERS) ? request : request.withoutClaim();
+        return request.reader() != 0 ? request : request.withoutClaim();
     }
 
     /** A deposed leader may not know the present owner, so a commit is refused only when its entry is applied. An open is simply repeated. */
@@ -116,17 +112,10 @@ final class CursorRequests {
             Verdict withoutCursors = request.change() == CursorChange.DELETE ? Verdict.DONE : Verdict.MISSING;
             return cursors == null ? withoutCursors : null;
         }
-        if (cursors == null) {
-            return whyNotBegin(Features.FEED);
-        }
-        return cursors.has(request.name()) || cursors.size() < context.limits().maxClients() ? null : Verdict.TOO_MANY;
-    }
-
-    private @Nullable Verdict whyNotBegin(int feature) {
-        if (version.has(feature)) {
-            return null;
-        }
-        return version.isAnyMemberBefore(feature) ? Verdict.EARLIER_RELEASE : Verdict.MEMBER_NOT_HEARD;
+        boolean hasRoom = cursors == null
+                || cursors.has(request.name())
+                || cursors.size() < context.limits().maxClients();
+        return hasRoom ? null : Verdict.TOO_MANY;
     }
 
     private void answer(Requester to, Verdict verdict, byte[] rest) {

@@ -93,10 +93,10 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         this.probes = probes;
         this.clusterVersion = clusterVersion;
         this.expiry = new SessionExpiry(context, service);
-        this.sessions = new SessionRequests(context, service, clusterVersion, expiry);
+        this.sessions = new SessionRequests(context, service, expiry);
         this.stages = stages;
-        this.callerIds = new CallerIds(context, clusterVersion);
-        this.cursors = new CursorRequests(context, service, clusterVersion, answers);
+        this.callerIds = new CallerIds(context);
+        this.cursors = new CursorRequests(context, service, answers);
         this.space = new SpaceGate(context, service);
     }
 
@@ -420,9 +420,6 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         SessionChange change = sessions.requested();
         if (change == SessionChange.KEEP_ALIVE || change == SessionChange.RESUME) {
             onRefused(sessions.session());
-            if (isOutOfSpace(index) && !service.hasLeaderExpiry()) {
-                raft.diskSpace().onKeepAliveRefused();
-            }
         }
         Reason withoutSpace = switch (change) {
             case ORDER, STRICT, HOLD -> Reason.FAILED;

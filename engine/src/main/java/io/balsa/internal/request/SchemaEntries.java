@@ -7,7 +7,6 @@ import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.StoredSchemas;
 import io.balsa.internal.statemachine.VersionInForce;
-import io.balsa.internal.wire.Features;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,6 @@ final class SchemaEntries {
     private final Raft raft;
     private final Service service;
     private final StoredSchemas schemas;
-    private final ClusterVersion version;
     private final Upgrades upgrades;
 
     private long term;
@@ -49,12 +47,11 @@ final class SchemaEntries {
 
     private boolean hasWarned;
 
-    SchemaEntries(LoopContext context, Service service, ClusterVersion version, Upgrades upgrades) {
+    SchemaEntries(LoopContext context, Service service, Upgrades upgrades) {
         this.context = context;
         this.raft = context.raft();
         this.service = service;
         this.schemas = service.schemas();
-        this.version = version;
         this.upgrades = upgrades;
     }
 
@@ -75,7 +72,7 @@ final class SchemaEntries {
         if (!knowsLogEnd) {
             if (!hasAppliedEarlierTerms() && !isFirstLeader()) {
                 // New types must pass every schema in the log first, and the log may end with a hold.
-                return upgrades.isOwnCommitted() || isBeforeSchemas() ? 0 : Raft.NOT_LEADER;
+                return upgrades.isOwnCommitted() ? 0 : Raft.NOT_LEADER;
             }
             knowsLogEnd = true;
             hasNews = true;
@@ -127,7 +124,7 @@ final class SchemaEntries {
             return dropRemovedCommands(own, lastSchema);
         }
         Change change = own.changeFrom(lastSchema);
-        if (change == Change.NARROWS && !version.isAnyMemberBefore(Features.UPGRADES)) {
+        if (change == Change.NARROWS) {
             return append(own.text());
         }
         if (!upgrades.isSchemaHeld() && upgrades.reports().isSchemaCommon()) {
@@ -146,7 +143,6 @@ final class SchemaEntries {
             upgrades.warnOfBreakingChange();
         }
         if ((service.version().isHeld() || upgrades.reports().isAnyBehind())
-                && !version.isAnyMemberBefore(Features.UPGRADES)
                 && own.withoutCommands(last) instanceof String text) {
             return text.equals(last) ? 0 : append(text);
         }
@@ -172,12 +168,6 @@ final class SchemaEntries {
 
     /** A group can be created during a rolling upgrade, and then begins with the schema of an older member. */
     private long appendFirst(StateMachineSchema own) {
-        if (isBeforeSchemas()) {
-            return 0;
-        }
-        if (!version.has(Features.SCHEMAS)) {
-            return own.isRequired() && !hasWaited() ? Raft.NOT_LEADER : 0;
-        }
         if (awaitsReports()) {
             return Raft.NOT_LEADER;
         }
@@ -195,10 +185,6 @@ final class SchemaEntries {
                 && !upgrades.isHeld()
                 && upgrades.reports().isIncomplete()
                 && !upgrades.reports().isAnyBehind();
-    }
-
-    private boolean isBeforeSchemas() {
-        return !version.has(Features.SCHEMAS) && version.isAnyMemberBefore(Features.SCHEMAS);
     }
 
     private boolean isFirstLeader() {

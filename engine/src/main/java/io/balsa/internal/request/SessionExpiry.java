@@ -86,18 +86,10 @@ public final class SessionExpiry {
     /** Leader: how long until a session ends, or an ended one is forgotten; {@link Long#MAX_VALUE} for never. */
     long msUntilSessionEnds() {
         if (!(deadlines() instanceof SessionDeadlines deadlines)) {
-            return service.msUntilSessionEnds(context.clock().nowMs());
+            return Long.MAX_VALUE;
         }
         long untilNs = deadlines.untilDueNs();
         return untilNs == Long.MAX_VALUE ? untilNs : Math.ceilDiv(untilNs, TimeUnit.MILLISECONDS.toNanos(1));
-    }
-
-    /** Leader: how long until a session needs an entry that only carries the time; {@link Long#MAX_VALUE} for never. */
-    public long msUntilNoOp() {
-        if (service.hasEvictions()) {
-            return 0;
-        }
-        return service.hasLeaderExpiry() ? Long.MAX_VALUE : msUntilEvent();
     }
 
     /** Leader: how long until the state machine has to hear that a session has ended. A group sleeps through the end of other sessions. */

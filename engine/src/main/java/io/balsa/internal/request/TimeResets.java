@@ -3,7 +3,6 @@ package io.balsa.internal.request;
 import io.balsa.api.ClusterRefusal;
 import io.balsa.api.Reason;
 import io.balsa.internal.core.Raft;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.TimeStamps;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,6 @@ final class TimeResets {
     private final List<TrackedRequest> waiting = new ArrayList<>();
     private final LoopContext context;
     private final Answers answers;
-    private final ClusterVersion version;
     private final ClockMonitor clocks;
     private final Reply reply;
     private long index;
@@ -27,10 +25,9 @@ final class TimeResets {
         void send(TrackedRequest to, @Nullable ClusterRefusal refusal);
     }
 
-    TimeResets(LoopContext context, Answers answers, ClusterVersion version, ClockMonitor clocks, Reply reply) {
+    TimeResets(LoopContext context, Answers answers, ClockMonitor clocks, Reply reply) {
         this.context = context;
         this.answers = answers;
-        this.version = version;
         this.clocks = clocks;
         this.reply = reply;
     }
@@ -66,9 +63,6 @@ final class TimeResets {
     private @Nullable ClusterRefusal refusal(Raft raft, long stamp) {
         if (!raft.takesCommands()) {
             return ClusterRefusal.TRANSFER_UNDER_WAY;
-        }
-        if (!version.has(Features.TIME_RESETS)) {
-            return ClusterRefusal.EARLIER_RELEASE;
         }
         if (!clocks.hasMajority()) {
             return ClusterRefusal.CLOCKS_DISAGREE;

@@ -95,11 +95,10 @@ public final class TimerPace implements LongSupplier {
                 && LostTimers.isHandledBy(service.stateMachine());
     }
 
-    /** Not while a reset is about to move the deadlines, and not in a log without a stored version, whose sessions may expire by its time. */
+    /** Not while a reset is about to move the deadlines. */
     private boolean mayHoldBack() {
         return TimeStamps.era(service.reachedStamp())
-                        == TimeStamps.era(context.raft().lastTimeStamp())
-                && (service.clusterVersion() > 0 || (service.reachedIndex() == 0 && service.reachedStamp() == 0));
+                == TimeStamps.era(context.raft().lastTimeStamp());
     }
 
     private long logMs() {

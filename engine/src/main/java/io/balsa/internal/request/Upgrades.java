@@ -7,7 +7,6 @@ import io.balsa.codec.EntryType;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.VersionInForce;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.CarrierSafeLogger;
 import java.util.ArrayList;
@@ -30,7 +29,7 @@ public final class Upgrades {
     private final LoopContext context;
     private final Raft raft;
     private final Service service;
-    private final ClusterVersion version;
+    private final MemberVersions versions;
     private final Answers answers;
     private final MemberCode own;
 
@@ -43,15 +42,15 @@ public final class Upgrades {
     /** A request to hold or release, whose entry is not applied yet. */
     private record Hold(long index, long term, TrackedRequest from, TimeResets.Reply reply) {}
 
-    Upgrades(LoopContext context, Service service, ClusterVersion version, Answers answers) {
+    Upgrades(LoopContext context, Service service, MemberVersions versions, Answers answers) {
         this.context = context;
         this.raft = context.raft();
         this.service = service;
-        this.version = version;
+        this.versions = versions;
         this.answers = answers;
         StateMachineSchema schema = service.schemas().own();
         this.own = MemberCode.of(service.version().own(), schema == null ? null : schema.text());
-        this.entries = new SchemaEntries(context, service, version, this);
+        this.entries = new SchemaEntries(context, service, this);
         service.explainUpgradesWith(this::obstacle);
     }
 
@@ -72,7 +71,7 @@ public final class Upgrades {
     }
 
     CodeReports reports() {
-        reports = reports == null ? new CodeReports(context, service, version.members, own) : reports;
+        reports = reports == null ? new CodeReports(context, service, versions, own) : reports;
         return reports;
     }
 
@@ -134,8 +133,6 @@ public final class Upgrades {
     void hold(TrackedRequest from, boolean isHeld, TimeResets.Reply reply) {
         if (!raft.takesCommands()) {
             reply.send(from, ClusterRefusal.TRANSFER_UNDER_WAY);
-        } else if (!version.has(Features.UPGRADES)) {
-            reply.send(from, ClusterRefusal.EARLIER_RELEASE);
         } else {
             long index = append(VersionInForce.hold(isHeld));
             if (index < 0) {

@@ -318,11 +318,6 @@ final class LoopParts {
         }
 
         @Override
-        public boolean sessionsFollowTime() {
-            return version.sessionsFollowTime();
-        }
-
-        @Override
         public boolean isSilent(int member) {
             return failureDetector.isSilent(member);
         }

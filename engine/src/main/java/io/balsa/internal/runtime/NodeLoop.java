@@ -206,7 +206,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         parts.load.timers.appendPartIfDue();
         if (raft.takesCommands()
                 && parts.applier.appliedIndex() == raft.lastIndex()
-                && (parts.load.timers.isRoundDue() || parts.proposals.expiry.msUntilNoOp() <= 0)) {
+                && (parts.load.timers.isRoundDue() || parts.service.hasEvictions())) {
             raft.origin(0, 0, clock.stampMs());
             raft.append(EntryType.NO_OP, NO_PAYLOAD, 0, 0);
         }
@@ -414,7 +414,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         }
         long timerMs = parts.service.hasTimersLeft() ? clock.nowMs() : parts.service.nextTimerMs();
         return Math.min(
-                Math.min(expiry.msUntilNoOp(), expiry.msUntilEvent()),
+                parts.service.hasEvictions() ? 0 : expiry.msUntilEvent(),
                 Math.min(
                         timerMs == Long.MAX_VALUE ? timerMs : timerMs - clock.nowMs(), parts.cluster.msUntilUpgrade()));
     }

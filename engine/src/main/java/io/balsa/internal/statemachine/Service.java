@@ -79,8 +79,6 @@ public final class Service {
     private boolean isPaused;
     private boolean isUnverified;
     private int clusterVersion;
-    private int assumedVersion;
-    private boolean hasKeptLog;
     private long codeVersion;
 
     /** Null while replicas are not compared. */
@@ -430,12 +428,6 @@ public final class Service {
         sessions.deadlines = null;
     }
 
-    /** How long after that cluster time an entry would end a session, or forget an ended one; exact if not positive. */
-    public long msUntilSessionEnds(long clockMs) {
-        long timeMs = clockMs + timers.setBackMs();
-        return hasLeaderExpiry() ? Long.MAX_VALUE : sessions.nextEndMs(timeMs) - timeMs;
-    }
-
     /** Who sent the commands of an entry; null if nobody was authenticated. */
     @Nullable
     Identity callerOf(EntryFrame entry) {
@@ -473,7 +465,6 @@ public final class Service {
         } else if (entry.typeRaw() == EntryType.UPGRADE.value()) {
             applyUpgrade(entry);
         } else if (entry.typeRaw() == EntryType.RESTORED.value()) {
-            hasKeptLog = true;
             sessions.evictAll().forEach(session -> reportEnded(session, SessionEnd.EVICTED));
         } else if (entry.typeRaw() == EntryType.EXPIRY.value()) {
             SessionDeadlines.apply(entry, sessions, session -> sessions.expire(session, sessionTimeMs(), onExpired));
@@ -481,9 +472,6 @@ public final class Service {
             raiseVersion(UnknownEntryException.checkVersion(entry.sequence()));
         } else if (entry.index() == 1) {
             onFounded(UnknownEntryException.checkVersion(entry.sequence()));
-        } else if (entry.typeRaw() == EntryType.NO_OP.value() && entry.sequence() > 0) {
-            // A leader of 0.4.0 or 0.5.0 has heard an older member.
-            assumedVersion = (int) Math.min(assumedVersion, entry.sequence());
         }
         terms = clusterVersion >= Features.APPLIED_TERMS ? AppliedTerms.after(terms, entry) : terms;
         long messageStep = clusterVersion >= Features.LINEAGE ? forks.onEntry(entry) : 0;
@@ -508,10 +496,9 @@ public final class Service {
         return AppliedTerms.lastAtMost(terms, limit);
     }
 
-    /** An earlier release passes this entry, so it switches nothing on. Releases before 0.4.0 did not record their older members. */
+    /** Switches on no rule of sessions: in stored logs, members of earlier releases have passed this entry and applied the next ones by their rules. */
     private void onFounded(int version) {
         clusterVersion = version >= Features.CLUSTER_VERSION ? version : 0;
-        assumedVersion = version >= Features.STRICT_ORDER ? version : Math.min(version, Features.SESSIONS);
     }
 
     /** At an entry at which every earlier release stops. */
@@ -569,37 +556,9 @@ public final class Service {
         }
     }
 
-    /** The cluster's version, as the log and snapshots store it (Rule 80); 0 while a release that stores none may be a member. */
+    /** The cluster's version, as the log and snapshots store it (Rule 80); 0 in data of the releases before 0.6.0. */
     public int clusterVersion() {
         return clusterVersion;
-    }
-
-    /** What the founders of a log without a stored version supported; 0 after a snapshot. */
-    public int assumedVersion() {
-        return assumedVersion;
-    }
-
-    /** The version that the entries of earlier releases prove, because an older member has stopped at them. */
-    public int provenVersion() {
-        return Math.max(sessions.version(), provenByOtherEntries());
-    }
-
-    private int provenByOtherEntries() {
-        Cursors cursors = feed.cursors();
-        if (version().isInUse()) {
-            return Features.UPGRADES;
-        } else if (hasKeptLog || feed.events().isRequested()) {
-            return Features.FEED_MODES;
-        } else if (schemas.hasAny() || (cursors != null && cursors.hasOwners())) {
-            return Features.SCHEMAS;
-        } else if (cursors != null) {
-            return Features.FEED;
-        } else if (!sessions.callers.isEmpty()) {
-            return Features.CALLERS;
-        } else if (era > 0 || sessions.hasBatches()) {
-            return Features.TIME_RESETS;
-        }
-        return sessions.size() > 0 ? Features.SESSIONS : 0;
     }
 
     /** Gives up the blocks that are kept for future results. */
@@ -816,7 +775,6 @@ public final class Service {
             isDiscarded = false;
             remaining = 0;
             clusterVersion = restoredVersion;
-            assumedVersion = 0;
             sessions = restoredSessions;
             resultMemory.sessions = restoredSessions;
             feed = restoredFeed;

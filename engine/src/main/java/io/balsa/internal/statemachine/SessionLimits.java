@@ -65,11 +65,11 @@ public final class SessionLimits {
      * Whether it can be asked what became of that command. Every replica remembers the answer, so there is none for one that nobody can
      * have sent.
      */
-    public boolean maySettle(long session, long number, boolean isCheckedByReplicas) {
+    public boolean maySettle(long session, long number) {
         Session known = service.findSession(session);
-        // One that is not there has ended, or its first entry is still to be applied.
+        // One that is not there has ended, or its first entry is still to be applied. The replicas check the number
+        // then.
         return known == null
-                ? isCheckedByReplicas || session <= service.reachedIndex()
-                : known.results.isAmong(Math.max(service.sessionConfig().maxCommands(), USUAL_CALLS), number);
+                || known.results.isAmong(Math.max(service.sessionConfig().maxCommands(), USUAL_CALLS), number);
     }
 }

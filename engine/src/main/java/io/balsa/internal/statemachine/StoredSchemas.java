@@ -174,11 +174,6 @@ public final class StoredSchemas {
         return inForce;
     }
 
-    /** Whether a schema is known to be committed, even if it has not been replayed yet. */
-    public boolean hasAny() {
-        return noted.lastIndex() > 0;
-    }
-
     public boolean wasInForce(String text) {
         return history.contains(text);
     }

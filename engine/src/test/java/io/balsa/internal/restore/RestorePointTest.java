@@ -263,11 +263,6 @@ class RestorePointTest {
         }
 
         @Override
-        public boolean isRequired() {
-            return false;
-        }
-
-        @Override
         public void checkLog(String stored, boolean mayBeNewer) {
             throw new IllegalStateException("cannot read " + stored);
         }

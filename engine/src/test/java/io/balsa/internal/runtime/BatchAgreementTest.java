@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Outcome;
 import io.balsa.internal.client.CallMethods;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.JournalException;
 import io.balsa.testing.MemoryDisk.Kind;
@@ -109,15 +108,6 @@ class BatchAgreementTest {
         assertThat(node(3).loop.raft().lastIndex()).isGreaterThan(BURST);
     }
 
-    @Test
-    void aClusterFoundedAtAnEarlierVersionWaitsForEveryFounder() {
-        nodes.useJournals(SHIPPED, SHIPPED, SHIPPED);
-        nodes.beginLogWith(Features.BATCH_AGREEMENT - 1);
-        nodes.kill(node(3));
-
-        assertThat(entriesOfABurst()).isEqualTo(BURST);
-    }
-
     /** Its journal may be one that stores no batches. */
     @Test
     void withCustomJournalsAFounderThatHasNeverAnsweredKeepsBatchesOff() {
@@ -129,17 +119,6 @@ class BatchAgreementTest {
         nodes.start(3);
         cluster.pass(500);
         assertThat(entriesOfABurst()).isOne();
-    }
-
-    /** Release 0.6.0 would misread the order of a marked entry. */
-    @Test
-    void theAgreementIsNotLoggedWhileARollbackIsPossible() {
-        nodes.beginLogWith(Features.CLUSTER_VERSION);
-        submitOneByOne(3);
-        assertThat(nodes.leader().loop.clusterVersion()).isEqualTo(Features.CLUSTER_VERSION);
-        restartWithoutNodeThree();
-
-        assertThat(entriesOfABurst()).isEqualTo(BURST);
     }
 
     private TurnedCluster.Node node(int id) {

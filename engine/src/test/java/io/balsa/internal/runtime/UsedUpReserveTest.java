@@ -13,15 +13,12 @@ import io.balsa.internal.client.SessionCalls.Name;
 import io.balsa.internal.runtime.SessionCluster.Remote;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.wire.CursorRequest;
-import io.balsa.internal.wire.Features;
 import io.balsa.node.Counter;
 import io.balsa.spi.Journal;
 import java.time.Duration;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions and cursors in a cluster whose disks are full, and whose reserves have no room for commands. */
 class UsedUpReserveTest {
@@ -45,10 +42,8 @@ class UsedUpReserveTest {
         return nodes.leader().sessions.of(session.id());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Features.LEADER_EXPIRY - 1, Features.LEADER_EXPIRY})
-    void onlyTheSessionOfACrashedClientExpiresWhenRoomReturns(int version) {
-        nodes.beginLogWith(version);
+    @Test
+    void onlyTheSessionOfACrashedClientExpiresWhenRoomReturns() {
         Remote live = cluster.keptAlive();
         Remote crashed = cluster.keptAlive();
         Name liveSession = live.session();

@@ -135,9 +135,9 @@ class ServiceTest {
         SessionConfig few = new SessionConfig(1_000_000_000L, 1, 1024, 1 << 16);
         Service strict = Service.of(new Alarms(), few);
         long session = new LogFixture(strict).openSession();
-        assertThat(strict.limits().maySettle(session, 100_000, false)).isTrue();
-        assertThat(strict.limits().maySettle(session, 1L << 40, false)).isFalse();
-        assertThat(strict.limits().maySettle(session - 1, 1L << 40, false)).isTrue();
+        assertThat(strict.limits().maySettle(session, 100_000)).isTrue();
+        assertThat(strict.limits().maySettle(session, 1L << 40)).isFalse();
+        assertThat(strict.limits().maySettle(session - 1, 1L << 40)).isTrue();
     }
 
     /** Were it split and sent again instead, a later batch could overtake it. */
@@ -151,13 +151,6 @@ class ServiceTest {
                 .isFalse();
         assertThat(strict.limits().takes(session, CommandNumber.pack(101, 101), 4096))
                 .isTrue();
-    }
-
-    /** A leader appends the question behind the entry that opens the session, and every replica would remember the answer. */
-    @Test
-    void nobodyCanAskAboutASessionThatIsStillToBeOpened() {
-        log.openSession();
-        assertThat(service.limits().maySettle(3, 1L << 40, false)).isFalse();
     }
 
     /** Only a command releases results: one that is refused for them would be refused for ever. */

@@ -1,17 +1,14 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Membership;
-import io.balsa.internal.wire.Features;
 import io.balsa.simulator.Certificates;
 import io.balsa.simulator.NamedCursor;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
-import io.balsa.simulator.frame.WireVersions;
 import io.balsa.simulator.machine.Histories;
 import io.balsa.simulator.machine.SimHistory;
 import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.EntryFrame;
-import io.balsa.spi.LogEnd;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +28,6 @@ final class ClusterView {
     private final Leaderships leaderships = new Leaderships();
     private final Acknowledgements acknowledgements = new Acknowledgements();
 
-    private final List<LogEnd> leaderExpiries = new ArrayList<>();
     private final Supplier<String> where;
 
     /** Of any committed configuration. */
@@ -146,10 +142,7 @@ final class ClusterView {
     }
 
     void appended(NodeView node, EntryFrame entry, long position) {
-        boolean isNew = followed().append(entry, node.journal().written().log().termAt(entry.index() - 1));
-        if (isNew && hasOldReleases && WireVersions.versionSetBy(entry) >= Features.LEADER_EXPIRY) {
-            leaderExpiries.add(new LogEnd(entry.term(), entry.index()));
-        }
+        followed().append(entry, node.journal().written().log().termAt(entry.index() - 1));
         node.journal().append(entry.term(), entry.index(), position);
     }
 
@@ -168,13 +161,6 @@ final class ClusterView {
             committed()
                     .add(node.termAt(index), seen.term(), node.node() instanceof Node real ? real.virtualTimeNs() : 0);
         }
-    }
-
-    /** Whether the leader ends sessions at that index. Under the version of 0.5.0, the wall clocks do. */
-    boolean hasLeaderExpiryAt(long index) {
-        return !hasOldReleases
-                || leaderExpiries.stream()
-                        .anyMatch(entry -> entry.index() <= index && committed().termAt(entry.index()) == entry.term());
     }
 
     /** Bytes of the committed entries after one index, up to another. */

@@ -146,16 +146,13 @@ public final class HistoryRecord {
         return openBatch;
     }
 
-    /** @return whether no node has written that entry before */
-    boolean append(EntryFrame entry, long previousTerm) {
-        boolean isNew = ledger.find(entry.index(), entry.term()) == null;
-        if (isNew) {
+    void append(EntryFrame entry, long previousTerm) {
+        if (ledger.find(entry.index(), entry.term()) == null) {
             ledger.add(entry, previousTerm, openBatch);
         }
         if (openBatch != null && openBatch.lastIndex() == entry.index()) {
             openBatch = null;
         }
-        return isNew;
     }
 
     public long commitIndex() {

@@ -39,10 +39,19 @@ final class LivesApart extends Checker {
         if (view.generation() > 0) {
             requireBegun(view, raft);
         }
-        if (view.now().isLeader() && raft.members().needLaterRelease()) {
+        if (view.now().isLeader() && hasReadmitted(view)) {
             raft.peers().forEach(peer -> requireOwnWord(view, peer));
             noteCommitted(view, raft);
         }
+    }
+
+    private static boolean hasReadmitted(NodeView leader) {
+        for (Member member : leader.membership().all()) {
+            if (leader.generationOf(member.id()) > 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void requireBegun(NodeView node, Raft raft) {

@@ -116,7 +116,6 @@ final class SessionsEnd extends HistoryChecker {
 
     private boolean isServing(NodeView view) {
         if (!view.stayedLeader()
-                || !cluster.hasLeaderExpiryAt(view.before().applied())
                 || !view.now().takesCommands()
                 || view.now().term() < term
                 || view.before().applied() < view.now().lastIndex()) {

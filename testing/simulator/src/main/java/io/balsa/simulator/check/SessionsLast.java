@@ -134,10 +134,6 @@ final class SessionsLast extends Checker {
         if (reason != SessionEnd.EXPIRED || !judged.add(new Expiry(session, committedAt(view, index)))) {
             return;
         }
-        if (!cluster.hasLeaderExpiryAt(index - 1)) {
-            count.exempt();
-            return;
-        }
         Position opening = committedAt(view, session);
         Position renewal = lastRenewal(view, opening, index);
         Position end = committedAt(view, index);

@@ -3,7 +3,6 @@ package io.balsa.simulator.check;
 import io.balsa.api.Member;
 import io.balsa.api.PeerStatus;
 import io.balsa.config.RaftConfig;
-import io.balsa.internal.wire.Features;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
 import io.balsa.simulator.frame.WireVersions;
@@ -27,8 +26,6 @@ final class VersionAgreed extends Checker {
     private final Int2ObjectHashMap<Knowledge> byNode = new Int2ObjectHashMap<>();
     /** The entries that set the present version, and whether each was written during a hold. */
     private final Map<LogEnd, Boolean> raises = new LinkedHashMap<>();
-
-    private boolean mayHaveExpiry;
 
     /** What one node has heard in its present term. */
     private static final class Knowledge {
@@ -87,8 +84,6 @@ final class VersionAgreed extends Checker {
         if (!node.isImitating() && cluster.ledger().find(entry.index(), entry.term()) == null) {
             requireMigrated(view, entry);
         }
-        mayHaveExpiry |= version >= Features.LEADER_EXPIRY;
-        require(mayHaveExpiry || !WireVersions.isExpiry(entry), view, "writes an entry that old members cannot read");
         if (version == WireVersions.CURRENT && !raises.containsKey(new LogEnd(entry.term(), entry.index()))) {
             raises.put(new LogEnd(entry.term(), entry.index()), cluster.isUpgradeHeld && entry.index() > 1);
             if (entry.index() > 1 && raisedIndex() == Long.MAX_VALUE) {

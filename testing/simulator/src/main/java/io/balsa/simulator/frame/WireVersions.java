@@ -29,8 +29,4 @@ public final class WireVersions {
         boolean founds = entry.index() == 1 && entry.type() == EntryType.CONFIGURATION;
         return founds || isRaise(entry) ? (int) entry.sequence() : 0;
     }
-
-    public static boolean isExpiry(EntryFrame entry) {
-        return entry.type() == EntryType.EXPIRY;
-    }
 }

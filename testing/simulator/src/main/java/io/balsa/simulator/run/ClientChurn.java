@@ -2,7 +2,6 @@ package io.balsa.simulator.run;
 
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
-import io.balsa.internal.wire.Features;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
@@ -49,10 +48,7 @@ final class ClientChurn {
         if (isOn) {
             boolean lasts = plan.parameters().get(Parameter.SESSION_MS) == 0
                     && plan.parameters().get(Parameter.MAX_SESSIONS) == 0;
-            // A cluster of an earlier version ages its sessions by the wall clocks.
-            long version = plan.parameters().get(Parameter.FIRST_VERSION);
-            boolean mayJumpAhead = !areClocksRight && version != 0 && version < Features.LEADER_EXPIRY;
-            simulation.restarts.begin(SESSION_TIMEOUTS * electionMs, lasts && !mayJumpAhead);
+            simulation.restarts.begin(SESSION_TIMEOUTS * electionMs, lasts);
             stepLater();
             simulation.observe(new NodeObserver() {
                 @Override

@@ -61,11 +61,6 @@ public final class OwnSchema implements StateMachineSchema {
     }
 
     @Override
-    public boolean isRequired() {
-        return schema.writesBinary();
-    }
-
-    @Override
     public Change changeFrom(String storedText) {
         Change known = changeByText.get(storedText);
         return known != null
