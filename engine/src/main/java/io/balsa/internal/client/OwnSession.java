@@ -10,7 +10,6 @@ import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionReplyDecoder;
 import io.balsa.internal.client.UnknownOutcomes.Doubt;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.Backoff;
 import io.balsa.spi.CarrierSafeLogger;
@@ -25,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Loop thread.
  */
 public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSession {
+    private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.client");
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PATIENCE_NS = 1_000 * MS;
     static final long PAUSE_NS = 10 * MS;
@@ -52,17 +52,11 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
     private @Nullable Closing closing;
     private @Nullable Reservations reservations;
 
-    /** Null if the session has the highest {@link OrderLevel}. */
-    private @Nullable OrderUpgrade upgrade;
-
     /** Why the last attempt to open a session failed, until the next is due. Commands end with it. */
     private @Nullable Reason refusal;
 
     private boolean isRefusalNew;
-    private boolean hasUnorderedMember;
-
-    /** The last that was known; 0 before. */
-    private int leaderVersion;
+    private boolean hasWarnedOfOrder;
 
     private long id;
 
@@ -126,29 +120,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             isWanted |= refusal == null;
             return isWithout || refusal() != null;
         }
-        boolean isAsking = upgrade != null && upgrade.level == OrderLevel.NONE && upgrade.ask();
-        // The older member may have been upgraded since the last answer.
-        return !(isAsking && hasUnorderedMember);
-    }
-
-    @Override
-    public boolean isOrdered() {
-        return id != 0 && (upgrade == null || upgrade.level != OrderLevel.NONE);
-    }
-
-    @Override
-    public boolean mayReorder() {
-        return hasUnorderedMember && !isOrdered();
-    }
-
-    private void onOrderRefused(Reason reason) {
-        hasUnorderedMember = reason == Reason.OUT_OF_ORDER || (hasUnorderedMember && reason != Reason.FAILED);
-    }
-
-    private void onUpgraded() {
-        upgrade = upgrade == null || upgrade.level == OrderLevel.STRICT ? null : upgrade;
-        hasUnorderedMember &= !isOrdered();
-        calls.useGuards(upgrade == null);
+        return true;
     }
 
     /** Why commands end without being sent; null when they do not. */
@@ -160,17 +132,11 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         return kept == null ? refusal : kept.refusal;
     }
 
-    /** As {@link #refusal}, for a batch that is about to leave. Asks for guards if it could use them. */
+    /** As {@link #refusal}, for a batch that is about to leave. */
     @Nullable
     Reason refusalOf(Request request) {
-        if (!request.breaksOnRejection() || refusal() != null || (id != 0 && upgrade == null)) {
-            return refusal();
-        }
-        if (id != 0 && upgrade != null) {
-            upgrade.ask();
-        }
-        // Its stream released it in an earlier session, which had guards.
-        return request.isGuarded() ? Reason.FORGOTTEN : null;
+        // Its stream released it in an earlier session, and nothing guards it without one.
+        return id == 0 && refusal() == null && request.isGuarded() ? Reason.FORGOTTEN : refusal();
     }
 
     long nowNs() {
@@ -258,6 +224,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
                 || (reservations != null && !reservations.isEmpty());
     }
 
+    @Override
     public boolean isOpen() {
         return id != 0;
     }
@@ -366,11 +333,28 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
      *
      * @return the id of its session, which an earlier request may have opened; 0 if that has ended already
      */
-    private long takeOpened(long index, DirectBuffer reply, int offset, int length) {
+    private long takeOpened(DirectBuffer reply, int offset) {
         token += TOKEN_STEP;
-        return length < Long.BYTES
-                ? index
-                : reply.getLong(offset + SessionReplyDecoder.holderEncodingOffset(), SessionReplyDecoder.BYTE_ORDER);
+        return reply.getLong(offset + SessionReplyDecoder.holderEncodingOffset(), SessionReplyDecoder.BYTE_ORDER);
+    }
+
+    /**
+     * Whether a reply gives a session in which the replicas would not enforce Rules 60, 71 and 72. A leader of 0.9.0 opens those in a log that
+     * was not migrated (Rule 80). That counts as a refusal.
+     */
+    private boolean lacksStrictOrder(DirectBuffer reply, int offset, int length) {
+        int strict = SessionReplyDecoder.strictEncodingOffset();
+        if (length > strict && reply.getByte(offset + strict) != 0) {
+            return false;
+        }
+        if (!hasWarnedOfOrder) {
+            hasWarnedOfOrder = true;
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the cluster's version is too old for the sessions of this release, so commands wait: upgrade and"
+                            + " start every member (see docs/upgrading.md)");
+        }
+        return true;
     }
 
     private void setWithout(boolean value) {
@@ -378,7 +362,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         calls.forms().session().onAvailable(!value);
     }
 
-    private void onOpened(long index, SessionCalls.Name name, OrderLevel level) {
+    private void onOpened(long index, SessionCalls.Name name) {
         setWithout(false);
         isWanted = false;
         openAtNs = nowNs;
@@ -389,8 +373,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             kept.publicCheck = check;
         }
         firstNumber = calls.numbers().next();
-        upgrade = new OrderUpgrade(level);
-        onUpgraded();
+        calls.useGuards(true);
     }
 
     /**
@@ -406,8 +389,6 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             openAtNs = turnNs;
             settleAtNs = turnNs;
         }
-        leaderVersion = version == 0 ? leaderVersion : version;
-        hasUnorderedMember |= version != 0 && version < Features.ORDER;
         // The sender sees a refusal for at least one turn, however late that comes.
         refusal = isRefusalNew || nowNs - openAtNs < 0 ? refusal : null;
         isRefusalNew = false;
@@ -420,7 +401,7 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             open();
         }
         if (reservations != null) {
-            reservations.poll(nowNs, version);
+            reservations.poll(nowNs, version != 0);
         }
         // Until none is left, or there is no room for a question.
         Doubt doubt = nextDoubt();
@@ -600,13 +581,13 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
             isOpening = false;
-            long opened = takeOpened(index, result, offset, length);
+            if (lacksStrictOrder(result, offset, length)) {
+                openAtNs = nowNs + LONG_PAUSE_NS;
+                return;
+            }
+            long opened = takeOpened(result, offset);
             if (opened != 0) {
-                // An entry OPEN stores no check, and has no reply.
-                onOpened(
-                        opened,
-                        new SessionCalls.Name(opened, length == 0 ? 0 : calls.check()),
-                        OrderLevel.of(result, offset, length));
+                onOpened(opened, new SessionCalls.Name(opened, calls.check()));
             }
         }
 
@@ -615,9 +596,8 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             isOpening = false;
             isRefusalNew = isDenial(reason) || isLackOfRoom(reason);
             refusal = isRefusalNew ? reason : null;
-            setWithout(!isRefusalNew && (isWithout || reason == Reason.FAILED || reason == Reason.OUT_OF_ORDER));
+            setWithout(!isRefusalNew && (isWithout || reason == Reason.FAILED));
             isWanted &= !isRefusalNew;
-            onOrderRefused(reason);
             onRefused(reason);
             openAtNs = nowNs + (isWithout ? LONG_PAUSE_NS : PAUSE_NS);
         }
@@ -657,56 +637,12 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
     }
 
     /**
-     * For a session that opened before the leader had heard every member support the highest {@link OrderLevel}: asks for the next level when a
-     * command needs it, at most once a second.
-     */
-    private final class OrderUpgrade implements Repeatable {
-        private final long sessionId = id;
-        private OrderLevel level;
-        private boolean isAsking;
-        private long askAtNs = nowNs;
-
-        OrderUpgrade(OrderLevel level) {
-            this.level = level;
-        }
-
-        /** @return whether a request is in flight */
-        boolean ask() {
-            boolean isFirstStep = level == OrderLevel.NONE;
-            if (!isAsking
-                    && leaderVersion >= (isFirstStep ? Features.ORDER : Features.STRICT_ORDER)
-                    && nowNs - askAtNs >= 0) {
-                isAsking = true;
-                SessionChange change = isFirstStep ? SessionChange.ORDER : SessionChange.STRICT;
-                askWithBackOff(encode(change, sessionId, 0, check, 0), this);
-            }
-            return isAsking;
-        }
-
-        @Override
-        public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
-            isAsking = false;
-            level = level == OrderLevel.NONE ? OrderLevel.ORDERED : OrderLevel.STRICT;
-            onUpgraded();
-        }
-
-        @Override
-        public void onNotAppended(long correlationId, Reason reason) {
-            isAsking = false;
-            askAtNs = nowNs + LONG_PAUSE_NS;
-            onOrderRefused(reason);
-        }
-    }
-
-    /**
      * For a client with a session timeout: opens or resumes the session at once, keeps it alive, and finds out whether another process has
      * resumed it (Rule 44). Such a client never sends a command without a session. One request is in flight at a time.
      */
     private final class KeptSession implements Repeatable {
         /** In the session's name. After a resumption, commands have another check. */
         private int publicCheck = check;
-
-        private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.client");
 
         /** Keep-alives in one timeout. */
         private static final int KEEP_ALIVES = 4;
@@ -787,7 +723,6 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
                 return;
             }
             reply.wrap(result, offset, SessionReplyDecoder.BLOCK_LENGTH, SessionReplyDecoder.SCHEMA_VERSION);
-            OrderLevel level = OrderLevel.of(result, offset, length);
             SessionChange change = asked;
             SessionCalls.Name resumed = wanted.resumed();
             asked = null;
@@ -795,13 +730,16 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             forgetLackOfRoom();
             if (change == SessionChange.KEEP_ALIVE) {
                 onKeepAlive(reply.holder());
+            } else if ((change == SessionChange.BEGIN || reply.holder() == index)
+                    && lacksStrictOrder(result, offset, length)) {
+                pauseNs = LONG_PAUSE_NS;
             } else if (change == SessionChange.BEGIN) {
-                onBegun(takeOpened(index, result, offset, length), level);
+                onBegun(takeOpened(result, offset));
             } else if (reply.holder() == index && resumed != null) {
                 // A number that this cluster never gave is from another history.
                 boolean isForeign = wanted.lastMessage() > reply.messages() && wanted.lastMessage() != Long.MAX_VALUE;
                 heardBefore = isForeign ? ~reply.messages() : Math.min(wanted.lastMessage(), reply.messages());
-                onKept(index, resumed, level);
+                onKept(index, resumed);
                 if (length >= SessionReplyDecoder.BLOCK_LENGTH) {
                     check = reply.ownCheck();
                 }
@@ -811,20 +749,20 @@ public final class OwnSession implements Sequencer.Session, SessionCalls.OpenSes
             }
         }
 
-        private void onBegun(long opened, OrderLevel level) {
+        private void onBegun(long opened) {
             if (opened != 0) {
                 heardBefore = heardBefore == -1 ? -1 : 0;
-                onKept(opened, new SessionCalls.Name(opened, calls.check()), level);
+                onKept(opened, new SessionCalls.Name(opened, calls.check()));
             }
         }
 
-        private void onKept(long index, SessionCalls.Name name, OrderLevel level) {
+        private void onKept(long index, SessionCalls.Name name) {
             replaced = 0;
             last = index;
             refusal = null;
             intervalNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, reply.idleMs())) / KEEP_ALIVES;
             pauseNs = intervalNs;
-            onOpened(index, name, level);
+            onOpened(index, name);
         }
 
         private void onKeepAlive(long holder) {

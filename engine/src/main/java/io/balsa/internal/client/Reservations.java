@@ -3,7 +3,6 @@ package io.balsa.internal.client;
 import io.balsa.api.CommandId;
 import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
-import io.balsa.internal.wire.Features;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +12,7 @@ import org.agrona.DirectBuffer;
 /**
  * Ids that callers have reserved. An open number retains the results of all later commands. So if one stays open, the cluster is asked to hold
  * it, and it is closed here (Rule 71). An id that is not used in time is settled as never applied. So is one that keeps other commands out
- * of a cluster that cannot hold it, because the leader has not heard every member or one runs an earlier release. Loop thread.
+ * of a cluster that cannot hold it, because the session holds too many or the disks are full. Loop thread.
  */
 final class Reservations {
     /** An id that is used promptly needs no entry for a hold. */
@@ -36,7 +35,6 @@ final class Reservations {
     private final OwnSession session;
     private long pausedUntilNs;
     private boolean areHoldsRefused;
-    private boolean isLeaderOlder;
 
     /** Whether the leader has refused a command for lack of room, and has applied none since. */
     private boolean isStalled;
@@ -80,13 +78,12 @@ final class Reservations {
         return true;
     }
 
-    /** Once a turn. {@code version}: of the leader, or 0. */
-    void poll(long nowNs, int version) {
+    /** Once a turn. */
+    void poll(long nowNs, boolean hasLeader) {
         while (!byDeadline.isEmpty() && nowNs - byDeadline.first().untilNs() >= 0) {
             expire(byDeadline.first());
         }
-        isLeaderOlder = version == 0 ? isLeaderOlder : version < Features.STRICT_ORDER;
-        boolean mayAsk = version >= Features.STRICT_ORDER && nowNs - pausedUntilNs >= 0 && !calls.isClosed();
+        boolean mayAsk = hasLeader && nowNs - pausedUntilNs >= 0 && !calls.isClosed();
         while (!toHold.isEmpty()) {
             CommandId id = toHold.element().id();
             if (!calls.numbers().isOpen(id.number())) {
@@ -111,7 +108,7 @@ final class Reservations {
     /** The leader has no room for a command of this session. */
     void onBusy(long nowNs) {
         Reservation oldest = byNumber.get(calls.numbers().lowest());
-        if (oldest == null || !(areHoldsRefused || isLeaderOlder)) {
+        if (oldest == null || !areHoldsRefused) {
             return;
         }
         stalledSinceNs = isStalled ? stalledSinceNs : nowNs;

@@ -434,7 +434,7 @@ public final class Sender {
             }
             sequencer.admit(request, session);
         }
-        if (!request.isChained() && mustWaitUnchained(request)) {
+        if (!request.isChained() && !sequencer.mayLeaveUnchained(request)) {
             waitsForEarlier = true;
             return false;
         }
@@ -442,15 +442,6 @@ public final class Sender {
             session.number(request);
         }
         return true;
-    }
-
-    /** Also for the parts of a batch that was admitted whole. A stream keeps its order even beside a member without one. */
-    private boolean mustWaitUnchained(Request request) {
-        if (!session.mayReorder()) {
-            return !sequencer.mayLeaveUnchained(request);
-        }
-        return request.segment() != null
-                && (request.previousInStream != null || calls.unknownOutcomes().mayApplyAny());
     }
 
     /** A frame of replies came, and was found whole. A reply to nothing in flight is late or repeated, and ignored. */

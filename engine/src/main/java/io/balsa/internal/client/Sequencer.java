@@ -20,11 +20,8 @@ final class Sequencer {
         /** Whether commands may leave, or be refused. */
         boolean isReady();
 
-        /** Whether the session is open, and the cluster enforces the order of its commands. */
-        boolean isOrdered();
-
-        /** Whether a member runs a release without the order, so that commands are pipelined as in that release. */
-        boolean mayReorder();
+        /** If not, commands leave without a session, and nobody else enforces their order. */
+        boolean isOpen();
 
         /** Whether a command of that number belongs to the present session. */
         boolean has(long number);
@@ -81,11 +78,7 @@ final class Sequencer {
         if (!request.isChained() && (hasAbandonedCall() || throttleOf(request).mayHoldAdmitted())) {
             return false;
         }
-        if (session.mayReorder()) {
-            // Waits for the chain of an ended session: a rewind would send a command without a session twice.
-            return request.isChained() || !Objects.requireNonNull(oldest).isChained();
-        }
-        if (request.isReserved() || !session.isOrdered()) {
+        if (request.isReserved() || !session.isOpen()) {
             return request.isChained()
                     || (mayLeaveUnchained(request) && throttleOf(request).hasRoom());
         }
@@ -123,7 +116,7 @@ final class Sequencer {
     void admit(Request request, Session session) {
         request.onAdmitted();
         cursor = after(request);
-        if (request.isReserved() || !session.isOrdered()) {
+        if (request.isReserved() || !session.isOpen()) {
             chainEnd = 0;
             if (request.isReserved() && request.segment() == null && request.isBlocking()) {
                 remove(request);

@@ -3,6 +3,8 @@ package io.balsa.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Reason;
+import io.balsa.codec.BooleanType;
+import io.balsa.codec.CommandOrder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.RepliesDecoder;
 import io.balsa.codec.RepliesEncoder;
@@ -10,9 +12,9 @@ import io.balsa.codec.ReplyStatus;
 import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.RequestsDecoder.RequestDecoder;
+import io.balsa.codec.SessionReplyEncoder;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.FrameSink;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
@@ -40,7 +42,7 @@ final class SenderFixture implements FrameSink {
     private final List<Sent> sent = new ArrayList<>();
 
     /** One request as the leader receives it. */
-    record Sent(long token, RequestKind kind, long session, long sequence, List<String> payloads) {
+    record Sent(long token, RequestKind kind, long session, long sequence, CommandOrder order, List<String> payloads) {
         long number() {
             return CommandNumber.number(sequence);
         }
@@ -59,14 +61,36 @@ final class SenderFixture implements FrameSink {
         sender = new Sender(queue.calls, session, envelope, PROCESS, limits.build());
     }
 
-    /** At a leader of the release before the order, so that batches do not wait for each other. */
     SenderFixture openSession(long id) {
+        grant(askForSession(), id, true);
+        return this;
+    }
+
+    /** As in a cluster with {@code balsa.sessions.max-open = 0}. */
+    SenderFixture withoutSession() {
+        refuse(askForSession(), ReplyStatus.NOT_APPENDED, Reason.FAILED);
+        return this;
+    }
+
+    Sent askForSession() {
         assertThat(session.isReady()).isFalse();
-        session.poll(queue.nowNs, Features.ORDER - 1);
+        session.poll(queue.nowNs, RequestsDecoder.SCHEMA_VERSION);
         List<Sent> opening = send();
         assertThat(opening).extracting(Sent::kind).containsExactly(RequestKind.SESSION);
-        applied(opening.getFirst(), id, false, List.of(""));
-        return this;
+        return opening.getFirst();
+    }
+
+    /** Answers a request to open or resume a session. */
+    void grant(Sent request, long id, boolean isStrict) {
+        UnsafeBuffer reply = new UnsafeBuffer(new byte[SessionReplyEncoder.BLOCK_LENGTH]);
+        new SessionReplyEncoder()
+                .wrap(reply, 0)
+                .holder(id)
+                .idleMs(60_000)
+                .ordered(BooleanType.TRUE)
+                .strict(BooleanType.TRUE);
+        int length = isStrict ? SessionReplyEncoder.ownCheckEncodingOffset() : SessionReplyEncoder.strictEncodingOffset();
+        reply(request, ReplyStatus.APPLIED, id, 0, new UnsafeBuffer(reply, 0, length));
     }
 
     /** Takes what is queued and sends what waits. @return what left */
@@ -132,8 +156,13 @@ final class SenderFixture implements FrameSink {
             UnsafeBuffer payload = new UnsafeBuffer(0, 0);
             request.wrapPayload(payload);
             List<String> payloads = payloads(request.kind(), payload);
-            sent.add(
-                    new Sent(request.correlationId(), request.kind(), request.session(), request.sequence(), payloads));
+            sent.add(new Sent(
+                    request.correlationId(),
+                    request.kind(),
+                    request.session(),
+                    request.sequence(),
+                    request.order(),
+                    payloads));
         }
         return true;
     }

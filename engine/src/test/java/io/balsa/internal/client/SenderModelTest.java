@@ -4,6 +4,7 @@ import static io.balsa.internal.client.CallsFixture.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Reason;
+import io.balsa.codec.CommandOrder;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.codec.RequestKind;
 import io.balsa.config.LimitsConfig;
@@ -46,6 +47,9 @@ class SenderModelTest {
     private final Set<Long> kindsWithLongResults = new HashSet<>();
     private long calls;
 
+    /** The number that continues the chain, as the replicas know it. */
+    private long nextNumber;
+
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void eachCallHasOneTrueOutcomeAndCommandsLeaveInOrder(long seed) {
@@ -77,6 +81,10 @@ class SenderModelTest {
             long id = Long.parseLong(words.get(0));
             assertThat(waiting.remove(id)).as("first outcome of %d", id).isTrue();
             kindsOfOutcome.add(words.get(1));
+            if (!words.get(1).equals("applied") && kinds.get(id) == CallForms.SUBMIT) {
+                // The rest of its chain is void, and waits for a pause.
+                refusedAtNs.put(kinds.get(id), queue.nowNs);
+            }
             if (words.get(1).equals("applied")) {
                 assertThat(id(words.get(2))).isEqualTo(id);
             } else if (words.get(1).equals("not")) {
@@ -126,14 +134,14 @@ class SenderModelTest {
         }
     }
 
-    /** After a refusal, calls wait for a pause, or for the results of others of their kind. Long results also make them wait for those. */
+    /** After a refusal, calls wait for a pause, or for the results of others of their kind. Long results, or a new chain, also make them wait for those. */
     private boolean isHeldBack(long kind) {
         long inFlight = underWay.stream()
                 .flatMap(request -> ids(request).stream())
                 .filter(id -> waiting.contains(id) && kinds.get((long) id) == kind)
                 .count();
         Long atNs = refusedAtNs.get(kind);
-        return (inFlight > 0 && (atNs != null || kindsWithLongResults.contains(kind)))
+        return (inFlight > 0 && (atNs != null || kind == CallForms.SUBMIT || kindsWithLongResults.contains(kind)))
                 || (atNs != null && queue.nowNs - atNs <= LONGEST_PAUSE_NS);
     }
 
@@ -145,8 +153,7 @@ class SenderModelTest {
         long number = request.number();
         for (long id : ids(request)) {
             if (request.session() == SenderFixture.SESSION) {
-                numbers.putIfAbsent(id, number);
-                assertThat(numbers.get(id)).isEqualTo(number++);
+                assertThat(numbers.getOrDefault(id, number)).isEqualTo(number++);
             } else {
                 assertThat(mayBeApplied.contains(id))
                         .as("%d may apply twice", id)
@@ -160,7 +167,10 @@ class SenderModelTest {
             return;
         }
         Sent request = underWay.remove(random.nextInt(underWay.size()));
-        boolean isAwaited = waiting.contains(ids(request).getFirst());
+        // A batch of the session that was sent again has another token, although its calls still wait.
+        boolean isAwaited = request.session() == SenderFixture.SESSION
+                ? link.sender.isPending(request.token())
+                : waiting.contains(ids(request).getFirst());
         long ignored = link.sender.ignoredReplies();
         switch (random.nextInt(8)) {
             case 0 -> link.refuse(request, ReplyStatus.NOT_APPENDED, Reason.NOT_LEADER);
@@ -186,14 +196,31 @@ class SenderModelTest {
         link.refuse(request, ReplyStatus.UNKNOWN, Reason.LEADER_LOST);
     }
 
-    private void markInDoubt(Sent request) {
+    /** @return false if the replicas skip the request, because it does not continue the chain (Rule 60) */
+    private boolean markInDoubt(Sent request) {
+        long number = request.number();
+        if (request.session() == SenderFixture.SESSION
+                && numbers.getOrDefault(ids(request).getFirst(), 0L) != number) {
+            if (request.order() == CommandOrder.NEXT ? number != nextNumber : number < nextNumber) {
+                return false;
+            }
+            for (long id : ids(request)) {
+                assertThat(numbers.put(id, number++)).as("%d applies twice", id).isNull();
+            }
+            nextNumber = number;
+        }
         if (request.kind() != RequestKind.QUERY) {
             mayBeApplied.addAll(ids(request));
         }
+        return true;
     }
 
     private void apply(Sent request, Random random) {
-        markInDoubt(request);
+        if (!markInDoubt(request)) {
+            link.refuse(request, ReplyStatus.NOT_APPENDED, Reason.OUT_OF_ORDER);
+            refusedAtNs.put((long) CallForms.SUBMIT, queue.nowNs);
+            return;
+        }
         List<String> results = request.payloads();
         if (results.stream().anyMatch(result -> result.length() > 1_000)) {
             kindsWithLongResults.add(kinds.get((long) ids(request).getFirst()));

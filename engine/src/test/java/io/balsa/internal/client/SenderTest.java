@@ -92,21 +92,23 @@ class SenderTest {
 
     @Test
     void aCommandBehindAnExpiredOneAndAWaitingOneIsSentOnce() {
-        CallForms stream = queue.calls.forms().in(new CallStream());
-        UnsafeBuffer command = new UnsafeBuffer(new byte[] {'s'});
-        stream.call(SUBMIT, command, 0, 1, TIMEOUT_NS, 1, queue.outcomes);
-        assertSends("ONCE 1 [s]");
-        queue.call(PLAIN, 2, "expires", 1);
-        queue.take().forEach(link.sender::add);
-        stream.call(SUBMIT, command, 0, 1, TIMEOUT_NS, 3, queue.outcomes);
-        queue.take().forEach(link.sender::add);
-        queue.call(PLAIN, 4, "once", TIMEOUT_NS);
-        queue.nowNs += 2;
+        SenderFixture without = new SenderFixture(CallsFixture.limits()).withoutSession();
+        CallsFixture calls = without.queue;
+        calls.submit(1, "s");
+        assertThat(without.send()).extracting(Sent::toString).containsExactly("SUBMIT [s]");
 
-        link.applied(assertSends("SUBMIT [once]").getFirst(), 20, false, List.of("done"));
+        calls.call(PLAIN, 2, "expires", 1);
+        calls.take().forEach(without.sender::add);
+        calls.submit(3, "waits");
+        calls.take().forEach(without.sender::add);
+        calls.call(PLAIN, 4, "once", TIMEOUT_NS);
+        calls.nowNs += 2;
 
-        assertSends();
-        assertThat(outcomes).hasSize(2).endsWith("4 applied done");
+        List<Sent> sent = without.send();
+        assertThat(sent).extracting(Sent::toString).containsExactly("SUBMIT [once]");
+        without.applied(sent.getFirst(), 20, false, List.of("done"));
+        assertThat(without.send()).isEmpty();
+        assertThat(calls.outcomes.told).hasSize(2).endsWith("4 applied done");
     }
 
     @Test
