@@ -38,8 +38,7 @@ public enum ClusterRefusal {
      */
     NO_MAJORITY(13),
     /**
-     * A member runs a release that does not support the request, or the leader does not know its release yet. Upgrade, start or remove that
-     * member.
+     * A new member runs a release that is older than the cluster's version, or has a journal that cannot store its log. Upgrade that member.
      */
     EARLIER_RELEASE(14),
     /** The member was readmitted 127 times. Replace it by one with another id. */

@@ -26,7 +26,7 @@ public interface Command {
      * replay. A command from a member's own process has the name {@code member-ID} and the role {@code operate}.
      *
      * @return never null for a command that was appended with {@code balsa.security.mode = require}, and always null with {@code off}. With
-     *     {@code prefer}, null for a plain-text client, and for all callers until every member supports identities
+     *     {@code prefer}, null for a plain-text client
      */
     default @Nullable Identity caller() {
         return null;

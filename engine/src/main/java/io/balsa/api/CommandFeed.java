@@ -49,7 +49,7 @@ public interface CommandFeed extends AutoCloseable {
      * events of an index come before its command, if it has one. If the handler throws, the next call delivers that event again.
      *
      * <p>The log does not hold events, so members record them, up to {@code balsa.limits.max-feed-event-bytes}. Before a cluster's first call of
-     * this method they keep only a few hundred, and lose those at a restart. That first call needs every member to run 0.3.0 or later.
+     * this method they keep only a few hundred, and lose those at a restart.
      *
      * @return the number of commands and events delivered
      * @throws GapException also if the events at the position are no longer recorded

@@ -100,7 +100,7 @@ public interface Effects {
 
     /**
      * Whether {@link #sendToAllSessions}, {@link #nextSession} and {@link #endSession} work at this position of the log. That is so from the first
-     * session of a new cluster, and in an upgraded one once every member supports them. It is the same on every replica, and never becomes
+     * session of a new cluster, and in a log from before 0.5.0 from its upgrade on. It is the same on every replica, and never becomes
      * false again. Queries may ask too.
      */
     default boolean canManageSessions() {

@@ -105,7 +105,7 @@ public interface StateMachine {
      * Called when a client's session opens, before any of its commands. Every replica calls this at the same log position. The rules of
      * {@link #apply} apply here too, and {@link Effects} may be used. A session that a restarted client resumes does not open again.
      *
-     * <p>A cluster that is upgraded reports sessions only once every member supports it, and then begins with those that are open.
+     * <p>A log from before 0.2.0 reports sessions only from its upgrade on, and then begins with those that are open.
      *
      * @param session as {@link Command#session()} returns it
      * @param owner who opened it, as {@link Command#caller()}

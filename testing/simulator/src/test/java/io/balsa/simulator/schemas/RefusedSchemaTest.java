@@ -49,11 +49,6 @@ class RefusedSchemaTest {
         }
 
         @Override
-        public boolean isRequired() {
-            return true;
-        }
-
-        @Override
         public void checkLog(String stored, boolean mayBeNewer) {
             if (refuses) {
                 throw new IllegalStateException("conflicting schema");

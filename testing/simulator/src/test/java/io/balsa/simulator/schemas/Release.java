@@ -34,11 +34,6 @@ record Release(char family, int version, String text) implements StateMachineSch
     }
 
     @Override
-    public boolean isRequired() {
-        return true;
-    }
-
-    @Override
     public void checkLog(String stored, boolean mayBeNewer) {
         Release other = parse(stored);
         if (other.family != family) {
