@@ -4,8 +4,8 @@ import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.membership.TermGaps;
+import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.internal.statemachine.Service;
-import io.balsa.internal.wire.Features;
 import org.jspecify.annotations.Nullable;
 
 /** What a replica reports of its history, from its log and the forks that it has applied (Rules 82 and 83). Loop thread. */
@@ -19,7 +19,7 @@ final class OwnHistory {
     static Lineage toAnnounce(Raft raft, Service service, long appliedIndex) {
         long appliedTerm = service.forks().term();
         // A restored snapshot has the version, and no root yet.
-        if (appliedTerm == 0 && service.clusterVersion() < Features.LINEAGE && !service.isDiscarded()) {
+        if (appliedTerm == 0 && service.clusterVersion() < RuleVersions.LINEAGE && !service.isDiscarded()) {
             appliedTerm = termOf(raft, appliedIndex);
         }
         return TermGaps.separates(appliedTerm, raft.term())

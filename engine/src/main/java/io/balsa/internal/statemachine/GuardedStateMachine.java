@@ -12,7 +12,6 @@ import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.ProcessErrors;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.internal.wire.UnknownEntryException;
@@ -109,7 +108,7 @@ public final class GuardedStateMachine {
         }
         session = null;
         isRepeated = false;
-        isGuarded = Guards.isGuarded(entry.orderRaw()) && service.sessionsHave(Features.STRICT_ORDER);
+        isGuarded = Guards.isGuarded(entry.orderRaw()) && service.sessionsHave(RuleVersions.STRICT_ORDER);
         caller = entry.isOnce() || entry.isCommand() ? service.callerOf(entry) : null;
         if (entry.isOnce()) {
             Session known = service.touch(entry.session(), caller);
@@ -127,7 +126,7 @@ public final class GuardedStateMachine {
             }
             int order = isGuarded ? Guards.unguarded(entry.orderRaw()) : entry.orderRaw();
             if (!isRepeated
-                    && service.sessionsHave(Features.ORDER)
+                    && service.sessionsHave(RuleVersions.ORDER)
                     && !known.advance(order, first, entry.indexCount())) {
                 return Reason.OUT_OF_ORDER;
             }

@@ -15,7 +15,6 @@ import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.stored.FeedSection;
 import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.internal.wire.CallerCodec;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.UnknownEntryException;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotStore;
@@ -311,7 +310,7 @@ public final class Service {
         return sessions.hasEvictions();
     }
 
-    /** Whether an entry has switched that {@linkplain Features feature} of sessions on. */
+    /** Whether an entry has switched that {@linkplain RuleVersions rule} of sessions on. */
     public boolean sessionsHave(int feature) {
         return sessions.has(feature);
     }
@@ -385,7 +384,7 @@ public final class Service {
     }
 
     private void report(Runnable event) {
-        if (!sessions.has(Features.SESSION_EVENTS)) {
+        if (!sessions.has(RuleVersions.SESSION_EVENTS)) {
             return;
         }
         effects.begin(reachedIndex);
@@ -402,8 +401,8 @@ public final class Service {
 
     /** The log decides where events begin, so that a replica which replays older entries agrees with one that applied them earlier. */
     void raiseSessionsTo(int version) {
-        if (!sessions.has(Features.SESSION_EVENTS)) {
-            sessions.raiseTo(Features.SESSION_EVENTS, sessionTimeMs());
+        if (!sessions.has(RuleVersions.SESSION_EVENTS)) {
+            sessions.raiseTo(RuleVersions.SESSION_EVENTS, sessionTimeMs());
             sessions.allOpen().forEach(this::reportOpened);
         }
         sessions.raiseTo(version, sessionTimeMs());
@@ -411,7 +410,7 @@ public final class Service {
 
     /** Whether an entry has left the end of sessions to the leader (Rule 77). Until then they follow the cluster time. */
     public boolean hasLeaderExpiry() {
-        return sessions.has(Features.LEADER_EXPIRY);
+        return sessions.has(RuleVersions.LEADER_EXPIRY);
     }
 
     /** For a leader that has applied the earlier terms: its deadlines at that time. Null unless {@link #hasLeaderExpiry}. */
@@ -459,7 +458,7 @@ public final class Service {
             sessions.callers.define(entry);
             feed.define(entry.index(), entry.callerId(), CallerCodec.decode(entry));
         } else if (entry.typeRaw() == EntryType.CURSOR.value()) {
-            feed.changeCursor(entry, clusterVersion >= Features.CURSOR_RIGHTS ? callerOf(entry) : null, result);
+            feed.changeCursor(entry, clusterVersion >= RuleVersions.CURSOR_RIGHTS ? callerOf(entry) : null, result);
         } else if (entry.typeRaw() == EntryType.SCHEMA.value()) {
             schemas.apply(entry);
         } else if (entry.typeRaw() == EntryType.UPGRADE.value()) {
@@ -473,8 +472,8 @@ public final class Service {
         } else if (entry.index() == 1) {
             onFounded(UnknownEntryException.checkVersion(entry.sequence()));
         }
-        terms = clusterVersion >= Features.APPLIED_TERMS ? AppliedTerms.after(terms, entry) : terms;
-        long messageStep = clusterVersion >= Features.LINEAGE ? forks.onEntry(entry) : 0;
+        terms = clusterVersion >= RuleVersions.APPLIED_TERMS ? AppliedTerms.after(terms, entry) : terms;
+        long messageStep = clusterVersion >= RuleVersions.LINEAGE ? forks.onEntry(entry) : 0;
         if (messageStep > 0) {
             skipMessages(messageStep);
         }
@@ -498,13 +497,13 @@ public final class Service {
 
     /** Switches on no rule of sessions: in stored logs, members of earlier releases have passed this entry and applied the next ones by their rules. */
     private void onFounded(int version) {
-        clusterVersion = version >= Features.CLUSTER_VERSION ? version : 0;
+        clusterVersion = version >= RuleVersions.CLUSTER_VERSION ? version : 0;
     }
 
     /** At an entry at which every earlier release stops. */
     void raiseVersion(int version) {
         clusterVersion = Math.max(clusterVersion, version);
-        raiseSessionsTo(Features.LEADER_EXPIRY);
+        raiseSessionsTo(RuleVersions.LEADER_EXPIRY);
     }
 
     private void applyUpgrade(EntryFrame entry) {
@@ -686,7 +685,7 @@ public final class Service {
 
     /** Whether the state machine needs an entry when a session ends. */
     public boolean needsTimeForSessions() {
-        return wantsSessionEvents && sessions.has(Features.SESSION_EVENTS) && sessions.size() > 0;
+        return wantsSessionEvents && sessions.has(RuleVersions.SESSION_EVENTS) && sessions.size() > 0;
     }
 
     public StateMachine stateMachine() {
@@ -720,7 +719,7 @@ public final class Service {
             return stateMachine.snapshot();
         }
         inspector.enablePauses();
-        inspector.allowPages(clusterVersion >= Features.STORED_PAGES);
+        inspector.allowPages(clusterVersion >= RuleVersions.STORED_PAGES);
         try {
             return stateMachine.snapshot();
         } finally {

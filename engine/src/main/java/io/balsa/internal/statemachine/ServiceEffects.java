@@ -6,7 +6,6 @@ import io.balsa.api.StateMachineSchema;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.platform.FailureLog;
-import io.balsa.internal.wire.Features;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -158,7 +157,7 @@ final class ServiceEffects implements Effects {
 
     @Override
     public boolean canManageSessions() {
-        return service.sessionsHave(Features.MANAGED_SESSIONS);
+        return service.sessionsHave(RuleVersions.MANAGED_SESSIONS);
     }
 
     /** An exception would stop every replica, so a call that comes too early only finds no session. */

@@ -6,7 +6,6 @@ import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryDecoder;
 import io.balsa.codec.SessionOpeningDecoder;
 import io.balsa.codec.SessionTermsDecoder;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.internal.wire.SettledCommand;
 import io.balsa.spi.EntryFrame;
@@ -53,7 +52,7 @@ final class SessionChanges {
             readTerms();
             service.raiseSessionsTo(versionOf(kind));
             if (kind.value() >= SessionChange.BEGIN_LEADER_EXPIRY.value()) {
-                service.raiseVersion(Features.LEADER_EXPIRY);
+                service.raiseVersion(RuleVersions.LEADER_EXPIRY);
             }
         }
         sessions.countedMs += entry.sequence();
@@ -71,10 +70,10 @@ final class SessionChanges {
 
     private static int versionOf(SessionChange kind) {
         return switch (kind) {
-            case ORDER, BEGIN_ORDERED -> Features.ORDER;
-            case STRICT, BEGIN_STRICT, HOLD -> Features.STRICT_ORDER;
-            case MANAGE, BEGIN_MANAGED, BEGIN_LEADER_EXPIRY -> Features.MANAGED_SESSIONS;
-            default -> Features.SESSION_EVENTS;
+            case ORDER, BEGIN_ORDERED -> RuleVersions.ORDER;
+            case STRICT, BEGIN_STRICT, HOLD -> RuleVersions.STRICT_ORDER;
+            case MANAGE, BEGIN_MANAGED, BEGIN_LEADER_EXPIRY -> RuleVersions.MANAGED_SESSIONS;
+            default -> RuleVersions.SESSION_EVENTS;
         };
     }
 
@@ -190,10 +189,10 @@ final class SessionChanges {
                 .putLong(session == null ? 0 : session.holder)
                 .putLong(session == null ? 0 : session.idleMs)
                 .putLong(session == null ? 0 : session.messages());
-        if (sessions.has(Features.ORDER)) {
+        if (sessions.has(RuleVersions.ORDER)) {
             result.putBoolean(true);
         }
-        if (sessions.has(Features.STRICT_ORDER)) {
+        if (sessions.has(RuleVersions.STRICT_ORDER)) {
             result.putBoolean(true);
         }
         if (session != null && session.ownCheck() != session.check) {
@@ -235,14 +234,14 @@ final class SessionChanges {
     }
 
     private void keep(Session session, long number, ResultBuffer result) {
-        if (!sessions.has(Features.SESSION_EVENTS)) {
+        if (!sessions.has(RuleVersions.SESSION_EVENTS)) {
             return;
         }
         byte[] encoded = new byte[result.length()];
         result.bytes().getBytes(0, encoded);
         KeptOutcomes kept = session.kept == null ? new KeptOutcomes() : session.kept;
         long before = session.keptBytes();
-        long timeMs = sessions.has(Features.LEADER_EXPIRY) ? sessions.countedMs : nowMs;
+        long timeMs = sessions.has(RuleVersions.LEADER_EXPIRY) ? sessions.countedMs : nowMs;
         kept.add(number, encoded, timeMs + session.timeoutMs);
         kept.trim(timeMs, bound);
         session.kept = kept;

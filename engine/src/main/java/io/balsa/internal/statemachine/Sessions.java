@@ -2,7 +2,6 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.api.Identity;
 import io.balsa.internal.stored.SessionMarks;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.EntryFrame;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,11 +43,11 @@ final class Sessions {
 
     /** The versions that have changed the rules of sessions, by their level in {@link SessionMarks#rules}. */
     private static final List<Integer> VERSIONS = List.of(
-            Features.SESSION_EVENTS,
-            Features.ORDER,
-            Features.STRICT_ORDER,
-            Features.MANAGED_SESSIONS,
-            Features.LEADER_EXPIRY);
+            RuleVersions.SESSION_EVENTS,
+            RuleVersions.ORDER,
+            RuleVersions.STRICT_ORDER,
+            RuleVersions.MANAGED_SESSIONS,
+            RuleVersions.LEADER_EXPIRY);
 
     /** A busy client makes its slots again after each time. */
     private static final long TRIM_INTERVAL_MS = 60_000;
@@ -128,7 +127,7 @@ final class Sessions {
         return version;
     }
 
-    /** Whether an entry has switched that {@linkplain Features feature} on. Each implies the earlier ones. */
+    /** Whether an entry has switched that {@linkplain RuleVersions rule} on. Each implies the earlier ones. */
     boolean has(int feature) {
         return version >= feature;
     }
@@ -136,7 +135,7 @@ final class Sessions {
     /** When the leader takes over the expiry, every session gets a whole timeout. */
     void raiseTo(int raised, long nowMs) {
         term = version == 0 ? entryTerm : term;
-        if (!has(Features.LEADER_EXPIRY) && raised >= Features.LEADER_EXPIRY) {
+        if (!has(RuleVersions.LEADER_EXPIRY) && raised >= RuleVersions.LEADER_EXPIRY) {
             countedMs = nowMs;
             byEnd = NO_QUEUE;
             forEach(session -> touch(session, nowMs));
@@ -378,7 +377,7 @@ final class Sessions {
 
     /** No client could keep its session alive while there was no leader, so a new term gives each a whole timeout. */
     void onTerm(long nowMs) {
-        if (has(Features.SESSION_EVENTS) && entryTerm != term) {
+        if (has(RuleVersions.SESSION_EVENTS) && entryTerm != term) {
             term = entryTerm;
             byEnd.stream().filter(Session::isKeptAlive).forEach(session -> session.touch(nowMs));
         }
@@ -411,7 +410,7 @@ final class Sessions {
     }
 
     private void enqueue(Session session) {
-        if (!has(Features.LEADER_EXPIRY)) {
+        if (!has(RuleVersions.LEADER_EXPIRY)) {
             session.queuedAt = session.endsAtMs();
             byEnd = byEnd.isEmpty() ? new PriorityQueue<>(1, BY_END) : byEnd;
             byEnd.add(session);
@@ -498,11 +497,11 @@ final class Sessions {
                 open.stream().filter(session -> session.messages() > 0).toList();
         byte[] identities = callers.isEmpty() ? new byte[0] : callersToBytes(open);
         byte[] tokens = tokensToBytes(open);
-        if (has(Features.SESSION_EVENTS)) {
+        if (has(RuleVersions.SESSION_EVENTS)) {
             bytes.put(SessionMarks.rules(VERSIONS.indexOf(version)));
             bytes.putLong(term);
         }
-        if (has(Features.LEADER_EXPIRY)) {
+        if (has(RuleVersions.LEADER_EXPIRY)) {
             bytes.putLong(countedMs);
         }
         open.forEach(session -> write(session, bytes));
@@ -518,16 +517,16 @@ final class Sessions {
 
     private void write(Session session, SectionOutput bytes) {
         session.write(bytes);
-        if (has(Features.SESSION_EVENTS)) {
+        if (has(RuleVersions.SESSION_EVENTS)) {
             session.writeTerms(bytes);
         }
-        if (has(Features.ORDER)) {
+        if (has(RuleVersions.ORDER)) {
             session.writeOrder(bytes);
         }
-        if (has(Features.STRICT_ORDER)) {
+        if (has(RuleVersions.STRICT_ORDER)) {
             HeldNumbers.write(session.held, bytes);
         }
-        if (has(Features.LEADER_EXPIRY)) {
+        if (has(RuleVersions.LEADER_EXPIRY)) {
             session.writeActivity(bytes);
         }
     }
@@ -580,7 +579,7 @@ final class Sessions {
                 sessions.version = VERSIONS.get(level);
                 sessions.term = bytes.getLong();
             }
-            sessions.countedMs = sessions.has(Features.LEADER_EXPIRY) ? bytes.getLong() : 0;
+            sessions.countedMs = sessions.has(RuleVersions.LEADER_EXPIRY) ? bytes.getLong() : 0;
             boolean areMessages = false;
             while (bytes.hasRemaining()) {
                 long id = bytes.getLong();
@@ -607,19 +606,19 @@ final class Sessions {
         // So that its results can be dropped while they are read.
         byId.put(id, session);
         session.results.read(from);
-        if (has(Features.SESSION_EVENTS)) {
+        if (has(RuleVersions.SESSION_EVENTS)) {
             session.readTerms(from, pool);
         }
-        if (has(Features.ORDER)) {
+        if (has(RuleVersions.ORDER)) {
             session.readOrder(from);
         }
-        if (has(Features.STRICT_ORDER)) {
+        if (has(RuleVersions.STRICT_ORDER)) {
             HeldNumbers held = new HeldNumbers();
             session.held = held;
             held.read(from, pool);
             session.held = held.size() == 0 ? null : held;
         }
-        if (has(Features.LEADER_EXPIRY)) {
+        if (has(RuleVersions.LEADER_EXPIRY)) {
             session.readActivity(from);
         }
         add(session);

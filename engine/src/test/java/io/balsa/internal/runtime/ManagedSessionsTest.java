@@ -14,7 +14,7 @@ import io.balsa.internal.client.Heard;
 import io.balsa.internal.client.SessionCalls.Name;
 import io.balsa.internal.runtime.SessionCluster.Remote;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
+import io.balsa.internal.statemachine.RuleVersions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -239,7 +239,7 @@ class ManagedSessionsTest {
         nodes.leader();
 
         assertEvents(session, "EVICTED");
-        assertThat(nodes.leader().loop.service().sessionsHave(Features.MANAGED_SESSIONS))
+        assertThat(nodes.leader().loop.service().sessionsHave(RuleVersions.MANAGED_SESSIONS))
                 .isTrue();
         assertListed(cluster.client().session());
     }

@@ -2,7 +2,6 @@ package io.balsa.internal.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ResultBlock;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,7 +16,7 @@ class SessionsTest {
     @Test
     void retainedBytesAreCountedUntilReleasedAlsoAfterARestore() {
         Sessions sessions = new Sessions();
-        sessions.raiseTo(Features.STRICT_ORDER, 0);
+        sessions.raiseTo(RuleVersions.STRICT_ORDER, 0);
         Session session = sessions.open(1, 1000, 0);
         sessions.hold(session, 3);
         sessions.hold(session, 4);

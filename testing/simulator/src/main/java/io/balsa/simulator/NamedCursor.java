@@ -6,7 +6,7 @@ import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.Identity;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.statemachine.Cursors;
-import io.balsa.internal.wire.Features;
+import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.simulator.machine.Incarnation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ public final class NamedCursor {
     }
 
     private boolean hasRights() {
-        return simulation.nodes().stream().anyMatch(node -> node.clusterVersion() >= Features.CURSOR_RIGHTS);
+        return simulation.nodes().stream().anyMatch(node -> node.clusterVersion() >= RuleVersions.CURSOR_RIGHTS);
     }
 
     private void follow(SimFeed feed) {

@@ -2,7 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
-import io.balsa.internal.wire.Features;
+import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.machine.SimHistory;
 import io.balsa.spi.EntryFrame;
@@ -106,7 +106,7 @@ public final class HistoryRecord {
                 && (parent.hasUnnamedFork()
                         || LongStream.rangeClosed(1, sharedIndex)
                                 .noneMatch(index -> entryAt(index) instanceof Ledger.Entry entry
-                                        && entry.versionSet >= Features.LINEAGE));
+                                        && entry.versionSet >= RuleVersions.LINEAGE));
     }
 
     /** After a turn of one of its nodes. */

@@ -1,6 +1,6 @@
 package io.balsa.simulator.generate;
 
-import io.balsa.internal.wire.Features;
+import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.plan.DiskAction;
 import io.balsa.simulator.plan.LifeAction;
@@ -43,7 +43,7 @@ final class UpgradeTrouble {
             // The entry that raises the version may be in flight now.
             strike(added, atMs + chance.between(0, 100), chance.between(1, waitMs));
         }
-        int version = (int) chance.between(Features.CLUSTER_VERSION - 1, Parameter.FIRST_VERSION.most());
+        int version = (int) chance.between(RuleVersions.CLUSTER_VERSION - 1, Parameter.FIRST_VERSION.most());
         return added.addTo(plan.with(plan.parameters().with(Parameter.FIRST_VERSION, version)));
     }
 

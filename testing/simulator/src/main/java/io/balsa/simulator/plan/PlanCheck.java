@@ -1,6 +1,6 @@
 package io.balsa.simulator.plan;
 
-import io.balsa.internal.wire.Features;
+import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.simulator.check.RepeatingTimers;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
@@ -50,7 +50,7 @@ final class PlanCheck {
         if (firstVersion != 0) {
             require(
                     firstVersion,
-                    Features.CLUSTER_VERSION - 1,
+                    RuleVersions.CLUSTER_VERSION - 1,
                     Parameter.FIRST_VERSION.most(),
                     "first-version, unless it is 0,");
         }
