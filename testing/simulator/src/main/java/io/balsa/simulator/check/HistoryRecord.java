@@ -148,11 +148,19 @@ public final class HistoryRecord {
 
     void append(EntryFrame entry, long previousTerm) {
         if (ledger.find(entry.index(), entry.term()) == null) {
-            ledger.add(entry, previousTerm, openBatch);
+            ledger.add(entry, previousTerm, openBatch, versionAt(entry.index() - 1, previousTerm));
         }
         if (openBatch != null && openBatch.lastIndex() == entry.index()) {
             openBatch = null;
         }
+    }
+
+    /** The cluster's version of the log that ends with that entry. The ledger lacks those that a recovery has written behind the log that it kept. */
+    int versionAt(long index, long term) {
+        if (ledger.find(index, term) instanceof Ledger.Entry entry) {
+            return entry.logVersion;
+        }
+        return parent == null ? 0 : parent.versionAt(chosen.last(), chosen.termAt(chosen.last()));
     }
 
     public long commitIndex() {

@@ -118,7 +118,7 @@ final class Ledger {
         return checksums.of(buffer, offset, length);
     }
 
-    void add(EntryFrame frame, long previousTerm, @Nullable Batch batch) {
+    void add(EntryFrame frame, long previousTerm, @Nullable Batch batch, int versionBefore) {
         int index = Math.toIntExact(frame.index());
         if (index >= newest.length) {
             newest = Arrays.copyOf(newest, Math.max(2 * newest.length, index + 1));
@@ -126,11 +126,6 @@ final class Ledger {
         int payload = hashOf(frame.buffer(), frame.offset(), frame.length());
         newest[index] = new Entry(newest[index], frame, previousTerm, new Hashes(hashOf(frame), payload), batch);
         Entry added = Objects.requireNonNull(newest[index]);
-        added.logVersion = Math.max(added.versionSet, versionAt(index - 1, previousTerm));
-    }
-
-    /** The cluster's version of the log that ends with that entry; 0 for none. */
-    int versionAt(long index, long term) {
-        return index > 0 && find(index, term) instanceof Entry entry ? entry.logVersion : 0;
+        added.logVersion = Math.max(added.versionSet, versionBefore);
     }
 }

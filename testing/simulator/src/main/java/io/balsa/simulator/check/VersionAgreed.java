@@ -2,6 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Member;
 import io.balsa.api.PeerStatus;
+import io.balsa.api.RoleName;
 import io.balsa.config.RaftConfig;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
@@ -81,7 +82,7 @@ final class VersionAgreed extends Checker {
             return;
         }
         int version = WireVersions.versionSetBy(entry);
-        if (!node.isImitating() && cluster.ledger().find(entry.index(), entry.term()) == null) {
+        if (!node.isImitating() && node.role() == RoleName.LEADER && node.term() == entry.term()) {
             requireMigrated(view, entry);
         }
         if (version == WireVersions.CURRENT && !raises.containsKey(new LogEnd(entry.term(), entry.index()))) {
@@ -97,7 +98,7 @@ final class VersionAgreed extends Checker {
         if (previousTerm != entry.term()) {
             return;
         }
-        int before = cluster.ledger().versionAt(entry.index() - 1, previousTerm);
+        int before = cluster.followed().versionAt(entry.index() - 1, previousTerm);
         if (before < WireVersions.MIGRATED) {
             count.judge();
             cluster.judgements.reach("a leader migrates an old log");
