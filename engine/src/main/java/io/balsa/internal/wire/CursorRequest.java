@@ -49,6 +49,7 @@ public record CursorRequest(
         BEYOND_LOG,
         TOO_MANY,
         EARLIER_RELEASE,
+        /** Like {@link #EARLIER_RELEASE}, only from a leader of 0.9.0 whose log is not migrated. */
         MEMBER_NOT_HEARD,
         /** The cursor has another owner. The index of the entry by which that took it follows. */
         OTHER_OWNER,

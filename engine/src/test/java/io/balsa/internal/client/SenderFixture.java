@@ -89,7 +89,8 @@ final class SenderFixture implements FrameSink {
                 .idleMs(60_000)
                 .ordered(BooleanType.TRUE)
                 .strict(BooleanType.TRUE);
-        int length = isStrict ? SessionReplyEncoder.ownCheckEncodingOffset() : SessionReplyEncoder.strictEncodingOffset();
+        int length =
+                isStrict ? SessionReplyEncoder.ownCheckEncodingOffset() : SessionReplyEncoder.strictEncodingOffset();
         reply(request, ReplyStatus.APPLIED, id, 0, new UnsafeBuffer(reply, 0, length));
     }
 

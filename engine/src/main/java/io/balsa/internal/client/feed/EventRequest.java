@@ -3,7 +3,6 @@ package io.balsa.internal.client.feed;
 import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.codec.CursorChange;
 import io.balsa.internal.wire.CursorRequest;
-import io.balsa.internal.wire.CursorRequest.Verdict;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,6 @@ final class EventRequest {
     private @Nullable CompletableFuture<Long> attempt;
 
     private long retryAtNs;
-    private int refusedAttempts;
 
     /** @param wake runs when an answer has arrived */
     EventRequest(FeedCalls calls, Runnable wake) {
@@ -45,13 +43,9 @@ final class EventRequest {
         Throwable cause = attempt.exceptionNow();
         attempt = null;
         retryAtNs = calls.nowNs() + FeedCursor.RETRY_NS;
-        if (cause instanceof FeedCalls.Refusal refusal
-                && (refusal.isTransient
-                        || (refusal.verdict == Verdict.MEMBER_NOT_HEARD
-                                && ++refusedAttempts < FeedCursor.OPEN_ATTEMPTS))) {
+        if (cause instanceof FeedCalls.Refusal refusal && refusal.isTransient) {
             return;
         }
-        refusedAttempts = 0;
         throw new FeedException(String.valueOf(cause.getMessage()));
     }
 }

@@ -228,10 +228,6 @@ public final class FeedCalls {
                         + " without an index";
             case UNCONFIRMED -> "the leader no longer has the log at that position, from before a recovery or restore";
             case TOO_MANY -> "there are as many as balsa.limits.max-clients allows; delete one, or raise the limit";
-            case MEMBER_NOT_HEARD ->
-                "the first " + (isForEvents ? "reader of events" : "cursor") + " needs every member to support "
-                        + feature + ", and the leader has not heard from all of them;"
-                        + " start or remove the member that is down";
             default -> "a member runs a release without " + feature + "; upgrade it first";
         };
         String message = failure(request) + why;

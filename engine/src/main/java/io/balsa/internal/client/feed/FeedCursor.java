@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** One reader's ownership of a named cursor: takes the cursor over, and commits to it. The reader's thread, except for {@link #close}. */
 final class FeedCursor {
     static final long RETRY_NS = 50_000_000;
-    /** Attempts to open the first cursor, because a new leader takes a moment to hear all members. */
-    static final int OPEN_ATTEMPTS = 100;
 
     final String name;
     final long owner;
@@ -30,7 +28,6 @@ final class FeedCursor {
     private @Nullable CompletableFuture<Opened> opening;
 
     private long openAtNs;
-    private int refusedAttempts;
     private boolean isOpen;
     private boolean isUnconfirmed;
     private long ownerSince;
@@ -107,12 +104,10 @@ final class FeedCursor {
         openAtNs = calls.nowNs() + RETRY_NS;
         if (cause instanceof FeedCalls.Refusal refusal) {
             isUnconfirmed = refusal.verdict == Verdict.UNCONFIRMED;
-            boolean mayPass = refusal.verdict == Verdict.MEMBER_NOT_HEARD && ++refusedAttempts < OPEN_ATTEMPTS;
-            if (isUnconfirmed || refusal.isTransient || mayPass) {
+            if (isUnconfirmed || refusal.isTransient) {
                 return;
             }
         }
-        refusedAttempts = 0;
         throw new FeedException(message);
     }
 
