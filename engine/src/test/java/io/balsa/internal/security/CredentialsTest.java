@@ -397,7 +397,7 @@ class CredentialsTest {
             write(file, "balsa {");
             own.replaceWith(authority.member(1));
             assertThat(credentials.reload().generation()).isEqualTo(2);
-            assertThat(credentials.reloadFailure()).contains("a } is missing");
+            assertThat(credentials.reloadFailure()).contains("node.conf:1: did not expect end of file");
         }
     }
 
