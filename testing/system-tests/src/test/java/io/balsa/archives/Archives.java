@@ -68,10 +68,15 @@ final class Archives {
 
     private void unpack(Path directory, Path work) {
         try (Stream<Path> files = Files.list(directory)) {
+            Path second = Files.createDirectory(work.resolve("one-down"));
             for (Path file : files.sorted().toList()) {
                 try {
                     Archive archive = Archive.unpack(file, work);
-                    datasetsOf(archive).forEach(data -> examinations.add(new Examination(data)));
+                    List<Dataset> originals = datasetsOf(archive);
+                    List<Dataset> copies = datasetsOf(Archive.unpack(file, second));
+                    for (int i = 0; i < originals.size(); i++) {
+                        examinations.add(new Examination(originals.get(i), copies.get(i)));
+                    }
                     archives.add(archive);
                 } catch (IOException e) {
                     problems.add(file.getFileName() + ": " + e.getMessage());
@@ -110,7 +115,7 @@ final class Archives {
     private static String row(String name, Function<Question, String> cell) {
         StringBuilder row = new StringBuilder("%-24s".formatted(name));
         for (Question question : Question.values()) {
-            row.append("%-12s".formatted(cell.apply(question)));
+            row.append("%-13s".formatted(cell.apply(question)));
         }
         return row.toString().strip();
     }

@@ -122,6 +122,11 @@ final class AuctionData extends Dataset {
     }
 
     @Override
+    ContinuousBackup continuousBackup() {
+        return ContinuousBackup.of(kind.prefix() + "-copy");
+    }
+
+    @Override
     List<Backup> backups() throws IOException {
         String name = kind.prefix();
         List<String> point = List.of("--to-time", lines(name + ".time").getFirst());

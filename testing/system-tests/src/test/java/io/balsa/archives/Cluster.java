@@ -8,6 +8,7 @@ import io.balsa.api.StateMachine;
 import io.balsa.cli.process.FreePorts;
 import io.balsa.config.BalsaConfig;
 import io.balsa.journal.ChronicleJournal;
+import io.balsa.server.node.RunningNode;
 import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronTransport;
 import io.balsa.typed.Protocol;
@@ -50,7 +51,7 @@ final class Cluster implements AutoCloseable {
     private final IntFunction<Path> directories;
     private final Map<Integer, Integer> ports = new TreeMap<>();
     private final Map<Integer, AutoCloseable> members = new ConcurrentHashMap<>();
-    /** A promoted site sends to its lost voters, so no other process may get their ports. */
+    /** The members send to lost and absent voters, so no other process may get their ports. */
     private final Map<Integer, DatagramSocket> lostPorts = new TreeMap<>();
 
     /** Writes the configuration files, and starts nothing. */
@@ -96,17 +97,8 @@ final class Cluster implements AutoCloseable {
             balsa.limits.submit-timeout = 60s
             balsa.server.port = %d
             balsa.admin.port = %d
-            %s
             """.formatted(
-                        included,
-                        id,
-                        address(id),
-                        list,
-                        directory(id),
-                        data.name(),
-                        tcp.getFirst(),
-                        tcp.getLast(),
-                        data.settings()));
+                        included, id, address(id), list, directory(id), data.name(), tcp.getFirst(), tcp.getLast()));
     }
 
     private String address(int id) {
@@ -149,9 +141,26 @@ final class Cluster implements AutoCloseable {
         return directories.apply(id);
     }
 
-    /** Starts the members at the same time, so that the first leader hears them all. */
+    /** Starts the members that are down. */
     void start() throws InterruptedException, ExecutionException {
-        List<Callable<Object>> starts = data.ids().stream()
+        List<Integer> down =
+                data.ids().stream().filter(id -> !members.containsKey(id)).toList();
+        down.forEach(id -> CloseHelper.close(lostPorts.remove(id)));
+        start(down);
+    }
+
+    void startWithout(int absent) throws IOException, InterruptedException, ExecutionException {
+        hold(absent);
+        start(data.ids().stream().filter(id -> id != absent).toList());
+    }
+
+    List<Integer> running() {
+        return data.ids().stream().filter(members::containsKey).toList();
+    }
+
+    /** At the same time, so that the first leader hears them all. */
+    private void start(List<Integer> ids) throws InterruptedException, ExecutionException {
+        List<Callable<Object>> starts = ids.stream()
                 .<Callable<Object>>map(id -> () -> {
                     members.put(id, data.start(BalsaConfig.load(file(id))));
                     return id;
@@ -202,6 +211,18 @@ final class Cluster implements AutoCloseable {
 
     RaftHost host(int id) {
         return member(id, RaftHost.class);
+    }
+
+    /** As that member has applied it; on a host, the lowest of its replicas. */
+    int clusterVersion(int id) {
+        Object member = member(id, Object.class);
+        if (member instanceof RaftHost host) {
+            return host.summary().gauges().code().clusterVersion();
+        }
+        RaftNode node = member instanceof RunningNode server ? server.node() : node(id);
+        // The loop publishes the details only with a status.
+        node.status();
+        return node.statusDetails().gauges().code().clusterVersion();
     }
 
     RaftClient.Builder client() {

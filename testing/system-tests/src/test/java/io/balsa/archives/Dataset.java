@@ -3,6 +3,7 @@ package io.balsa.archives;
 import io.balsa.Replay;
 import io.balsa.api.StateMachine;
 import io.balsa.config.BalsaConfig;
+import io.balsa.harness.Program;
 import io.balsa.journal.replay.StoredLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The data of one cluster in an archive: how its application is started, asked and written to, and what it must answer. */
 abstract class Dataset {
@@ -28,6 +30,17 @@ abstract class Dataset {
     record Backup(String source, String answers, List<String> options) {
         Backup(String source, String answers) {
             this(source, answers, List.of());
+        }
+    }
+
+    /** A directory of {@code backup --follow}, and whether it has commands that the cluster has lost in a recovery. */
+    record ContinuousBackup(String source, boolean isOfLostHistory) {
+        static ContinuousBackup of(String source) {
+            return new ContinuousBackup(source, false);
+        }
+
+        static ContinuousBackup ofLostHistory(String source) {
+            return new ContinuousBackup(source, true);
         }
     }
 
@@ -60,11 +73,6 @@ abstract class Dataset {
         return kind.prefix() + member + ".conf";
     }
 
-    /** Settings that override that file. */
-    String settings() {
-        return "";
-    }
-
     /** What an operator does to the archive's data directories before their first start. */
     void prepare(Cluster cluster) throws Exception {}
 
@@ -80,6 +88,12 @@ abstract class Dataset {
     abstract void write(Cluster cluster) throws Exception;
 
     abstract List<Backup> backups() throws IOException;
+
+    /** The one that has followed this cluster; null if the archive has none. */
+    @Nullable
+    ContinuousBackup continuousBackup() {
+        return null;
+    }
 
     /** Checks what the archive records beside the state, such as sessions, command ids and the feed. It also runs after the write. */
     void checkHistory(Cluster cluster, boolean isWritten) throws Exception {}
@@ -118,6 +132,12 @@ abstract class Dataset {
 
     final Path file(String name) {
         return archive.use(folder.resolve(name));
+    }
+
+    /** Copies a directory of the archive, for a check that changes it or needs it unchanged. */
+    final Path copy(String source, String target) {
+        Program.of("cp", "-R", file(source), folder.resolve(target)).run(0);
+        return folder.resolve(target);
     }
 
     final List<String> lines(String name) throws IOException {

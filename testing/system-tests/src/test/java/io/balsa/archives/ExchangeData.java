@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes of 0.9.0 with an {@link Exchange} and its exporter, or the single node that is restored from their first backup. */
 final class ExchangeData extends Dataset implements ExchangeTypes {
@@ -210,6 +211,12 @@ final class ExchangeData extends Dataset implements ExchangeTypes {
                         .toList());
         long first = trades.seen.getFirst().id();
         Expect.that(first > 1 && first <= exported.size(), "the exporter resumed at trade " + first);
+    }
+
+    @Override
+    @Nullable
+    ContinuousBackup continuousBackup() {
+        return isRestored ? null : ContinuousBackup.of("continuous");
     }
 
     @Override

@@ -72,6 +72,11 @@ final class ForkedData extends QuotaData {
     }
 
     @Override
+    ContinuousBackup continuousBackup() {
+        return ContinuousBackup.ofLostHistory("followed");
+    }
+
+    @Override
     List<Backup> backups() {
         return List.of(new Backup("quota.backup", "backup.answers"));
     }

@@ -110,7 +110,7 @@ final class JobsData extends Dataset implements JobTypes {
     void checkHistory(Cluster cluster, boolean isWritten) throws IOException {
         // The write closes the kept session.
         if (!isWritten) {
-            for (int id : Cluster.IDS) {
+            for (int id : cluster.running()) {
                 Reply sessions = Cluster.reader(Jobs.PROTOCOL, cluster.node(id)).apply(new Sessions());
                 Expect.lines("sessions.answers", lines("sessions.answers"), List.of(sessions.toString()));
             }

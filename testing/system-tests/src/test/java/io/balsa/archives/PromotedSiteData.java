@@ -49,7 +49,7 @@ final class PromotedSiteData extends SeatsData {
     void checkHistory(Cluster cluster, boolean isWritten) throws IOException {
         // The write closes the kept session.
         if (!isWritten) {
-            for (int id : ids()) {
+            for (int id : cluster.running()) {
                 Reply sessions =
                         Cluster.reader(Seats.PROTOCOL, cluster.node(id)).apply(new Sessions());
                 Expect.lines("sessions.answers", lines("sessions.answers"), List.of(sessions.toString()));
@@ -79,6 +79,11 @@ final class PromotedSiteData extends SeatsData {
         checkReplay("node-" + LOST, "lost.answers");
         cluster.forgetLostVoters();
         return true;
+    }
+
+    @Override
+    ContinuousBackup continuousBackup() {
+        return ContinuousBackup.ofLostHistory("followed");
     }
 
     @Override

@@ -100,7 +100,7 @@ abstract class QuotaData extends Dataset {
     }
 
     final void checkVoters(Cluster cluster, List<Integer> expected) {
-        for (int id : ids) {
+        for (int id : cluster.running()) {
             List<Member> voters = cluster.node(id).status().membership().voters();
             Expect.equal(
                     "the voters of node " + id,

@@ -1,7 +1,6 @@
 package io.balsa.archives;
 
 import static io.balsa.archives.Cluster.TIMEOUT;
-import static io.balsa.archives.Expect.balsa;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.typed.TypedOutcome;
@@ -31,12 +30,6 @@ final class RaisedData extends Dataset implements JobTypes {
         return "raised.conf";
     }
 
-    /** This build must not raise the version further, so that the status shows the one in the log. */
-    @Override
-    String settings() {
-        return "balsa.raft.upgrade-wait = 24h";
-    }
-
     @Override
     Path directory(int member) {
         return file("raised");
@@ -63,12 +56,6 @@ final class RaisedData extends Dataset implements JobTypes {
     void write(Cluster cluster) {
         TypedOutcome<Reply> outcome = Jobs.PROTOCOL.client(cluster.node(ID)).submitAndWait(new Open("new", 1), TIMEOUT);
         Expect.that(outcome instanceof TypedOutcome.Applied, "an Open ended as " + outcome);
-    }
-
-    @Override
-    void checkHistory(Cluster cluster, boolean isWritten) {
-        String status = balsa("status", "--config", cluster.file(ID));
-        Expect.that(status.contains("cluster version 16;"), "the status lacks cluster version 16:\n" + status);
     }
 
     @Override

@@ -18,6 +18,9 @@ import org.awaitility.Awaitility;
 
 /** Nodes of the Redis server. {@code redis-cli} turns each file {@code *.reads} into its {@code *.answers}. */
 final class RedisData extends Dataset {
+    /** The first release had no backups, so a copy of a stopped member's directory is restored. */
+    private static final String STOPPED = "stopped-1";
+
     RedisData(Archive archive, String folder) {
         super(archive, folder, Kind.NODE);
     }
@@ -38,7 +41,9 @@ final class RedisData extends Dataset {
         }
         Files.write(archive.root().resolve("cluster.reads"), reads);
         Files.write(archive.root().resolve("cluster.answers"), answers);
-        return new RedisData(archive, "");
+        RedisData data = new RedisData(archive, "");
+        data.copy("node-1", STOPPED);
+        return data;
     }
 
     @Override
@@ -93,7 +98,7 @@ final class RedisData extends Dataset {
     List<Backup> backups() {
         return Files.exists(folder.resolve("balsa.backup"))
                 ? List.of(new Backup("balsa.backup", "backup.answers"))
-                : List.of();
+                : List.of(new Backup(STOPPED, answers(), List.of("--committed", "all")));
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.balsa.archives;
 
 import static io.balsa.archives.Expect.balsa;
 
-import io.balsa.harness.Program;
 import java.nio.file.Path;
 
 /** Undoes the promotion of {@link ForkedData}: the stopped voters are resumed, and the learners have their data from before it. */
@@ -15,8 +14,7 @@ final class ResumedData extends QuotaData {
     static ResumedData copyOf(Archive archive) {
         ResumedData data = new ResumedData(archive);
         for (int id : BOTH_SITES) {
-            Path original = data.file((FIRST_SITE.contains(id) ? "switched-" : "node-") + id);
-            Program.of("cp", "-R", original, data.directory(id)).run(0);
+            data.copy((FIRST_SITE.contains(id) ? "switched-" : "node-") + id, "resumed-" + id);
         }
         return data;
     }
@@ -29,6 +27,11 @@ final class ResumedData extends QuotaData {
     @Override
     void prepare(Cluster cluster) {
         ForkedData.STOPPED.forEach(id -> balsa("recover", "--config", cluster.file(id), "--resume", "--yes"));
+    }
+
+    @Override
+    ContinuousBackup continuousBackup() {
+        return ContinuousBackup.of("followed");
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** {@code balsa backup --follow} on a thread of this process, with short intervals. */
-final class RunningBackup implements AutoCloseable {
+public final class RunningBackup implements AutoCloseable {
     private static final Pattern COMPLETE = Pattern.compile("complete as of (\\S+),");
 
     private final StringWriter out = new StringWriter();
@@ -21,13 +21,13 @@ final class RunningBackup implements AutoCloseable {
     private final Thread thread;
 
     /** @param options separated by blanks */
-    RunningBackup(Path directory, String options) {
+    public RunningBackup(Path directory, String options) {
         String command = "backup --follow " + directory + " --sync-interval 20ms --report-interval 20ms " + options;
         thread = Thread.ofPlatform().start(() -> exitCode.complete(Operator.execute(out, command.split(" ", -1))));
     }
 
     /** Waits for a report that the backup has everything that was committed before this call. */
-    void awaitComplete() {
+    public void awaitComplete() {
         Instant now = Instant.now();
         eventually(() -> assertThat(exitCode.isDone()
                         || COMPLETE.matcher(output())
@@ -46,11 +46,11 @@ final class RunningBackup implements AutoCloseable {
         return now;
     }
 
-    int awaitExit() {
+    public int awaitExit() {
         return exitCode.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
-    String output() {
+    public String output() {
         return out.toString();
     }
 
