@@ -43,7 +43,7 @@ public record Build(String name, Path checkout, String classPath, int wireVersio
                         : "server/target/balsa-server.jar");
     }
 
-    private static int wireVersionOf(Path jar) throws IOException {
+    static int wireVersionOf(Path jar) throws IOException {
         try (URLClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null)) {
             return loader.loadClass(MessageHeaderEncoder.class.getName())
                     .getField("SCHEMA_VERSION")

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** One rolling upgrade of three members, with a rollback under a hold, under load from a client of each build. */
+/** One rolling upgrade of three members, with a rollback of them all under a hold, under load from a client of each build. */
 final class Rollout {
     private static final List<Integer> IDS = List.of(1, 2, 3);
     /** Not a loopback address, so that the members need what those of a real cluster do. {@code .ci/upgrade} provides it. */
@@ -84,13 +84,10 @@ final class Rollout {
             start();
             checkFiles();
             hold();
-            for (int id : IDS) {
-                replace(id, current, "upgrading member " + id);
-            }
+            upgradeAll("");
             checkHold();
-            replace(1, old, "rolling member 1 back");
-            catchUpFromSnapshot(1, old);
-            replace(1, current, "upgrading member 1 again");
+            rollBackAll();
+            upgradeAll(" again");
             release();
             if (raisesVersion()) {
                 rollBackTooLate();
@@ -161,6 +158,22 @@ final class Rollout {
     private void hold() {
         step = "holding the upgrade on the old cluster";
         groups.forEach(group -> assertThat(ask(member(1), "hold " + group)).isEqualTo("true"));
+    }
+
+    private void upgradeAll(String again) throws IOException {
+        for (int id : IDS) {
+            replace(id, current, "upgrading member " + id + again);
+        }
+    }
+
+    /** In the end no member of this build is left that could supply what the old one cannot read. */
+    private void rollBackAll() throws IOException {
+        for (int id : IDS) {
+            replace(id, old, "rolling member " + id + " back");
+            if (id == IDS.getFirst()) {
+                catchUpFromSnapshot(id, old);
+            }
+        }
     }
 
     /** The other build starts from a snapshot and a log of this one, and then leads. */

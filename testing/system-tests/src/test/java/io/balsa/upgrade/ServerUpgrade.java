@@ -6,6 +6,7 @@ import io.balsa.cli.command.Operator;
 import io.balsa.cli.process.FreePorts;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.harness.Program;
+import io.balsa.internal.wire.Envelope;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
@@ -24,8 +25,8 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /**
- * Upgrades three Redis servers of any release to this build in one rolling upgrade, under load, while this build's continuous backup follows
- * them. Then it restores that backup. The arguments are the old checkout and an empty directory to work in.
+ * Upgrades three Redis servers of any release to this build, under load, while this build's continuous backup follows them. Then it restores that
+ * backup. The arguments are the old checkout and an empty directory to work in.
  */
 final class ServerUpgrade {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
@@ -75,15 +76,8 @@ final class ServerUpgrade {
         }
         writer.start();
         awaitProgress();
-        Program backup = balsa(ROOT, "backup", "backup", "--follow", work.resolve("backup"), "--config", file(1));
-        for (int id : IDS) {
-            step = "upgrading member " + id;
-            awaitProgress();
-            stop(id);
-            awaitProgress();
-            start(id, ROOT);
-            awaitServing(id);
-        }
+        boolean isRefused = Build.wireVersionOf(Build.jarOf(old)) < Envelope.OLDEST_VERSION;
+        Program backup = isRefused ? upgradeAtOnce() : upgradeOneByOne();
         step = "waiting for the cluster's version";
         await(() -> status().contains("cluster version " + MessageHeaderEncoder.SCHEMA_VERSION + "\n"));
         awaitProgress();
@@ -96,6 +90,33 @@ final class ServerUpgrade {
         backup.close();
         restore();
         return "ok, %d keys on every member, and in the restored backup".formatted(writer.acknowledged());
+    }
+
+    /** Returns the continuous backup, which begins on the old cluster. */
+    private Program upgradeOneByOne() {
+        Program backup = startBackup();
+        for (int id : IDS) {
+            step = "upgrading member " + id;
+            awaitProgress();
+            stop(id);
+            awaitProgress();
+            start(id, ROOT);
+            awaitServing(id);
+        }
+        return backup;
+    }
+
+    /** Returns the continuous backup, which cannot connect before the upgrade. */
+    private Program upgradeAtOnce() {
+        step = "stopping all members, and starting them with this build";
+        IDS.forEach(this::stop);
+        IDS.forEach(id -> start(id, ROOT));
+        IDS.forEach(this::awaitServing);
+        return startBackup();
+    }
+
+    private Program startBackup() {
+        return balsa(ROOT, "backup", "backup", "--follow", work.resolve("backup"), "--config", file(1));
     }
 
     private static boolean isCompleteAfter(Program backup, Instant time) {
