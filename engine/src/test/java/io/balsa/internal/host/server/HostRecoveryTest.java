@@ -180,6 +180,15 @@ class HostRecoveryTest {
     }
 
     @Test
+    void groupsKeepTheConfiguredContactWithLostMembers() {
+        hosts.kill(1);
+        Shard shard = hosts.start(1, "balsa.raft.lost-member-contact = 7s").shard;
+
+        assertThat(shard.groupConfig.changes().lostMemberContactNs())
+                .isEqualTo(Duration.ofSeconds(7).toNanos());
+    }
+
+    @Test
     void lostHostsDoNotCountAsDown() throws IOException {
         create("group", 3, 1, 2);
         killAll();
