@@ -34,6 +34,6 @@ final class ChangeAdvice {
         return lines.isEmpty()
                 ? ""
                 : "A removed member's certificate can still stop the cluster. Add this to the file of every member and"
-                        + "  client:\n" + String.join("", lines);
+                        + " client:\n" + String.join("", lines);
     }
 }
