@@ -387,7 +387,7 @@ public final class Sender {
                 && (request.length() > batchLimit || request.state() == State.OVERSIZED || request.answered() > 0);
     }
 
-    /**  Commands wait while the session is opened, and get their numbers here. */
+    /** Commands wait while the session is opened, and get their numbers here. */
     private boolean mayLeave(Request request) {
         if (request.isSuspect() && mustProbeFirst()) {
             waitsForProbe = true;

@@ -75,7 +75,7 @@ public final class SessionCalls {
                 .thenApply(answer -> outcomeOf(id, answer));
     }
 
-    /** A request about a session.  */
+    /** A request about a session. */
     static DirectBuffer encode(SessionChange change, long session, long command, int check, long idleMs) {
         UnsafeBuffer request =
                 new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH + SessionTermsEncoder.BLOCK_LENGTH]);
@@ -91,7 +91,7 @@ public final class SessionCalls {
         return request;
     }
 
-    /** A request to open or resume a session.  */
+    /** A request to open or resume a session. */
     static DirectBuffer withToken(DirectBuffer opening, long token) {
         UnsafeBuffer request = new UnsafeBuffer(new byte[opening.capacity() + SessionOpeningEncoder.BLOCK_LENGTH]);
         request.putBytes(0, opening, 0, opening.capacity());

@@ -138,9 +138,6 @@ final class Reports {
 
     /** Whether the sender of a report is a witness if its checks agree. Without the last fields, its origin is its source. */
     boolean isOfWitness(CheckReportDecoder received, int member) {
-        if (received.actingVersion() < CheckReportDecoder.sourceSinceVersion()) {
-            return false;
-        }
         return isWhole(received)
                 ? witnesses.isWitness(member, received.restoredIndex(), received.origin(), received.witnessedIndex())
                 : witnesses.isWitness(member, received.restoredIndex(), received.source(), 0);

@@ -149,7 +149,7 @@ public final class SessionMessages implements Outbox, LoopPart {
         onSessionsChanged();
     }
 
-    /** A client says hello.  */
+    /** A client says hello. */
     public void onHello(long link, ClientHelloDecoder hello) {
         long session = hello.session();
         MessageBatch batch = byLink.get(link);
