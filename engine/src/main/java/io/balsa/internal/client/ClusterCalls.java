@@ -36,8 +36,7 @@ public final class ClusterCalls {
         change.members().forEach(member -> Address.parse(member.address()));
         change.learners().forEach(learner -> Address.parse(learner.address()));
         if (!change.demoted().isEmpty()) {
-            return call(change, ClusterRequestKind.CHANGE_WITH_DEMOTION, 0, timeout)
-                    .thenApply(ClusterCalls::refusedIfUnknown);
+            return call(change, ClusterRequestKind.CHANGE_WITH_DEMOTION, 0, timeout);
         }
         boolean isPlain = change.learners().isEmpty() && change.promoted().isEmpty();
         return call(change, isPlain ? ClusterRequestKind.CHANGE : ClusterRequestKind.CHANGE_OF_LEARNERS, 0, timeout);
@@ -55,23 +54,12 @@ public final class ClusterCalls {
 
     /** Has the leader set the cluster time back to the clock of the majority. */
     public CompletableFuture<ClusterOutcome> resetTime(boolean keepDeadlines, Duration timeout) {
-        return callIfKnown(ClusterRequestKind.RESET_TIME, keepDeadlines, timeout);
+        return call(MembershipChange.from(0), ClusterRequestKind.RESET_TIME, keepDeadlines ? 1 : 0, timeout);
     }
 
     /** Has the leader set or end the hold on upgrades. */
     public CompletableFuture<ClusterOutcome> holdUpgrade(boolean isHeld, Duration timeout) {
-        return callIfKnown(ClusterRequestKind.HOLD_UPGRADE, isHeld, timeout);
-    }
-
-    private CompletableFuture<ClusterOutcome> callIfKnown(ClusterRequestKind kind, boolean flag, Duration timeout) {
-        return call(MembershipChange.from(0), kind, flag ? 1 : 0, timeout).thenApply(ClusterCalls::refusedIfUnknown);
-    }
-
-    /** A leader answers {@code FAILED} to a kind of request that it does not know, and changes nothing. */
-    private static ClusterOutcome refusedIfUnknown(ClusterOutcome outcome) {
-        return outcome.equals(new ClusterOutcome.Unknown(Reason.FAILED))
-                ? new ClusterOutcome.Refused(ClusterRefusal.EARLIER_RELEASE)
-                : outcome;
+        return call(MembershipChange.from(0), ClusterRequestKind.HOLD_UPGRADE, isHeld ? 1 : 0, timeout);
     }
 
     private CompletableFuture<ClusterOutcome> call(
