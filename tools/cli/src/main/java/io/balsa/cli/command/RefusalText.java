@@ -31,8 +31,8 @@ final class RefusalText {
                 "too few members are reachable to commit the change, and a member that moves or is readmitted does not"
                         + " count; start the missing members or remove them first, and move one member at a time";
             case EARLIER_RELEASE ->
-                "a member runs a release that does not support this, or was down while the others were upgraded:"
-                        + " upgrade it, start it, or remove it";
+                "the new member cannot store the cluster's log: its release is older than the cluster's version, or its"
+                        + " journal has no batches. Upgrade it";
             case TIME_NOT_AHEAD ->
                 "the cluster time is not ahead of the members' clocks; if these are wrong, set them first";
             case CLOCKS_DISAGREE ->
