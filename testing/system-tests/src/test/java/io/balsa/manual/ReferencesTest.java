@@ -3,11 +3,12 @@ package io.balsa.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.balsa.tidy.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The generated pages of the manual match their sources. With {@code -Dbalsa.rewrite=true} they are rewritten. */
@@ -102,13 +103,12 @@ class ReferencesTest {
                 .withMessageContaining("loop { cpu = 1 }");
     }
 
-    private static List<Path> referenceFiles() throws IOException {
-        try (Stream<Path> modules = Files.list(ROOT)) {
-            return modules.map(module -> module.resolve("src/main/resources/reference.conf"))
-                    .filter(Files::exists)
-                    .sorted()
-                    .toList();
-        }
+    private static List<Path> referenceFiles() {
+        return Repository.modules().stream()
+                .sorted(Comparator.comparing(Path::getFileName))
+                .map(module -> module.resolve("src/main/resources/reference.conf"))
+                .filter(Files::exists)
+                .toList();
     }
 
     private static void assertCurrent(String name, String text) throws IOException {

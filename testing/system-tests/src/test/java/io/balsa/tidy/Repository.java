@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The checkout the tests run in, and its files. */
-final class Repository {
+public final class Repository {
     /** Where the launcher and {@code jvm.args} are. */
     static final Path ROOT = findRoot();
 
@@ -32,7 +32,7 @@ final class Repository {
     }
 
     /** The directories of the modules that the root pom lists, sorted. */
-    static List<Path> modules() {
+    public static List<Path> modules() {
         return MODULE.matcher(read(ROOT.resolve("pom.xml")))
                 .results()
                 .map(module -> ROOT.resolve(module.group(1)))
