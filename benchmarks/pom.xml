@@ -21,9 +21,9 @@
     <balsa.test.heap>2g</balsa.test.heap>
     <!-- The tests measure nothing, so they need not be the only JMH run on the machine. -->
     <balsa.test.flags>-Djmh.ignoreLock=true</balsa.test.flags>
-    <jraft.version>1.3.15</jraft.version>
+    <jraft.version>1.4.1</jraft.version>
     <ratis.version>3.3.0</ratis.version>
-    <microraft.version>0.7</microraft.version>
+    <microraft.version>0.9</microraft.version>
     <balsa.unbuilt.peers>**/peer/jraft/**,**/peer/ratis/**,**/peer/microraft/**</balsa.unbuilt.peers>
     <balsa.main.class>io.balsa.benchmarks.Main</balsa.main.class>
     <!-- JMH generates sources that javac warns about. -->
@@ -119,6 +119,13 @@
           <groupId>com.alipay.sofa</groupId>
           <artifactId>jraft-core</artifactId>
           <version>${jraft.version}</version>
+          <exclusions>
+            <!-- Its Guava has these classes itself. -->
+            <exclusion>
+              <groupId>com.google.guava</groupId>
+              <artifactId>failureaccess</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <dependency>
           <groupId>org.apache.ratis</groupId>

@@ -19,7 +19,7 @@
     <balsa.module.name>io.balsa.redis</balsa.module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
     <balsa.unchecked>KeyValueStoreTest</balsa.unchecked>
-    <hash4j.version>0.31.0</hash4j.version>
+    <hash4j.version>0.32.0</hash4j.version>
   </properties>
 
   <dependencies>

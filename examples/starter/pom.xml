@@ -30,8 +30,8 @@
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-admin</artifactId></dependency>
 
     <!-- Balsa logs through System.Logger. These send it to Logback, which src/main/resources/logback.xml configures. -->
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>2.0.18</version><scope>runtime</scope></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.6</version><scope>runtime</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>2.0.20</version><scope>runtime</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.10</version><scope>runtime</scope></dependency>
 
     <!-- For testing your state machine under simulated faults. -->
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-simulator</artifactId><scope>test</scope></dependency>
@@ -42,11 +42,16 @@
   <build>
     <finalName>${project.artifactId}</finalName>
     <plugins>
-      <plugin> <!-- selects JDK 25, whichever JDK runs Maven or is on the PATH -->
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions><execution><goals><goal>select-jdk-toolchain</goal></goals></execution></executions>
-        <configuration><version>[25,)</version><useJdk>Never</useJdk></configuration>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions><execution><goals><goal>enforce</goal></goals></execution></executions>
+        <configuration>
+          <rules>
+            <requireJavaVersion><version>[25,)</version></requireJavaVersion>
+            <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
+          </rules>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -54,7 +59,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration><argLine>@${project.basedir}/jvm.args</argLine></configuration>
       </plugin>
       <plugin>
@@ -101,9 +106,9 @@
       <plugin> <!-- mvn -q compile exec:exec -Drun="MAIN_CLASS ARGUMENTS" -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <configuration>
-          <executable>java</executable>
+          <executable>${java.home}/bin/java</executable>
           <commandlineArgs>@jvm.args -cp %classpath ${run}</commandlineArgs>
         </configuration>
       </plugin>

@@ -126,7 +126,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${balsa.java}</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <commandlineArgs>@${balsa.jvm.args} ${balsa.thorough.jvm} -cp %classpath io.balsa.simulator.cli.Mutants ${mutants}</commandlineArgs>
                 </configuration>
@@ -184,7 +184,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${balsa.java}</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <commandlineArgs>@${balsa.jvm.args} -javaagent:${org.jacoco:org.jacoco.agent:jar:runtime}=output=none,includes=io.balsa.internal.core.* -cp %classpath ${project.basedir}/src/coverage/Coverage.java ${coverage.seeds} ${project.basedir}/../../engine/target/classes</commandlineArgs>
                 </configuration>

@@ -85,7 +85,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${balsa.java}</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <arguments>
                     <argument>@${balsa.jvm.args}</argument>
                     <argument>-XX:TieredStopAtLevel=1</argument>
@@ -102,7 +102,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-assembly-plugin</artifactId>
-            <version>3.7.1</version>
+            <version>3.8.0</version>
             <executions>
               <execution>
                 <id>tarball</id>

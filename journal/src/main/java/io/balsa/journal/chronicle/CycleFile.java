@@ -113,6 +113,7 @@ final class CycleFile implements SegmentBytes {
         }
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // The arena is closed with this file.
     private void grow(int size) {
         arena.close();
         arena = Arena.ofConfined();

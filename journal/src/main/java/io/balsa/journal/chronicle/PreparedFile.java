@@ -332,6 +332,7 @@ final class PreparedFile {
         }
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // The arena is closed with this file.
     private void mapBody() throws IOException {
         bodyArena = bodyArena == null ? Arena.ofShared() : bodyArena;
         body = channel.map(FileChannel.MapMode.READ_WRITE, SLICE, Math.max(0, channel.size() - SLICE), bodyArena);

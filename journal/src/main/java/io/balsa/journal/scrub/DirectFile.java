@@ -139,6 +139,7 @@ public final class DirectFile implements Closeable {
     }
 
     /** Moves the kept bytes to the beginning of a window of at least that length. */
+    @SuppressWarnings("MustBeClosedChecker") // The arena is closed with this file.
     private void keep(long first, int kept, int length) {
         MemorySegment before = window;
         Arena owner = arena;
