@@ -10,6 +10,7 @@ import io.balsa.simulator.machine.SimTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class DisputeOperator {
     private final IntHashSet named = new IntHashSet();
     private final WitnessedCopies witnessedCopies = new WitnessedCopies();
     private List<Node> lost = List.of();
+    private BiPredicate<Node, Node> isCutOff = (_, _) -> false;
     private @Nullable Node chosen;
     private Decision confirmed = Decision.NONE;
     private boolean isWrongStateNamed;
@@ -168,6 +170,11 @@ public final class DisputeOperator {
         lost = nodes;
     }
 
+    /** A fault lasts until the others commit. The test says whether it keeps a member from a sender of snapshots. */
+    public void onLastingFault(BiPredicate<Node, Node> test) {
+        isCutOff = test;
+    }
+
     private void watchWitnesses(int earlierLooks) {
         Node asking = simulation.nodes().stream()
                 .filter(node -> withholdsSnapshots(node)
@@ -177,6 +184,7 @@ public final class DisputeOperator {
         int looks = asking == null || isRunning() ? 0 : earlierLooks + 1;
         if (asking != null && looks >= LOOKS_BEFORE_NAMING) {
             simulation.note("no member can be a witness of node %d", asking.id());
+            simulation.judgements.reach("the operator accepts a state without a witness");
             resolve(asking, () -> {});
         }
         simulation.in(RETRY, () -> watchWitnesses(looks));
@@ -192,6 +200,7 @@ public final class DisputeOperator {
         long leastIndex = member.address().startsWith(SimTransport.NOWHERE) ? of.appliedIndex() : of.firstIndex() - 1;
         return simulation.nodes().stream()
                 .filter(node -> node.id() == member.id() && !node.equals(of))
+                .filter(node -> !(keepsLittle(of) && isCutOff.test(node, of)))
                 .anyMatch(node -> !node.isUp()
                         ? isAwaited(node, of)
                         : (hasOnlyOwnFaults(node)
@@ -212,10 +221,15 @@ public final class DisputeOperator {
      * fault or the configured limit can have taken that snapshot.
      */
     private boolean isAwaited(Node down, Node sender) {
-        SnapshotConfig config = sender.options().snapshots();
-        boolean keepsLittle = config != null && config.maxCursorLagBytes() <= config.minLogBytes();
         return sender.damagedSnapshotCount() == 0
-                && !(lost.contains(down) && (keepsLittle || sender.storage().wasSnapshotHarmed()));
+                && !(lost.contains(down)
+                        && (keepsLittle(sender) || sender.storage().wasSnapshotHarmed()));
+    }
+
+    /** Whether the configured limit lets the next snapshots displace the witnessed one. */
+    private static boolean keepsLittle(Node sender) {
+        SnapshotConfig config = sender.options().snapshots();
+        return config != null && config.maxCursorLagBytes() <= config.minLogBytes();
     }
 
     private static boolean isStranded(Node member, Node leader) {

@@ -86,6 +86,8 @@ final class Standing {
             Demand.A_MAJORITY_COMMITS.in(simulation).exempt();
             return;
         }
+        simulation.divergences.operator.onLastingFault(
+                (member, sender) -> !majority.isWhole(member) || !majority.seeEachOther(member, sender));
         if (slowest.get(Parameter.STANDING_LOAD) == 0) {
             load.end();
         }
