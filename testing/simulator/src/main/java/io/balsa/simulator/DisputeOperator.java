@@ -31,6 +31,10 @@ public final class DisputeOperator {
     private final WitnessedCopies witnessedCopies = new WitnessedCopies();
     private List<Node> lost = List.of();
     private BiPredicate<Node, Node> isCutOff = (_, _) -> false;
+    private @Nullable DisputeOperator ofCatalogue;
+    /** How many looks in a row have found a node that waits for a witness in vain. */
+    private int witnessLooks;
+
     private @Nullable Node chosen;
     private Decision confirmed = Decision.NONE;
     private boolean isWrongStateNamed;
@@ -162,7 +166,19 @@ public final class DisputeOperator {
                         node.id(), node.history(), index, node.host().isUp());
             }
         });
-        watchWitnesses(0);
+        keepLookingForWitnesses();
+    }
+
+    /**
+     * From now on, does the same for the catalogue of this group's hosts. That takes no steps of its own.
+     *
+     * @param lostHosts as for {@link #onLost}
+     */
+    public void watchCatalogue(Simulation catalogue, List<Node> lostHosts) {
+        ofCatalogue = catalogue.divergences.operator;
+        ofCatalogue.onLost(catalogue.nodes().stream()
+                .filter(node -> lostHosts.stream().anyMatch(host -> host.id() == node.id()))
+                .toList());
     }
 
     /** These nodes have lost their data, and cannot return until the others commit. */
@@ -175,19 +191,29 @@ public final class DisputeOperator {
         isCutOff = test;
     }
 
-    private void watchWitnesses(int earlierLooks) {
+    private void keepLookingForWitnesses() {
+        lookForWitnesses();
+        if (ofCatalogue != null) {
+            ofCatalogue.lookForWitnesses();
+            if (ofCatalogue.isRunning()) {
+                simulation.judgements.reach("the operator accepts a catalogue without a witness");
+            }
+        }
+        simulation.in(RETRY, this::keepLookingForWitnesses);
+    }
+
+    private void lookForWitnesses() {
         Node asking = simulation.nodes().stream()
                 .filter(node -> withholdsSnapshots(node)
                         && node.membership().all().stream().noneMatch(member -> mayBeWitness(member, node)))
                 .findFirst()
                 .orElse(null);
-        int looks = asking == null || isRunning() ? 0 : earlierLooks + 1;
-        if (asking != null && looks >= LOOKS_BEFORE_NAMING) {
+        witnessLooks = asking == null || isRunning() ? 0 : witnessLooks + 1;
+        if (asking != null && witnessLooks >= LOOKS_BEFORE_NAMING) {
             simulation.note("no member can be a witness of node %d", asking.id());
             simulation.judgements.reach("the operator accepts a state without a witness");
             resolve(asking, () -> {});
         }
-        simulation.in(RETRY, () -> watchWitnesses(looks));
     }
 
     private static boolean withholdsSnapshots(Node node) {

@@ -122,7 +122,10 @@ public final class Run {
         hosts.groups().forEach(group -> records.add(run.watch(group)));
         Sites sites = new Sites(records, hosts, run.watchHistories(hosts.catalogue()), hosts::drain);
         try {
-            run.play(records.subList(1, records.size()), sites, hosts::awaitReplicas);
+            run.play(records.subList(1, records.size()), sites, healed -> {
+                healed.simulation().divergences.operator.watchCatalogue(hosts.catalogue(), healed.lost());
+                return hosts.awaitReplicas(healed);
+            });
         } finally {
             tally.add(run.tally);
         }
