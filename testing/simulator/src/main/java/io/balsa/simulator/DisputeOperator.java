@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.agrona.collections.IntHashSet;
+import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,9 @@ public final class DisputeOperator {
     private final Simulation simulation;
     private final IntHashSet named = new IntHashSet();
     private final WitnessedCopies witnessedCopies = new WitnessedCopies();
+    /** By node: the index of the last snapshot with a witness that a requested one was to displace. */
+    private final Long2LongHashMap displaced = new Long2LongHashMap(-1);
+
     private List<Node> lost = List.of();
     private BiPredicate<Node, Node> isCutOff = (_, _) -> false;
     private @Nullable DisputeOperator ofCatalogue;
@@ -226,7 +230,7 @@ public final class DisputeOperator {
         long leastIndex = member.address().startsWith(SimTransport.NOWHERE) ? of.appliedIndex() : of.firstIndex() - 1;
         return simulation.nodes().stream()
                 .filter(node -> node.id() == member.id() && !node.equals(of))
-                .filter(node -> !(keepsLittle(of) && isCutOff.test(node, of)))
+                .filter(node -> !(mayHaveDroppedWitnessed(of) && isCutOff.test(node, of)))
                 .anyMatch(node -> !node.isUp()
                         ? isAwaited(node, of)
                         : (hasOnlyOwnFaults(node)
@@ -244,12 +248,27 @@ public final class DisputeOperator {
 
     /**
      * A witness that is down is not awaited if the sender has found a snapshot damaged, which may have been the witnessed one. Nor is a lost one, if a
-     * fault or the configured limit can have taken that snapshot.
+     * fault, a request or the configured limit can have taken that snapshot.
      */
     private boolean isAwaited(Node down, Node sender) {
         return sender.damagedSnapshotCount() == 0
                 && !(lost.contains(down)
-                        && (keepsLittle(sender) || sender.storage().wasSnapshotHarmed()));
+                        && (mayHaveDroppedWitnessed(sender) || sender.storage().wasSnapshotHarmed()));
+    }
+
+    /** A snapshot that is requested does not wait for a witness of the one before. */
+    void onSnapshotRequest(Node node) {
+        Incarnation process = node.host().process();
+        if (node.isUp()
+                && process != null
+                && process.loop().divergence().needsOlderSnapshot()
+                && node.snapshots().size() > 1) {
+            displaced.put(node.id(), node.snapshots().get(1).index());
+        }
+    }
+
+    private boolean mayHaveDroppedWitnessed(Node sender) {
+        return keepsLittle(sender) || displaced.get(sender.id()) >= sender.firstIndex() - 1;
     }
 
     /** Whether the configured limit lets the next snapshots displace the witnessed one. */

@@ -143,6 +143,7 @@ public final class Node {
     /** Takes a snapshot now, however short the log behind the last one. Nothing when it is down or keeps none. */
     public void takeSnapshot() {
         simulation.note("node %d is to take a snapshot", id);
+        simulation.divergences.operator.onSnapshotRequest(this);
         host.takeSnapshot();
     }
 
