@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,16 +46,31 @@ public interface CommandFeed extends AutoCloseable {
     int poll(Handler handler, Duration timeout);
 
     /**
-     * As {@link #poll}, and also delivers timer firings, session events and time resets, in the order in which the state machine got them. The
-     * events of an index come before its command, if it has one. If the handler throws, the next call delivers that event again.
-     *
-     * <p>The log does not hold events, so members record them, up to {@code balsa.limits.max-feed-event-bytes}. Before a cluster's first call of
-     * this method they keep only a few hundred, and lose those at a restart.
+     * As {@link #poll}, and also delivers timer firings, session events, time resets and the events of the chosen {@link #topics}, in the order
+     * in which they occurred. The events of an index come before its command, if it has one. If the handler throws, the next call delivers that
+     * event again.
      *
      * @return the number of commands and events delivered
-     * @throws GapException also if the events at the position are no longer recorded
      */
     int pollWithEvents(EventHandler handler, Duration timeout);
+
+    /**
+     * Chooses the topics whose {@linkplain Effects#publish published events} this feed delivers. Call it before the first poll.
+     *
+     * @param topics at least one, and at most 16 KiB together
+     * @return this feed
+     * @throws IllegalStateException if the feed has been polled
+     */
+    CommandFeed topics(String... topics);
+
+    /**
+     * As {@link #poll}, but delivers only the events of the chosen {@link #topics}, and no commands. With TLS, the role {@code read} is enough
+     * for topics that the state machine {@linkplain StateMachine#allowsTopic allows}.
+     *
+     * @return the number of events delivered
+     * @throws IllegalStateException if no topics were chosen
+     */
+    int pollTopics(TopicHandler handler, Duration timeout);
 
     /**
      * The index to resume from: every command below it has been delivered or skipped. {@link #END} until the cluster has answered, for a feed
@@ -201,6 +217,36 @@ public interface CommandFeed extends AutoCloseable {
         default void onSessionEnded(long session, StateMachine.SessionEnd reason, long index, long clusterTimeMs) {}
 
         default void onTimeReset(TimeReset reset) {}
+
+        /** As {@link TopicHandler#onEvent}. */
+        default void onEvent(Event event) {}
+    }
+
+    /** Receives published events. */
+    @FunctionalInterface
+    interface TopicHandler {
+        /** @param event valid only during this call */
+        void onEvent(Event event);
+    }
+
+    /** An event that the state machine has {@linkplain Effects#publish published}. */
+    interface Event {
+        String topic();
+
+        /** Of the command, timer or session event that published it. */
+        long index();
+
+        /** The cluster time that the state machine saw then, in milliseconds since the epoch. */
+        long clusterTimeMs();
+
+        /** Holds the event's bytes. */
+        DirectBuffer buffer();
+
+        /** Of the first byte in {@link #buffer}. */
+        int offset();
+
+        /** In bytes. */
+        int length();
     }
 
     /** Receives a snapshot. */

@@ -5,7 +5,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The side effects available to a state machine: timers, messages to clients, and ending their sessions. Every replica must perform them at the same log position,
+ * The side effects available to a state machine: timers, messages to clients, events for the feed, and ending sessions. Every replica must perform them at the same log position,
  * so they may be used only while a command is applied, a timer fires, or a session opens or ends, and in {@link StateMachine#onTimeReset} and
  * {@link StateMachine#onVersionRaised}.
  *
@@ -68,6 +68,20 @@ public interface Effects {
             count += send(session, message, offset, length) ? 1 : 0;
         }
         return count;
+    }
+
+    /**
+     * Adds an event to the feed. Each reader of its {@linkplain CommandFeed#topics topic} gets it once and in order, now or later, for as long
+     * as the log has the entry that is being applied. Every replica computes and stores the events itself, and replicas compare them.
+     *
+     * @param topic any text; it need not be declared
+     * @param event copied during the call
+     * @param offset of the first byte
+     * @param length in bytes
+     * @throws IllegalStateException as {@link #schedule}
+     */
+    default void publish(String topic, DirectBuffer event, int offset, int length) {
+        throw new UnsupportedOperationException(getClass().getName() + " publishes no events");
     }
 
     /**

@@ -61,6 +61,18 @@ public interface StateMachine {
     }
 
     /**
+     * Whether a client that may not read the whole feed gets the {@linkplain Effects#publish events} of a topic. The member that serves the
+     * reader asks before each page, so a right that the state has withdrawn ends the feed. Like a query, it must change nothing; an exception
+     * counts as false. Operators and the names in {@code balsa.security.feed-readers} get every topic without this call.
+     *
+     * @param reader has at least the role {@code read}
+     * @return false unless overridden
+     */
+    default boolean allowsTopic(Identity reader, String topic) {
+        return false;
+    }
+
+    /**
      * Whether a command is accepted while the cluster is read-only because disks are full. Return true for commands that make the state
      * smaller, so that callers can free space; all others are refused with {@link Reason#DISK_FULL}.
      *

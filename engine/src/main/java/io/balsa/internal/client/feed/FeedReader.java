@@ -109,6 +109,16 @@ final class FeedReader implements CommandFeed, LogFeed {
     }
 
     @Override
+    public CommandFeed topics(String... topics) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public int pollTopics(TopicHandler handler, Duration timeout) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public int pollEntries(EntryHandler handler, Duration timeout) {
         return poll(FeedMode.LOG, null, Objects.requireNonNull(handler, "handler"), timeout);
     }
