@@ -163,6 +163,11 @@ final class ObservedMachine implements StateMachine {
     }
 
     @Override
+    public boolean allowsTopic(Identity reader, String topic) {
+        return machine.allowsTopic(reader, topic);
+    }
+
+    @Override
     public @Nullable StateSnapshot snapshot() {
         return machine.snapshot();
     }
@@ -202,6 +207,11 @@ final class ObservedMachine implements StateMachine {
             output.wrap(message, offset, length);
             report(() -> observer.onMessage(session, output, index));
             return true;
+        }
+
+        @Override
+        public void publish(String topic, DirectBuffer event, int offset, int length) {
+            effects.publish(topic, event, offset, length);
         }
 
         @Override

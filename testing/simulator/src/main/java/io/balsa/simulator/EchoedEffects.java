@@ -97,6 +97,12 @@ final class EchoedEffects {
         }
 
         @Override
+        public void publish(String topic, DirectBuffer event, int offset, int length) {
+            real.publish(topic, event, offset, length);
+            ofFirst = foldEvent(ofFirst, topic, event, offset, length);
+        }
+
+        @Override
         public long nextSession(long after) {
             long next = real.nextSession(after);
             if (index != 0 && real.canManageSessions()) {
@@ -117,13 +123,17 @@ final class EchoedEffects {
         }
     }
 
-    /** Whether both instances have set the same timers, sent the same messages and ended the same sessions. */
+    /** Whether both instances have set the same timers, sent the same messages, published the same events and ended the same sessions. */
     boolean agree() {
         return ofFirst == ofSecond;
     }
 
     private static long fold(long hash, long subject, long detail) {
         return (hash * 31 + subject + 1) * 0x9E3779B97F4A7C15L + detail;
+    }
+
+    private static long foldEvent(long hash, String topic, DirectBuffer event, int offset, int length) {
+        return fold(fold(hash, topic.hashCode(), -3), length, Transcript.hashOf(event, offset, length));
     }
 
     private boolean told(boolean answer) {
@@ -164,6 +174,11 @@ final class EchoedEffects {
         public boolean send(long session, DirectBuffer message, int offset, int length) {
             ofSecond = fold(ofSecond, session, Transcript.hashOf(message, offset, length));
             return !answers.isEmpty() && answers.remove();
+        }
+
+        @Override
+        public void publish(String topic, DirectBuffer event, int offset, int length) {
+            ofSecond = foldEvent(ofSecond, topic, event, offset, length);
         }
 
         @Override

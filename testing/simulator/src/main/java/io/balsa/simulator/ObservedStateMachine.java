@@ -2,6 +2,7 @@ package io.balsa.simulator;
 
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
+import io.balsa.api.Identity;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
@@ -44,6 +45,11 @@ final class ObservedStateMachine implements StateMachine {
     public void query(DirectBuffer query, int offset, int length, ResultWriter result) {
         simulation.observers().onQuery(node, query, offset, length);
         machine.query(query, offset, length, result);
+    }
+
+    @Override
+    public boolean allowsTopic(Identity reader, String topic) {
+        return machine.allowsTopic(reader, topic);
     }
 
     @Override

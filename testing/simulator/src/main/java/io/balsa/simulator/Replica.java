@@ -292,6 +292,12 @@ final class Replica implements StateMachine {
     }
 
     @Override
+    public boolean allowsTopic(Identity reader, String topic) {
+        requireState("a reader's topic");
+        return first.allowsTopic(reader, topic);
+    }
+
+    @Override
     public boolean freesSpace(DirectBuffer command, int offset, int length) {
         return first.freesSpace(command, offset, length);
     }
@@ -574,7 +580,7 @@ final class Replica implements StateMachine {
 
     private void requireSameEffects(long index) {
         beginEffects(0);
-        require(echoed == null || echoed.agree(), "two sets of messages or timers at", index);
+        require(echoed == null || echoed.agree(), "two sets of events, messages or timers at", index);
     }
 
     private void require(boolean isTrue, String what, long index) {

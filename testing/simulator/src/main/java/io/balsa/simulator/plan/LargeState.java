@@ -81,6 +81,11 @@ record LargeState(StateMachine machine, boolean discards, boolean pauses, boolea
     }
 
     @Override
+    public boolean allowsTopic(Identity reader, String topic) {
+        return machine.allowsTopic(reader, topic);
+    }
+
+    @Override
     public boolean freesSpace(DirectBuffer command, int offset, int length) {
         return machine.freesSpace(command, offset, length);
     }
