@@ -21,6 +21,10 @@ public interface TypeInspector {
     @Nullable
     String printMessage(byte[] message);
 
+    /** Prints a {@linkplain Effects#publish published} event of any topic. */
+    @Nullable
+    String printEvent(byte[] event);
+
     /** Why these types cannot restore a state that was written with that schema; null if they can, or have no schema. */
     @Nullable
     String findConflictWith(String writer);

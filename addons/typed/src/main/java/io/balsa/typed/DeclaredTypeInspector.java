@@ -37,6 +37,11 @@ record DeclaredTypeInspector(
         return print(() -> protocol.decodeMessage(message));
     }
 
+    @Override
+    public @Nullable String printEvent(byte[] event) {
+        return null;
+    }
+
     private static @Nullable String print(Supplier<@Nullable Object> decoding) {
         try {
             return ValueText.of(decoding.get());
