@@ -150,6 +150,15 @@ public interface Effects {
     }
 
     /**
+     * Whether {@link StateMachine#onVersionRaised} is running. The schema of the same release comes into force only after it.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default boolean isRaisingVersion() {
+        return false;
+    }
+
+    /**
      * Says what keeps a newer schema from coming into force; empty if this node knows of none. It differs between replicas.
      *
      * @hidden Internal, not part of the API.

@@ -249,6 +249,11 @@ final class ObservedMachine implements StateMachine {
         }
 
         @Override
+        public boolean isRaisingVersion() {
+            return effects.isRaisingVersion();
+        }
+
+        @Override
         public @Nullable String schemaInForce() {
             return effects.schemaInForce();
         }

@@ -512,9 +512,11 @@ public final class Service {
         schemas.onUpgrade(entry);
         if (version().inForce() > from) {
             effects.begin(entry.index());
+            effects.isRaisingVersion = true;
             try {
                 stateMachine.onVersionRaised(from, version().inForce(), entry.index(), nowMs);
             } finally {
+                effects.isRaisingVersion = false;
                 effects.end();
             }
         }

@@ -22,6 +22,7 @@ final class ServiceEffects implements Effects {
     /** The client cannot receive messages yet, so they are kept for it. */
     boolean isOpeningSession;
 
+    boolean isRaisingVersion;
     boolean isUnderTest;
 
     private final Service service;
@@ -69,6 +70,11 @@ final class ServiceEffects implements Effects {
     @Override
     public String upgradeObstacle() {
         return upgradeObstacle.get();
+    }
+
+    @Override
+    public boolean isRaisingVersion() {
+        return isRaisingVersion;
     }
 
     @Override

@@ -222,6 +222,11 @@ final class EchoedEffects {
         }
 
         @Override
+        public boolean isRaisingVersion() {
+            return real.isRaisingVersion();
+        }
+
+        @Override
         public @Nullable String schemaInForce() {
             return real.schemaInForce();
         }
