@@ -179,6 +179,11 @@ final class CommandGate<C> {
                 : stored.schema().writesBinary();
     }
 
+    /** As {@link Effects#isRaisingVersion}. */
+    boolean isRaisingVersion() {
+        return engine != null && engine.isRaisingVersion();
+    }
+
     private boolean admits(
             OwnSchema.@Nullable Stored stored, Schema types, DirectBuffer bytes, int offset, int length) {
         boolean isBinary = BinaryCodec.isBinary(bytes, offset, length);

@@ -39,7 +39,8 @@ record DeclaredTypeInspector(
 
     @Override
     public @Nullable String printEvent(byte[] event) {
-        return null;
+        EventType<?> type = protocol.events;
+        return type == null ? null : print(() -> type.decode(event));
     }
 
     private static @Nullable String print(Supplier<@Nullable Object> decoding) {

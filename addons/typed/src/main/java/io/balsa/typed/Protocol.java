@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The types that a service and its clients exchange, with their codecs. Create one for each service, and keep it in a constant. Thread safe.
  *
- * <p>A command, query or message consists of the codec's bytes alone. A result is {@code +} followed by the codec's bytes, or for a
+ * <p>A command, query, message or event consists of the codec's bytes alone. A result is {@code +} followed by the codec's bytes, or for a
  * rejection {@code -} followed by an optional explanation in UTF-8. {@code ?} and an explanation replace a command's reply that could not be
  * encoded.
  *
@@ -66,6 +66,8 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     private final @Nullable BinaryCodec<R> unmarkedReplies;
 
     private final boolean hasSortedReplies;
+    /** Null unless the service declares events. */
+    final @Nullable EventType<?> events;
 
     private final Limits limits;
     private final int breakingChange;
@@ -86,16 +88,14 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         this.resortedReplies =
                 hasSortedReplies && this.replies.hasBinary() ? BinaryCodec.ofResortedReplies(replies) : null;
         this.unmarkedReplies = resortedReplies == null ? null : BinaryCodec.ofUnmarkedReplies(replies);
+        this.events = null;
         this.limits = Limits.DEFAULT;
         this.breakingChange = 0;
         this.requests =
                 isBinary || codecs instanceof JacksonCodecs ? describe(null, 1).schema() : null;
     }
 
-    private Protocol(Protocol<C, Q, R> base, Limits limits, int breakingChange) {
-        if (base.requests == null) {
-            throw new IllegalStateException("a protocol with its own Codec.Factory has no schema and no limits");
-        }
+    private Protocol(Protocol<C, Q, R> base, Limits limits, int breakingChange, @Nullable EventType<?> events) {
         this.codecs = base.codecs;
         this.commands = base.commands;
         this.queries = base.queries;
@@ -103,9 +103,17 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         this.resortedReplies = base.resortedReplies;
         this.unmarkedReplies = base.unmarkedReplies;
         this.hasSortedReplies = base.hasSortedReplies;
+        this.events = events;
         this.limits = limits;
         this.breakingChange = breakingChange;
-        this.requests = describe(null, 1).schema();
+        this.requests = base.requests == null ? null : describe(null, 1).schema();
+    }
+
+    private Protocol<C, Q, R> withSchema(Limits otherLimits, int otherBreakingChange) {
+        if (requests == null) {
+            throw new IllegalStateException("a protocol with its own Codec.Factory has no schema and no limits");
+        }
+        return new Protocol<>(this, otherLimits, otherBreakingChange, events);
     }
 
     /**
@@ -148,7 +156,7 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
             throw new IllegalArgumentException("maxDepth must be from 1 to %d and maxDigits positive, not %d and %d"
                     .formatted(Limits.MAX_REQUEST_DEPTH, maxDepth, maxDigits));
         }
-        return new Protocol<>(this, new Limits(maxDepth, maxDigits), breakingChange);
+        return withSchema(new Limits(maxDepth, maxDigits), breakingChange);
     }
 
     /**
@@ -162,7 +170,44 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         if (number < 1) {
             throw new IllegalArgumentException("breaking changes are numbered from 1, not " + number);
         }
-        return new Protocol<>(this, limits, number);
+        return withSchema(limits, number);
+    }
+
+    /**
+     * A copy whose state machine {@linkplain TypedStateMachine#publish publishes} events of a type. They are encoded like replies, and their
+     * type is part of the schema.
+     *
+     * @param type of the events of all topics; a sealed interface if there are several kinds, or may be later
+     * @throws IllegalArgumentException if the type is not supported; the message names the component
+     * @throws IllegalStateException if this protocol has events already
+     */
+    public Protocol<C, Q, R> withEvents(Class<?> type) {
+        if (events != null) {
+            throw new IllegalStateException("a protocol has one type of events, and this one has "
+                    + events.codec.type.getName() + ": declare a sealed interface that permits both");
+        }
+        DualCodec<?> codec = new DualCodec<>(type, Codec.Use.REPLY, codecs, commands.writesBinary);
+        return new Protocol<>(this, limits, breakingChange, new EventType<>(codec));
+    }
+
+    /**
+     * The means to publish and decode this protocol's events.
+     *
+     * @throws IllegalArgumentException if the type is not the one that {@link #withEvents} got
+     */
+    @SuppressWarnings("unchecked")
+    public <E> EventType<E> events(Class<E> type) {
+        if (events == null || events.codec.type != type) {
+            throw lacksEvents(type);
+        }
+        return (EventType<E>) events;
+    }
+
+    IllegalArgumentException lacksEvents(Class<?> type) {
+        return new IllegalArgumentException(
+                events == null
+                        ? "the protocol has no events: add withEvents(" + type.getSimpleName() + ".class) to it"
+                        : "the events of the protocol are " + events.codec.type.getName() + ", not " + type.getName());
     }
 
     /** Typed calls through a {@link io.balsa.RaftNode} or a {@link io.balsa.RaftClient}. */
@@ -483,6 +528,9 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         commands.loadJson();
         queries.loadJson();
         replies.loadJson();
+        if (events != null) {
+            events.codec.loadJson();
+        }
         return new OwnSchema(
                 IntStream.rangeClosed(revisions.first(), revisions.last())
                         .mapToObj(revision -> describe(stateCodec(revisions.typeOf(revision), revision), revision))
@@ -504,6 +552,9 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
         }
         if (state != null) {
             roots.put(Schema.Root.STATE, shapes.of(DeclaredType.of(state.type)));
+        }
+        if (events != null) {
+            roots.put(Schema.Root.EVENTS, shapes.of(DeclaredType.of(events.codec.type)));
         }
         return new OwnSchema.Revision(
                 new Schema(

@@ -73,6 +73,12 @@ final class ReadOnlyCheck implements Effects {
     }
 
     @Override
+    public void publish(String topic, DirectBuffer event, int offset, int length) {
+        lastEffect = "published an event";
+        effects.publish(topic, event, offset, length);
+    }
+
+    @Override
     public boolean endSession(long session) {
         lastEffect = "ended a session";
         return effects.endSession(session);

@@ -51,6 +51,9 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     /** Null unless {@link #prefetch} is overridden. */
     private final @Nullable PreviewedCommands<C> previewed;
 
+    /** Null unless the protocol has events. */
+    private final @Nullable EventEncoder<?> events;
+
     private @Nullable Effects effects;
     private boolean hashesState;
     /** Until {@link #attach}, which copies the state again if a subclass has assigned another. */
@@ -76,6 +79,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         FieldCheck.checkTypes(getClass(), TypedStateMachine.class);
         this.protocol = protocol;
         this.commandGate = protocol.newGate(stateType);
+        this.events = protocol.events == null ? null : new EventEncoder<>(protocol.events, commandGate);
         this.stateType = stateType;
         DualCodec<S> stateCodec = protocol.stateCodec(stateType.current, stateType.revisions.last());
         this.keeper = new StateKeeper<>(stateCodec, () -> state, overridesStateHash());
@@ -135,6 +139,15 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     /** Answers a read for a caller. Override it to authorize reads; by default it calls {@link #query(Object)}. */
     protected R query(Q query, @Nullable Identity caller) {
         return query(query);
+    }
+
+    /**
+     * As {@link StateMachine#allowsTopic}, which calls it. Like a query, it must not change the state.
+     *
+     * @return false unless overridden
+     */
+    protected boolean allowsTopic(String topic, Identity reader) {
+        return false;
     }
 
     /**
@@ -198,6 +211,24 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     protected final int sendToAllSessions(R message) {
         byte[] bytes = protocol.encodeMessage(message, commandGate);
         return effects().sendToAllSessions(new UnsafeBuffer(bytes), 0, bytes.length);
+    }
+
+    /**
+     * As {@link Effects#publish}. A reader decodes the event with {@link EventType#decode}, which throws in place of one that could not be encoded.
+     *
+     * <p>Until the schema of a release is in force, its replicas publish what the earlier release does: they leave out new components, and
+     * events of a new kind.
+     *
+     * @param type from {@link Protocol#events}
+     * @throws IllegalArgumentException if this state machine's protocol does not have that type
+     */
+    protected final <E> void publish(EventType<E> type, String topic, E event) {
+        if (events == null || !events.isOf(type)) {
+            throw protocol.lacksEvents(type.codec.type);
+        }
+        if (events.encode(event) instanceof DirectBuffer bytes) {
+            effects().publish(topic, bytes, 0, bytes.capacity());
+        }
     }
 
     /**
@@ -349,6 +380,16 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
             return answer;
         }
         return query(query, caller);
+    }
+
+    /** Override {@link #allowsTopic(String, Identity)} instead. */
+    @Override
+    public final boolean allowsTopic(Identity reader, String topic) {
+        return readOnly(
+                "allowsTopic",
+                () -> effects instanceof ReadOnlyCheck check
+                        ? check.call("allowsTopic", () -> allowsTopic(topic, reader))
+                        : allowsTopic(topic, reader));
     }
 
     /** Runs a method that not every replica runs. A write to a table throws, and so does an assignment to the state, which is undone. */

@@ -110,6 +110,15 @@ class AllocationTest {
     }
 
     @Test
+    void anEventIsEncodedWithoutAllocation() {
+        Protocol<Order, String, Boolean> protocol = PROTOCOL.withEvents(Order.class);
+        EventEncoder<Order> encoder = new EventEncoder<>(protocol.events(Order.class), protocol.newGate(Long.class));
+
+        assertThat(bytesPer(() -> encoder.encode(ORDER))).isZero();
+        assertThat(encoder.encode(ORDER)).isEqualByComparingTo(bytes);
+    }
+
+    @Test
     void theResultForAHandlerCostsOnlyItsOutcome() {
         DirectBuffer result = new UnsafeBuffer(("+"
                         + new String(

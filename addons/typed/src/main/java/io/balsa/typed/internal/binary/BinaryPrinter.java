@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Prints a binary command or reply as one line of JSON in ASCII, with the names of a schema and without the application's classes. */
+/** Prints a binary command, reply or event as one line of JSON in ASCII, with the names of a schema and without the application's classes. */
 public final class BinaryPrinter {
     private final Schema schema;
     private final Input in;
@@ -54,11 +54,16 @@ public final class BinaryPrinter {
         return print(schema, Schema.Root.REPLIES, reply, offset, length);
     }
 
+    /** Null if the bytes are not a binary event of this schema. */
+    public static @Nullable String printEvent(Schema schema, DirectBuffer event, int offset, int length) {
+        return schema.has(Schema.Root.EVENTS) ? print(schema, Schema.Root.EVENTS, event, offset, length) : null;
+    }
+
     private static @Nullable String print(Schema schema, Schema.Root root, DirectBuffer bytes, int offset, int length) {
         if (!BinaryCodec.isBinary(bytes, offset, length)) {
             return null;
         }
-        Purpose purpose = root == Schema.Root.REPLIES ? Purpose.REPLY : Purpose.REQUEST;
+        Purpose purpose = root == Schema.Root.COMMANDS ? Purpose.REQUEST : Purpose.REPLY;
         try {
             BinaryValidator.validate(schema, root, new Input(bytes, offset, length, purpose, Input.UNTYPED));
             Input in = new Input(bytes, offset + 1, length - 1, purpose, schema.limits());

@@ -79,8 +79,12 @@ public final class Compatibility {
 
     static Compatibility compare(Schema stored, Schema current, Schema.Root root) {
         Compatibility comparison = new Compatibility(stored, current, root);
-        comparison.compareShapes(
-                "the type of the " + SchemaText.word(root), stored.shapeOf(root), current.shapeOf(root));
+        if (stored.has(root) && current.has(root)) {
+            comparison.compareShapes(
+                    "the type of the " + SchemaText.word(root), stored.shapeOf(root), current.shapeOf(root));
+        } else if (stored.has(root)) {
+            comparison.changes.add("the protocol lacks the type of the events (keep its withEvents)");
+        }
         return comparison;
     }
 

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The schema of the running code, compared with stored ones. Thread safe, and shared by the groups of a host. */
@@ -32,8 +33,10 @@ public final class OwnSchema implements StateMachineSchema {
      *
      * @param isSame whether both have the same commands
      * @param isRelated whether one evolved safely from the other, so that a command that fits both means the same in both
+     * @param hasFewerEvents whether the running code has safely added to its events, or it has none
      */
-    public record Stored(Schema schema, boolean acceptsBinary, boolean isSame, boolean isRelated) {}
+    public record Stored(
+            Schema schema, boolean acceptsBinary, boolean isSame, boolean isRelated, boolean hasFewerEvents) {}
 
     /**
      * The schema of the running code with the state of one revision.
@@ -74,7 +77,8 @@ public final class OwnSchema implements StateMachineSchema {
             Schema theirs = SchemaText.parse(other);
             return changeFrom(other) != Change.REPLACES
                     && unsafeChanges(theirs, Schema.Root.COMMANDS).isEmpty()
-                    && unsafeChanges(theirs, Schema.Root.STATE).isEmpty();
+                    && unsafeChanges(theirs, Schema.Root.STATE).isEmpty()
+                    && unsafeChanges(theirs, Schema.Root.EVENTS).isEmpty();
         });
     }
 
@@ -116,7 +120,10 @@ public final class OwnSchema implements StateMachineSchema {
                 .isEmpty();
         boolean isSame =
                 isOlder && isNewer && Compatibility.differences(stored, schema).isEmpty();
-        return new Stored(stored, stored.formats().contains(Schema.BINARY), isSame, isOlder || isNewer);
+        Compatibility events = Compatibility.compare(stored, schema, Schema.Root.EVENTS);
+        boolean hasFewerEvents =
+                !stored.has(Schema.Root.EVENTS) || (events.changes.isEmpty() && !events.added.isEmpty());
+        return new Stored(stored, stored.formats().contains(Schema.BINARY), isSame, isOlder || isNewer, hasFewerEvents);
     }
 
     /** The stored schemas that have been read so far. A starting node reads those of its log before it replays any command. */
@@ -127,6 +134,10 @@ public final class OwnSchema implements StateMachineSchema {
     @Override
     public void checkLog(String stored, boolean mayBeNewer) {
         check(stored(stored).schema(), Schema.Root.COMMANDS, mayBeNewer, "replay the commands in the log");
+        if (stored(stored).schema().has(Schema.Root.EVENTS)) {
+            // Any entry may publish a newer event, so an earlier release cannot go on until it meets one.
+            check(stored(stored).schema(), Schema.Root.EVENTS, false, "publish the events of the log");
+        }
     }
 
     @Override
@@ -175,6 +186,7 @@ public final class OwnSchema implements StateMachineSchema {
                 .forEach(name -> changes.add(name.reuse()));
         if (isNewRelease) {
             changes.addAll(reusedNames(schemas, Schema.Root.COMMANDS));
+            changes.addAll(reusedNames(schemas, Schema.Root.EVENTS));
         }
         requireNone(changes, "follow the schemas in the log");
     }
@@ -238,9 +250,10 @@ public final class OwnSchema implements StateMachineSchema {
     @Override
     public boolean changesRepliesOf(String storedText) {
         Schema stored = stored(storedText).schema();
-        Compatibility replies = Compatibility.compare(stored, schema, Schema.Root.REPLIES);
-        return replies.changesEveryValue
-                || (replies.reordersComponents && !stored.formats().equals(List.of(Schema.BINARY)));
+        return Stream.of(Schema.Root.REPLIES, Schema.Root.EVENTS)
+                .map(root -> Compatibility.compare(stored, schema, root))
+                .anyMatch(outputs -> outputs.changesEveryValue
+                        || (outputs.reordersComponents && !stored.formats().equals(List.of(Schema.BINARY))));
     }
 
     @Override

@@ -29,12 +29,17 @@ public record Schema(
     public static final String BINARY = "binary";
     public static final String JSON = "json";
 
-    /** The four types of a state machine. */
+    /** The types of a state machine. Only the events are optional. */
     public enum Root {
         COMMANDS,
         QUERIES,
         REPLIES,
-        STATE
+        STATE,
+        EVENTS
+    }
+
+    public boolean has(Root root) {
+        return roots.containsKey(root);
     }
 
     public Shape shapeOf(Root root) {

@@ -123,7 +123,9 @@ public final class SchemaText {
     private static Schema parse(List<String> settings, List<List<String>> paragraphs) {
         Map<Schema.Root, Shape> roots = new EnumMap<>(Schema.Root.class);
         for (Schema.Root root : Schema.Root.values()) {
-            roots.put(root, parseShape(setting(settings, word(root))));
+            if (root != Schema.Root.EVENTS || hasSetting(settings, word(root))) {
+                roots.put(root, parseShape(setting(settings, word(root))));
+            }
         }
         Map<String, Definition> definitions = new LinkedHashMap<>();
         paragraphs.forEach(
@@ -134,13 +136,15 @@ public final class SchemaText {
                         Integer.parseInt(setting(settings, "max-depth")),
                         Integer.parseInt(setting(settings, "max-digits"))),
                 Integer.parseInt(setting(settings, "breaking-change")),
-                settings.stream().anyMatch(line -> line.startsWith(REVISION + " "))
-                        ? Integer.parseInt(setting(settings, REVISION))
-                        : 1,
+                hasSetting(settings, REVISION) ? Integer.parseInt(setting(settings, REVISION)) : 1,
                 settings.contains(REPLY_ORDER),
                 settings.contains(REPLY_MARKS),
                 roots,
                 definitions);
+    }
+
+    private static boolean hasSetting(List<String> lines, String name) {
+        return lines.stream().anyMatch(line -> line.startsWith(name + " "));
     }
 
     private static String setting(List<String> lines, String name) {

@@ -28,7 +28,10 @@ final class Transitions {
             return Change.REPLACES;
         }
         Schema theirs = stored.schema();
-        return readsAll(theirs, own) && !readsAll(own, theirs) && !dropsState(own, theirs)
+        return readsAll(theirs, own)
+                        && reads(theirs, own, Schema.Root.EVENTS)
+                        && !readsAll(own, theirs)
+                        && !dropsState(own, theirs)
                 ? Change.NARROWS
                 : Change.EXTENDS;
     }
