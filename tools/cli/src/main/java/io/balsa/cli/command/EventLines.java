@@ -10,12 +10,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the events of a feed into lines for {@code balsa tail --events}, and passes its commands on. */
+/** Turns the events of a feed into lines for {@code balsa tail --events} or {@code --topic}, and passes its commands on. */
 final class EventLines implements CommandFeed.EventHandler {
     private final CommandFeed.Handler commands;
     private final Consumer<Line> events;
+    private final Function<CommandFeed.Event, @Nullable String> typed;
 
     /** @param value a number, a boolean, a string or null */
     private record Field(String name, @Nullable Object value) {
@@ -24,18 +26,38 @@ final class EventLines implements CommandFeed.EventHandler {
         }
     }
 
-    /** One event. */
+    /** @param value the JSON of a binary typed event; null for any other */
+    private record Content(
+            CommandFeed.Event event, @Nullable String value) {
+        String text() {
+            return " " + (value == null ? FeedText.escaped(event.buffer(), event.offset(), event.length()) : value);
+        }
+
+        String json() {
+            return ",\"data\":\"" + FeedText.base64(event.buffer(), event.offset(), event.length()) + "\""
+                    + (value == null ? "" : ",\"value\":" + value);
+        }
+    }
+
+    /** One event; valid only during the call. */
     static final class Line {
         final long index;
         private final long timeMs;
         private final String kind;
         private final List<Field> fields;
+        /** Null unless the state machine has published the event. */
+        private final @Nullable Content content;
 
         private Line(long index, long timeMs, String kind, Field... fields) {
+            this(index, timeMs, kind, List.of(fields), null);
+        }
+
+        private Line(long index, long timeMs, String kind, List<Field> fields, @Nullable Content content) {
             this.index = index;
             this.timeMs = timeMs;
             this.kind = kind;
-            this.fields = List.of(fields);
+            this.fields = fields;
+            this.content = content;
         }
 
         String text() {
@@ -45,7 +67,9 @@ final class EventLines implements CommandFeed.EventHandler {
                     line.append(' ').append(field.name()).append('=').append(field.json());
                 }
             }
-            return line.append('\n').toString();
+            return line.append(content == null ? "" : content.text())
+                    .append('\n')
+                    .toString();
         }
 
         /** @param after where to resume after this event; null to leave that out */
@@ -55,11 +79,16 @@ final class EventLines implements CommandFeed.EventHandler {
             for (Field field : fields) {
                 line.append(",\"").append(field.name()).append("\":").append(field.json());
             }
-            return line.append("}\n").toString();
+            return line.append(content == null ? "" : content.json())
+                    .append("}\n")
+                    .toString();
         }
     }
 
-    EventLines(CommandFeed.Handler commands, Consumer<Line> events) {
+    /** @param typed returns the JSON of a binary typed event, and null for any other */
+    EventLines(
+            CommandFeed.Handler commands, Consumer<Line> events, Function<CommandFeed.Event, @Nullable String> typed) {
+        this.typed = typed;
         this.commands = commands;
         this.events = events;
     }
@@ -67,6 +96,13 @@ final class EventLines implements CommandFeed.EventHandler {
     @Override
     public void onCommand(Command command) {
         commands.onCommand(command);
+    }
+
+    @Override
+    public void onEvent(CommandFeed.Event event) {
+        List<Field> topic = List.of(new Field("topic", event.topic()));
+        Content content = new Content(event, typed.apply(event));
+        events.accept(new Line(event.index(), event.clusterTimeMs(), "published", topic, content));
     }
 
     @Override

@@ -57,14 +57,14 @@ final class FeedText {
                 + ",\"session\":" + command.session() + ",\"sequence\":" + command.sequence()
                 + (after == null ? "" : ",\"checkpoint\":\"" + after + "\"") + ",\"caller\":"
                 + (caller == null ? "null" : quoted(caller.name())) + ",\"command\":\""
-                + Base64.getEncoder().encodeToString(bytesOf(command)) + "\""
+                + base64(command.buffer(), command.offset(), command.length()) + "\""
                 + (value == null ? "" : ",\"value\":" + value) + "}\n";
     }
 
-    private static byte[] bytesOf(Command command) {
-        byte[] bytes = new byte[command.length()];
-        command.buffer().getBytes(command.offset(), bytes);
-        return bytes;
+    static String base64(DirectBuffer buffer, int offset, int length) {
+        byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return Base64.getEncoder().encodeToString(bytes);
     }
 
     static String quoted(String text) {

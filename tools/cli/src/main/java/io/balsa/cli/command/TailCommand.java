@@ -16,6 +16,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "tail",
         description = {
-            "Prints the applied commands of a running cluster, or fills a Chronicle Queue.",
+            "Prints the applied commands or the events of a running cluster, or fills a Chronicle Queue.",
             "A queue continues exactly after its last command, also after a crash."
         },
         mixinStandardHelpOptions = true)
@@ -83,7 +85,7 @@ final class TailCommand implements Callable<Integer> {
             names = "--output",
             paramLabel = "FORMAT",
             defaultValue = "text",
-            description = "text, or json with the command in Base64 (default: ${DEFAULT-VALUE}).")
+            description = "text, or json with the command or event in Base64 (default: ${DEFAULT-VALUE}).")
     private Output output = Output.TEXT;
 
     @Option(names = "--checkpoints", description = "Adds the checkpoint after each command to the JSON, for --from.")
@@ -93,6 +95,13 @@ final class TailCommand implements Callable<Integer> {
             names = "--events",
             description = "Also prints timer firings, session events and time resets, in order with the commands.")
     private boolean printsEvents;
+
+    @Option(
+            names = "--topic",
+            paramLabel = "NAME",
+            description = "Prints the events that were published to this topic, and commands only with --events."
+                    + " Repeat it for more topics.")
+    private List<String> topics = new ArrayList<>();
 
     @Option(names = "--no-follow", description = "Ends after the commands that are committed now.")
     private boolean endsAtPresent;
@@ -131,6 +140,9 @@ final class TailCommand implements Callable<Integer> {
         }
         if (printsEvents && directory != null) {
             throw new UserError("a queue holds only commands; give --events or --queue, not both");
+        }
+        if (!topics.isEmpty() && directory != null) {
+            throw new UserError("a queue holds only commands; give --topic or --queue, not both");
         }
         if (skipsGaps && snapshot != null) {
             throw new UserError("give --skip-gaps or --snapshot, not both");
@@ -194,17 +206,15 @@ final class TailCommand implements Callable<Integer> {
         // Only a printout without a given beginning starts at whatever is oldest.
         boolean takesOldest = from == null && cursor == null && queue == null;
         try (CommandFeed feed = open(client, start)) {
+            chooseTopics(feed);
             feed.leaderTimeout(cluster.timeout());
             CommandFeed.Handler handler = command -> onCommand(command, feed);
-            EventLines withEvents = new EventLines(handler, event -> onEvent(event, feed));
+            EventLines withEvents =
+                    new EventLines(handler, event -> onEvent(event, feed), Objects.requireNonNull(typed)::print);
             long commitAtNs = System.nanoTime();
             while (!isStopping && feed.position() < endIndex) {
                 try {
-                    if (printsEvents) {
-                        feed.pollWithEvents(withEvents, POLL);
-                    } else {
-                        feed.poll(handler, POLL);
-                    }
+                    poll(feed, withEvents);
                 } catch (GapException gap) {
                     cross(feed, gap, takesOldest && lastIndex == 0);
                 }
@@ -215,6 +225,27 @@ final class TailCommand implements Callable<Integer> {
                 }
             }
             finish(feed, start);
+        }
+    }
+
+    private void chooseTopics(CommandFeed feed) {
+        try {
+            if (!topics.isEmpty()) {
+                feed.topics(topics.toArray(String[]::new));
+            }
+        } catch (IllegalArgumentException e) {
+            throw new UserError("--topic: " + e.getMessage(), e);
+        }
+    }
+
+    /** Asks for no more than is printed, because the reader of a topic may have no other right. */
+    private void poll(CommandFeed feed, CommandFeed.EventHandler handler) {
+        if (printsEvents) {
+            feed.pollWithEvents(handler, POLL);
+        } else if (topics.isEmpty()) {
+            feed.poll(handler, POLL);
+        } else {
+            feed.pollTopics(handler::onEvent, POLL);
         }
     }
 
@@ -302,9 +333,10 @@ final class TailCommand implements Callable<Integer> {
     /** Closes the feed, which was opened at the end. @return null if a signal ended the search */
     private @Nullable Checkpoint findEnd(CommandFeed end) {
         try (end) {
+            chooseTopics(end);
             end.leaderTimeout(cluster.timeout());
             while (!isStopping && end.position() == CommandFeed.END) {
-                end.poll(command -> {}, POLL);
+                poll(end, _ -> {});
             }
             return end.position() == CommandFeed.END ? null : end.checkpoint();
         }
@@ -327,7 +359,6 @@ final class TailCommand implements Callable<Integer> {
         lastIndex = command.index();
     }
 
-    /** One poll delivers the events of an index and its command, so no commit comes between them. */
     private void onEvent(EventLines.Line event, CommandFeed feed) {
         if (event.index < endIndex) {
             String line =
@@ -358,6 +389,11 @@ final class TailCommand implements Callable<Integer> {
 
     /** A queue's cursor stays on its last command, which the next start compares. */
     private CompletableFuture<Void> commit(CommandFeed feed) throws IOException {
+        if (cursor != null && (printsEvents || !topics.isEmpty())) {
+            // A poll may end among the events of an index, and a quiet topic must not hold the log.
+            TailOutput.sync(spec.commandLine().getOut());
+            return feed.position() > endIndex ? feed.commit(endIndex) : feed.commit();
+        }
         if (lastIndex == committedIndex) {
             return CompletableFuture.completedFuture(null);
         }

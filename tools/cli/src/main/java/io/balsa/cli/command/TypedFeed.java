@@ -3,6 +3,7 @@ package io.balsa.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.typed.internal.binary.BinaryPrinter;
@@ -15,7 +16,7 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Prints the binary commands of a typed state machine for {@code balsa tail}, with schemas that it asks the cluster for. */
+/** Prints the binary commands and events of a typed state machine for {@code balsa tail}, with schemas that it asks the cluster for. */
 final class TypedFeed {
     private static final long RETRY_INTERVAL_NS = 10_000_000_000L;
 
@@ -27,6 +28,9 @@ final class TypedFeed {
 
     /** The schema changes only with the leader, so one answer serves all commands of a term. */
     private long answeredForTerm;
+
+    /** An event has no term. An answer serves all events up to its index. */
+    private long answeredAtIndex;
 
     private long retryAtNs = System.nanoTime();
 
@@ -52,6 +56,33 @@ final class TypedFeed {
         return json;
     }
 
+    /** The event as JSON; null unless it is a binary typed event. */
+    @Nullable
+    String print(CommandFeed.Event event) {
+        String json = printWithKnown(event);
+        if (json == null
+                && event.index() > answeredAtIndex
+                && BinaryPrinter.isWellFormed(event.buffer(), event.offset(), event.length())
+                && System.nanoTime() - retryAtNs >= 0) {
+            fetchSchema(answeredForTerm);
+            json = printWithKnown(event);
+            if (json == null) {
+                retryAtNs = System.nanoTime() + RETRY_INTERVAL_NS; // or each later one would cost a query
+            }
+        }
+        return json;
+    }
+
+    private @Nullable String printWithKnown(CommandFeed.Event event) {
+        for (Schema schema : schemas.values()) {
+            if (BinaryPrinter.printEvent(schema, event.buffer(), event.offset(), event.length())
+                    instanceof String json) {
+                return json;
+            }
+        }
+        return null;
+    }
+
     /** With the first schema that the command fits; null if there is none. */
     static @Nullable String print(Collection<Schema> schemas, Command command) {
         for (Schema schema : schemas) {
@@ -68,15 +99,17 @@ final class TypedFeed {
         if (!(outcome instanceof Outcome.Applied answer)) {
             retryAtNs = System.nanoTime() + RETRY_INTERVAL_NS;
             warnings.accept(
-                    "typed commands are printed as bytes, because the query for their schema failed: " + outcome);
+                    "typed commands and events are printed as bytes, because the query for their schema failed: "
+                            + outcome);
             return;
         }
         answeredForTerm = term;
+        answeredAtIndex = answer.index();
         try {
             String text = new String(answer.result(), UTF_8);
             schemas.putFirst(text, SchemaText.parse(text));
         } catch (IllegalArgumentException e) {
-            warnings.accept("typed commands are printed as bytes: " + e.getMessage());
+            warnings.accept("typed commands and events are printed as bytes: " + e.getMessage());
         }
     }
 }

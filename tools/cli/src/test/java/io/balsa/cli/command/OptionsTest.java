@@ -95,6 +95,7 @@ class OptionsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         member remove 2 --from -5                       | --from is an index
+        tail --topic a --queue DIR/queue                | give --topic or --queue, not both
         host --config FILE drain 2                      | write --config after drain
         """)
     void anOptionThatWouldBeDroppedIsRefused(String line, String advice) {
