@@ -147,10 +147,13 @@
         <enum name="FeedMode" encodingType="uint8" description="What the pages of a feed hold">
             <validValue name="COMMANDS" description="The commands that were applied, and the state in a snapshot">0</validValue>
             <validValue name="LOG" description="Every entry, and a snapshot as io.balsa.internal.client.feed.WholeSnapshot encodes it">1</validValue>
-            <validValue name="EVENTS" description="As COMMANDS, and at each index that has events first a NO_OP with them, each a template `FeedEvent`">2</validValue>
+            <validValue name="EVENTS" description="As COMMANDS, and at each index that has events first a NO_OP with them, each a template `FeedEvent`. Published events are left out">2</validValue>
+            <validValue name="TOPICS" sinceVersion="19" description="For each entry that has published events of `topics`, a NO_OP with them, each a template `StoredEvent`. The page may end inside a batch">3</validValue>
+            <validValue name="ALL" sinceVersion="19" description="As TOPICS, with the other kinds of events too, and after each NO_OP what COMMANDS has of that entry">4</validValue>
+            <validValue name="STORED_EVENTS" sinceVersion="19" description="One NO_OP with every `StoredEvent` of the range, for a member that lacks them. No log is needed">5</validValue>
         </enum>
         <enum name="FeedStatus" encodingType="uint8">
-            <validValue name="COMMANDS" description="The page holds templates `Entry`: those that were applied, and one CALLER wherever the caller changes">1</validValue>
+            <validValue name="COMMANDS" description="The page holds templates `Entry`: those that were applied, and one CALLER wherever the caller changes. Since version 19, a CURSOR before an entry has the positions of its rejected commands, each an int32">1</validValue>
             <validValue name="SNAPSHOT" description="The page holds a part of the state; an empty one ends it">2</validValue>
             <validValue name="GAP" description="`nextIndex` is the lowest that can be read, and `snapshotIndex` that of the newest snapshot">3</validValue>
             <validValue name="BEHIND" description="To a member: the sender has not applied that index yet">4</validValue>
@@ -434,6 +437,7 @@
         <field name="ownerSince" id="9" type="int64" sinceVersion="10" description="Index of the entry by which it took its cursor; 0: it owns none"/>
         <field name="mode" id="10" type="FeedMode" sinceVersion="12" description="Earlier versions ignore it, and answer with COMMANDS"/>
         <field name="previousIndex" id="11" type="int64" sinceVersion="12" description="The entry that previousTerm and previousTimeMs describe: fromIndex itself if the reader has had events of it, else the one before"/>
+        <data name="topics" id="12" type="varDataEncoding" sinceVersion="19" description="For the modes TOPICS and ALL: each in UTF-8, after its length as an int16"/>
     </sbe:message>
 
     <sbe:message name="FeedPage" id="63" sinceVersion="8" description="A part of the answer to a FeedRequest">
@@ -453,11 +457,23 @@
         <data name="bytes" id="11" type="varDataEncoding"/>
     </sbe:message>
 
-    <sbe:message name="FeedEvent" id="124" description="An input of a state machine other than a command, in pages of the feed and in snapshots: no messageHeader. The owner follows, as the payload of an entry CALLER">
-        <field name="kind" id="1" type="int32" description="0 timer, 1 reset of the time, 2 reset that keeps deadlines; a session was 3 opened, 4 closed, 5 expired, 6 evicted"/>
-        <field name="ownerLength" id="2" type="int32" description="0 except for an opened session with an owner"/>
-        <field name="subject" id="3" type="int64" description="The timer, the session, or the time before a reset"/>
+    <sbe:message name="FeedEvent" id="124" description="An event in pages of the feed, in files of events, and in snapshots up to 0.9.0: no messageHeader. Its content follows: the owner of an opened session as the payload of an entry CALLER, or the topic in UTF-8 and the bytes of a published event">
+        <field name="kind" id="1" type="int32" description="0 timer, 1 reset of the time, 2 reset that keeps deadlines; a session was 3 opened, 4 closed, 5 expired, 6 evicted; 7 published"/>
+        <field name="contentLength" id="2" type="int32"/>
+        <field name="subject" id="3" type="int64" description="The timer, the session, the time before a reset, or the length of the topic"/>
         <field name="clusterTimeMs" id="4" type="int64"/>
+    </sbe:message>
+
+    <sbe:message name="StoredEvent" id="127" sinceVersion="19" description="Precedes a FeedEvent in files of events and in pages of the feed: no messageHeader">
+        <field name="index" id="1" type="int64" description="Of the command that published it, or else of its entry"/>
+        <field name="number" id="2" type="int32" description="Among all events of that index, from 1"/>
+    </sbe:message>
+
+    <sbe:message name="EventFile" id="128" sinceVersion="19" description="Begins a file of events: no messageHeader. Its StoredEvents follow">
+        <field name="checksum" id="1" type="int32" description="CRC32C of the rest of the file"/>
+        <field name="length" id="2" type="int32" description="Of the events"/>
+        <field name="firstIndex" id="3" type="int64"/>
+        <field name="lastIndex" id="4" type="int64"/>
     </sbe:message>
 
     <sbe:message name="CursorEntry" id="64" sinceVersion="8" description="Payload of entries of type CURSOR and of their requests: no messageHeader. Only TAKE and COMMIT have the fields of version 10. The cursor's name follows, in ASCII">

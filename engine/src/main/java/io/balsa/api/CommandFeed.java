@@ -146,8 +146,8 @@ public interface CommandFeed extends AutoCloseable {
      * @param term of the entry before that index
      * @param timeMs cluster time of that entry. It tells logs apart that have the same terms, such as two runs from copied data directories
      * @param history names the first election or the backup that the log began with
-     * @param events how many {@linkplain CommandFeed#pollWithEvents events} of that index have been delivered. If any have, the term and the time
-     *     are those of the entry at the index itself
+     * @param events how many {@linkplain CommandFeed#pollWithEvents events} of that index lie behind it; a feed without topics does not count the
+     *     published ones. If any do, the term and the time are those of the entry at the index itself
      */
     record Checkpoint(long index, long term, long timeMs, long history, int events) {
         private static final Pattern TEXT = Pattern.compile(
@@ -206,6 +206,12 @@ public interface CommandFeed extends AutoCloseable {
     interface Handler {
         /** @param command as {@link StateMachine#apply} saw it; valid only during this call */
         void onCommand(Command command);
+
+        /**
+         * In place of {@link #onCommand}, for a command that a typed state machine has rejected, and that therefore changed nothing. It does not
+         * count as delivered. Commands that were applied before the cluster had been upgraded to 0.10.0 are not marked.
+         */
+        default void onRejected(Command command) {}
     }
 
     /** Receives commands and events. Each method gets the arguments that the {@link StateMachine}'s method of the same name got. */

@@ -23,7 +23,7 @@ import static io.balsa.config.Units.MS;
  * @param closeTimeoutNs how long {@code close} waits for each of its steps
  * @param backlogs the limits of the internal queues
  * @param feedLeaderTimeoutNs how long a feed waits without a leader before it fails
- * @param maxFeedEventBytes bytes of timer firings and session events that are kept for feeds
+ * @param maxFeedEventBytes bytes of the feed's events that may wait for the disk
  * @param maxClientBufferBytes heap for the buffers of all remote clients; 0 for a quarter of the heap
  * @param feedWindowBytes bytes of pages that a remote reader of the feed is sent before it asks for them
  * @param maxFeedAheadBytes bytes of such pages that a member holds for each reader that it relays

@@ -116,6 +116,15 @@ public interface SnapshotStore extends Closeable {
     default void onDamage(BiConsumer<SnapshotHead, IOException> listener) {}
 
     /**
+     * The files of the feed's events beside these snapshots; null if this store keeps none. Does not block.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable EventStore events() {
+        return null;
+    }
+
+    /**
      * Opens the stores of a host's groups that have any files, and returns their ids, ascending. Called once, before {@link #ofGroup}.
      *
      * @hidden Internal, not part of the API.

@@ -24,6 +24,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
 
     private final List<Stored> newestFirst = new ArrayList<>();
     private final List<SnapshotHead> evidence = new ArrayList<>();
+    private final MemoryEventStore events = new MemoryEventStore();
     private @Nullable Written written;
     private @Nullable Received received;
     private volatile @Nullable RuntimeException writeFailure;
@@ -45,6 +46,11 @@ public final class MemorySnapshotStore implements SnapshotStore {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
         return (int) crc.getValue();
+    }
+
+    @Override
+    public MemoryEventStore events() {
+        return events;
     }
 
     @Override

@@ -59,6 +59,12 @@ public final class TimeBudget {
         return (unchecked-- > 0 && (stride == 0 || clock.alarm.isPending())) || hasTimeLeft();
     }
 
+    /** No further piece may begin in this slice. */
+    public void exhaust() {
+        limitNs = 0;
+        unchecked = 0;
+    }
+
     private boolean hasTimeLeft() {
         long beforeNs = spentNs;
         spentNs = spentNs >= limitNs ? spentNs : clock.elapsedNs() - beganNs;

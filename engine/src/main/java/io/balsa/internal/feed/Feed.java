@@ -5,6 +5,8 @@ import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.statemachine.GuardedStateMachine;
+import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.Journal;
@@ -20,24 +22,33 @@ public final class Feed implements LoopPart {
     final LoopContext context;
     final Service service;
     final Journal journal;
+    final EventLog events;
+    final GuardedStateMachine machine;
     final @Nullable FeedSnapshots snapshots;
     final BooleanSupplier isDisputed;
     private final BooleanSupplier isInDisputeWithLeader;
     private final FeedCalls calls;
     private @Nullable FeedServer server;
+    /** Null unless events that a cursor holds are missing. */
+    private @Nullable EventCopier copier;
+
+    private boolean isCopyingEvents;
     private long lastRelay;
 
     public Feed(
             LoopContext context,
-            Service service,
+            GuardedStateMachine machine,
             Journal journal,
+            EventLog events,
             CallForms calls,
             @Nullable FeedSnapshots snapshots,
             BooleanSupplier isDisputed,
             BooleanSupplier isInDisputeWithLeader) {
         this.isInDisputeWithLeader = isInDisputeWithLeader;
         this.context = context;
-        this.service = service;
+        this.machine = machine;
+        this.service = machine.service();
+        this.events = events;
         this.journal = journal;
         this.calls = calls.feeds();
         this.snapshots = snapshots;
@@ -91,8 +102,37 @@ public final class Feed implements LoopPart {
         for (FeedFetch fetch = calls.take(); fetch != null; fetch = calls.take()) {
             server().onLocalRequest(fetch);
         }
+        copyEvents();
         int work = server == null ? 0 : server.poll(appliedIndex);
         return work == 0 ? 0 : work + context.transport().flush();
+    }
+
+    private void copyEvents() {
+        long from = service.feed().neededFrom();
+        if (from == Long.MAX_VALUE && copier == null) {
+            return;
+        }
+        boolean mayCopy = events.hasStore()
+                && service.clusterVersion() >= RuleVersions.STORED_EVENTS
+                && !service.isDiscarded()
+                && !withholdsState()
+                && !context.raft().diskSpace().isFull();
+        from = context.raft().backfillTarget() == null
+                ? Math.max(from, context.raft().firstIndex())
+                : from;
+        from = mayCopy ? from : Long.MAX_VALUE;
+        boolean isAnyMissing = events.missingFrom(from) != Long.MAX_VALUE;
+        if (copier == null && isAnyMissing) {
+            copier = new EventCopier(
+                    events, context.raftConfig().electionTimeoutNs(), fetch -> server().onLocalRequest(fetch));
+        }
+        isCopyingEvents = copier != null && copier.poll(from, context.clock().nowNs());
+        copier = isCopyingEvents || isAnyMissing ? copier : null;
+    }
+
+    /** Whether it is fetching events that a cursor holds. */
+    public boolean isCopyingEvents() {
+        return isCopyingEvents;
     }
 
     /** Whether a reader may be waiting for commands. */
@@ -103,7 +143,7 @@ public final class Feed implements LoopPart {
     /** Whether only a request, new commands, the journal or a background task can give it work. */
     @Override
     public boolean isIdle() {
-        return server == null || server.isIdle();
+        return !isCopyingEvents && (server == null || server.isIdle());
     }
 
     /** Between turns: gives up memory that is not in use. */
@@ -116,6 +156,7 @@ public final class Feed implements LoopPart {
 
     /** The loop has ended. */
     public void close() {
+        events.close();
         if (snapshots != null) {
             snapshots.close();
         }

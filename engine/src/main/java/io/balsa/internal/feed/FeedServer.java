@@ -13,6 +13,7 @@ import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.statemachine.Cursors;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.FeedModes;
 import io.balsa.internal.wire.ReceivedFrame;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ final class FeedServer {
     /** Bytes that a turn copies from the tail or sends. Also the length of a page from the tail, and of one for a member. */
     private static final int TURN_BYTES = 256 * 1024;
 
-    private static final int READ_BYTES = 512 * 1024;
+    static final int READ_BYTES = 512 * 1024;
     private static final int SHORTEST_PART = 1024;
     private static final int PART_OVERHEAD =
             Envelope.LENGTH + FeedPageEncoder.BLOCK_LENGTH + FeedPageEncoder.bytesHeaderLength();
@@ -57,12 +58,16 @@ final class FeedServer {
         final long source;
         final long id;
         final ReadBarrier barrier = new ReadBarrier();
+        final EventView events = new EventView();
         /** Of a local reader: its own, which must not be touched once it is answered. */
         FeedFetch fetch;
 
         State state = State.ANSWERED;
         /** Counts its requests, so that what was read for an earlier one is dropped. */
         long requests;
+
+        /** The request for which its rights were last checked. */
+        long allowedRequest;
 
         long heardNs;
         int sent;
@@ -105,6 +110,7 @@ final class FeedServer {
     private final Feed feed;
     private final LoopContext context;
     private final Raft raft;
+    private final ReaderRights rights;
 
     /** For which the journal reads; null while it does not. */
     private @Nullable Reader cold;
@@ -112,6 +118,8 @@ final class FeedServer {
     private long coldRequest;
     /** The entry whose time the journal reads; 0 if it reads a page. */
     private long coldTimedIndex;
+    /** Whether a file of events is being read. */
+    private boolean isLoading;
     /** Readers take turns from here on. */
     private int nextReader;
 
@@ -127,6 +135,7 @@ final class FeedServer {
         this.feed = feed;
         this.context = feed.context;
         this.raft = context.raft();
+        this.rights = new ReaderRights(context, feed.machine);
     }
 
     void onLocalRequest(FeedFetch fetch) {
@@ -141,7 +150,7 @@ final class FeedServer {
 
     void onClientRequest(long link, ReceivedFrame received, DirectBuffer bytes) {
         request.wrap(bytes, received.bodyOffset(), received.blockLength(), received.version());
-        if (context.authorizer().mayReadFeed(link)) {
+        if (rights.mayAsk(link, FeedModes.of(request.modeRaw()), request.fromIndex(), request.snapshotIndex())) {
             onRemoteRequest(Requester.CLIENT, link);
         } else {
             refuse(Requester.CLIENT, link, FeedStatus.DENIED);
@@ -278,7 +287,9 @@ final class FeedServer {
         readAhead(reader);
         boolean needsPage = reader.kind != Requester.LOCAL && reader.state == State.WAITING;
         boolean isMember = reader.kind == Requester.MEMBER;
+        // A loaded file counts as a page, and is freed only by serving its reader.
         if (needsPage
+                && reader.events.heldBytes() == 0
                 && (isMember ? memberPageBytes : pageBytes) > 0
                 && !context.clientMemory().allows(READ_BYTES)) {
             return false;
@@ -302,6 +313,9 @@ final class FeedServer {
                 reader.fetch.clear();
                 reader.fetch.releaseBuffers();
             }
+            if (reader.state == State.ANSWERED && context.clientMemory().isScarce()) {
+                reader.events.release();
+            }
             if (reader.relay != null && !context.clientMemory().allows(READ_BYTES)) {
                 reader.relay.dropPages();
             }
@@ -313,7 +327,7 @@ final class FeedServer {
 
     private static long pageBytesOf(Reader reader) {
         boolean awaitsPage = reader.state == State.READING || reader.state == State.RELAYING;
-        long ahead = reader.relay == null ? 0 : reader.relay.heldBytes();
+        long ahead = reader.events.heldBytes() + (reader.relay == null ? 0 : reader.relay.heldBytes());
         return reader.kind == Requester.LOCAL
                 ? ahead
                 : ahead + Math.max(reader.fetch.page().capacity(), awaitsPage ? READ_BYTES : 0);
@@ -350,6 +364,9 @@ final class FeedServer {
             reader.fetch.clear();
             begin(reader);
         }
+        if (reader.state == State.WAITING && reader.kind == Requester.CLIENT && awaitsRights(reader)) {
+            return false;
+        }
         if (reader.state == State.WAITING && reader.fetch.wantedSnapshot == FeedFetch.COMMANDS) {
             endTransfer(reader);
             serveCommands(reader, reader.fetch);
@@ -361,6 +378,19 @@ final class FeedServer {
         }
         boolean hasSent = reader.state == State.SENDING && send(reader);
         return hasSent || reader.state != before;
+    }
+
+    /** Refuses a client that lacks them. One that waits for new entries is checked again when they have come. */
+    private boolean awaitsRights(Reader reader) {
+        if (reader.allowedRequest == reader.requests && reader.fetch.from > appliedIndex) {
+            return false;
+        }
+        ReaderRights.Verdict verdict = rights.judge(reader.source, reader.fetch);
+        reader.allowedRequest = verdict == ReaderRights.Verdict.ALLOWED ? reader.requests : 0;
+        if (verdict == ReaderRights.Verdict.DENIED) {
+            answer(reader, FeedStatus.DENIED);
+        }
+        return verdict == ReaderRights.Verdict.LATER;
     }
 
     private void serveCommands(Reader reader, FeedFetch fetch) {
@@ -437,13 +467,16 @@ final class FeedServer {
         return feed.service.feed().cursors() != null && index <= raft.lastIndex();
     }
 
-    /** The lowest index that this node can serve in the mode of that request. */
+    /** The lowest index that this node can serve in the mode of that request. With events, it is not below the index that is asked for. */
     private long firstIndex(FeedFetch fetch) {
-        if (fetch.mode == FeedMode.EVENTS && feed.withholdsState()) {
-            // Rule 49: a wrong state may have fired wrong timers.
-            return appliedIndex + 1;
+        long first = Math.max(raft.firstIndex(), feed.service.feed().firstIndex(fetch.mode));
+        if (!FeedModes.hasEvents(fetch.mode)) {
+            return first;
         }
-        return Math.max(raft.firstIndex(), feed.service.feed().firstIndex(fetch.mode));
+        boolean needsNoLog = fetch.mode == FeedMode.STORED_EVENTS;
+        long known = feed.events.knownFrom(needsNoLog ? fetch.from : Math.max(first, fetch.from));
+        // Rule 49: a wrong state may have had wrong events.
+        return feed.withholdsState() || known == Long.MAX_VALUE ? Math.max(first, appliedIndex + 1) : known;
     }
 
     private boolean hasLostCursor(FeedFetch fetch) {
@@ -476,7 +509,12 @@ final class FeedServer {
             answer(reader, FeedStatus.OTHER_LOG);
             return;
         }
-        int bytes = pages.fromMemory(fetch, feed.service.feed(), raft, appliedIndex, TURN_BYTES);
+        if (!findEvents(reader)) {
+            return;
+        }
+        int bytes = fetch.mode == FeedMode.STORED_EVENTS
+                ? pages.fromEvents(fetch, reader.events, appliedIndex)
+                : pages.fromMemory(fetch, feed.service.feed(), reader.events, raft, appliedIndex, TURN_BYTES);
         long toIndex = Math.min(appliedIndex, raft.writtenIndex());
         if (bytes > 0) {
             budget -= bytes;
@@ -484,6 +522,34 @@ final class FeedServer {
         } else if (cold == null && fetch.from <= toIndex) {
             coldTimedIndex = 0;
             readJournal(reader, fetch.from, toIndex);
+        }
+    }
+
+    /** @return whether the events that its page begins with are in memory. If not, their file is read first */
+    private boolean findEvents(Reader reader) {
+        if (!FeedModes.hasEvents(reader.fetch.mode) || reader.events.seek(feed.events, reader.fetch.from)) {
+            return true;
+        }
+        if (!isLoading && feed.events.rangeOf(reader.fetch.from) instanceof EventRange range) {
+            long requests = reader.requests;
+            isLoading = true;
+            reader.state = State.READING;
+            feed.events.load(range, block -> onLoaded(reader, requests, range, block));
+        }
+        return false;
+    }
+
+    private void onLoaded(Reader reader, long requests, EventRange range, @Nullable EventBlock block) {
+        isLoading = false;
+        if (reader.state != State.READING || reader.requests != requests) {
+            return;
+        }
+        nextReader = readers.indexOf(reader);
+        if (block == null) {
+            askOthers(reader);
+        } else {
+            reader.events.onLoaded(range, block);
+            reader.state = State.WAITING;
         }
     }
 
@@ -510,8 +576,12 @@ final class FeedServer {
             return;
         }
         // The log may have been purged meanwhile, and with it the record of what was applied.
-        if (reader.fetch.from >= firstIndex(reader.fetch)
-                && pages.fromJournal(reader.fetch, feed.service.feed(), frames, offset, length)) {
+        boolean isThere = reader.fetch.from >= firstIndex(reader.fetch);
+        if (isThere && FeedModes.hasEvents(reader.fetch.mode) && !reader.events.seek(feed.events, reader.fetch.from)) {
+            // Its events have gone to the disk meanwhile.
+            reader.state = State.WAITING;
+        } else if (isThere
+                && pages.fromJournal(reader.fetch, feed.service.feed(), reader.events, frames, offset, length)) {
             answer(reader, FeedStatus.COMMANDS);
         } else {
             askOthers(reader);
@@ -661,8 +731,11 @@ final class FeedServer {
             if (readers.get(i).state == State.WAITING) {
                 readers.get(i).fetch.releaseBuffers();
             }
+            if (readers.get(i).fetch.from > appliedIndex) {
+                readers.get(i).events.release();
+            }
         }
         countPages();
-        return readers.isEmpty() && cold == null;
+        return readers.isEmpty() && cold == null && !isLoading;
     }
 }

@@ -5,13 +5,14 @@ import io.balsa.codec.FeedMode;
 import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.platform.BufferPool;
-import io.balsa.internal.statemachine.FeedEvents;
 import io.balsa.internal.statemachine.FeedState;
+import io.balsa.internal.wire.FeedModes;
 import io.balsa.internal.wire.Guards;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.TimeStamps;
+import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,30 +30,45 @@ final class PageWriter {
      * @param appliedIndex the end of an entry
      * @return bytes of log and events that the page covers; 0 if its first entry is not in memory
      */
-    int fromMemory(FeedFetch page, FeedState state, Raft raft, long appliedIndex, int maxBytes) {
+    int fromMemory(FeedFetch page, FeedState state, EventView events, Raft raft, long appliedIndex, int maxBytes) {
         int bytes = 0;
         caller = null;
-        while (page.next <= appliedIndex && bytes < maxBytes && raft.entryAt(page.next, entry)) {
-            bytes += entry.frameLength() + addEvents(page, state.events());
-            add(page, state);
+        long last = FeedModes.hasEvents(page.mode) ? events.lastIndex() : Long.MAX_VALUE;
+        while (page.next <= appliedIndex && bytes < maxBytes && page.next <= last && raft.entryAt(page.next, entry)) {
+            bytes += entry.frameLength() + add(page, state, events, maxBytes - bytes);
         }
-        entry.wrap(NOTHING, 0);
+        end(events);
         return bytes;
     }
 
     /** Fills a page from entries that the journal has read, which are applied. @return false if they do not begin where the page does */
-    boolean fromJournal(FeedFetch page, FeedState state, DirectBuffer frames, int offset, int length) {
+    boolean fromJournal(
+            FeedFetch page, FeedState state, EventView events, DirectBuffer frames, int offset, int length) {
         caller = null;
-        int eventBytes = 0;
-        for (int at = offset; at < offset + length && eventBytes < length; at += entry.frameLength()) {
+        int room = Math.max(length, FeedServer.READ_BYTES);
+        long last = FeedModes.hasEvents(page.mode) ? events.lastIndex() : Long.MAX_VALUE;
+        for (int at = offset; at < offset + length && room > 0 && page.next <= last; at += entry.frameLength()) {
             entry.wrap(frames, at);
             if (entry.index() <= page.next && page.next <= entry.lastIndex()) {
-                eventBytes += addEvents(page, state.events());
-                add(page, state);
+                room -= add(page, state, events, room);
             }
         }
-        entry.wrap(NOTHING, 0);
+        end(events);
         return page.next > page.from;
+    }
+
+    /** Fills a page in the mode {@code STORED_EVENTS} with the rest of one block. @return its length */
+    int fromEvents(FeedFetch page, EventView events, long appliedIndex) {
+        int at = page.reserve(EntryFrame.HEADER_LENGTH);
+        page.next = events.copyTo(page, Math.min(appliedIndex, events.lastIndex()), Integer.MAX_VALUE) + 1;
+        endFrame(page, at, EntryType.NO_OP, page.from, 0, 0);
+        end(events);
+        return page.length();
+    }
+
+    private void end(EventView events) {
+        entry.wrap(NOTHING, 0);
+        events.endPage();
     }
 
     /** The cluster time of the entry at an index; negative if that is not in memory. */
@@ -67,10 +83,16 @@ final class PageWriter {
         return timeMs;
     }
 
-    private void add(FeedFetch page, FeedState state) {
+    /** @return the bytes of events that it has passed */
+    private int add(FeedFetch page, FeedState state, EventView events, int maxEventBytes) {
+        int eventOffset = events.offset();
+        long last = FeedModes.hasEvents(page.mode) ? addEvents(page, events, maxEventBytes) : entry.lastIndex();
         if (page.mode == FeedMode.LOG) {
             page.append(entry.buffer(), entry.frameOffset(), entry.frameLength());
-        } else if ((entry.isCommand() || entry.isOnce()) && !state.isSkipped(entry.index())) {
+        } else if (page.mode != FeedMode.TOPICS
+                && (entry.isCommand() || entry.isOnce())
+                && !state.isSkipped(entry.index())) {
+            addRejections(page, state);
             if (entry.callerId() != 0) {
                 addCaller(page, state.callerOf(entry));
             }
@@ -81,9 +103,10 @@ final class PageWriter {
                 page.append(entry.buffer(), entry.frameOffset(), entry.frameLength());
             }
         }
-        page.next = entry.lastIndex() + 1;
+        page.next = last + 1;
         page.term = entry.term();
         page.timeMs = TimeStamps.millis(entry.clusterTimeMs());
+        return events.offset() - eventOffset;
     }
 
     /** Of a batch that ended at a rejection (Rule 72). */
@@ -103,18 +126,50 @@ final class PageWriter {
         writer.finish(page.page(), at, frameLength);
     }
 
-    /** @return their length */
-    private int addEvents(FeedFetch page, FeedEvents events) {
-        // A page that begins inside a batch begins after the batch's events.
-        int length = page.mode == FeedMode.EVENTS && page.next == entry.index() ? events.lengthAt(entry.index()) : 0;
-        if (length > 0) {
-            int at = page.reserve(EntryFrame.frameLength(length));
-            int frameLength = writer.origin(0, 0, entry.clusterTimeMs())
-                    .begin(page.page(), at, EntryType.NO_OP, entry.index(), entry.term(), length);
-            events.writeAt(entry.index(), page.page(), at + EntryFrame.HEADER_LENGTH);
-            writer.finish(page.page(), at, frameLength);
+    /** @return the last index of the entry that the page covers */
+    private long addEvents(FeedFetch page, EventView events, int maxBytes) {
+        long wanted =
+                page.mode == FeedMode.EVENTS ? entry.lastIndex() : Math.min(entry.lastIndex(), events.lastIndex());
+        int at = page.reserve(EntryFrame.HEADER_LENGTH);
+        long last = events.copyTo(page, wanted, maxBytes);
+        endFrameUnlessEmpty(page, at, EntryType.NO_OP);
+        return last;
+    }
+
+    private void addRejections(FeedFetch page, FeedState state) {
+        long index = state.nextRejected(entry.index());
+        if (index <= entry.lastIndex()) {
+            int at = page.reserve(EntryFrame.HEADER_LENGTH);
+            for (; index <= entry.lastIndex(); index = state.nextRejected(index + 1)) {
+                int offset = page.reserve(Integer.BYTES);
+                page.page().putInt(offset, (int) (index - entry.index()), ByteOrder.LITTLE_ENDIAN);
+            }
+            endFrameUnlessEmpty(page, at, EntryType.CURSOR);
         }
-        return length;
+    }
+
+    private void endFrameUnlessEmpty(FeedFetch page, int at, EntryType type) {
+        if (page.length() == at + EntryFrame.HEADER_LENGTH) {
+            page.truncate(at);
+        } else {
+            endFrame(page, at, type, entry.index(), entry.term(), entry.clusterTimeMs());
+        }
+    }
+
+    /** Makes the rest of the page the payload of a frame, whose header has room at that offset. */
+    private void endFrame(FeedFetch page, int at, EntryType type, long index, long term, long stamp) {
+        int length = page.length() - at - EntryFrame.HEADER_LENGTH;
+        int frameLength = EntryFrame.frameLength(length);
+        int padding = at + frameLength - page.length();
+        int paddingAt = page.reserve(padding);
+        page.page().setMemory(paddingAt, padding, (byte) 0);
+        // Beginning a frame clears its last word.
+        long lastWord = page.page().getLong(at + frameLength - Long.BYTES);
+        writer.origin(0, 0, stamp).begin(page.page(), at, type, index, term, length);
+        if (length > 0) {
+            page.page().putLong(at + frameLength - Long.BYTES, lastWord);
+        }
+        writer.finish(page.page(), at, frameLength);
     }
 
     private void addSession(FeedFetch page, long session) {

@@ -12,7 +12,7 @@ import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.wire.Envelope;
 import java.util.ArrayDeque;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ final class Relay {
     /** Election timeouts for which a member that does not answer is asked again, before the reader is told of a gap. */
     private static final int PATIENCE = 20;
 
-    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[Envelope.LENGTH + FeedRequestEncoder.BLOCK_LENGTH]);
+    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
     private final FeedRequestEncoder request = new FeedRequestEncoder();
     private final ArrayDeque<Integer> unasked = new ArrayDeque<>();
     private final LoopContext context;
@@ -139,7 +139,7 @@ final class Relay {
         hasReadAhead |= readsAhead;
         request.reader(readsAhead ? id | FeedFetch.READS_AHEAD : id)
                 .historyId(context.raft().envelope().history().id());
-        if (link.send(frame, 0, frame.capacity())) {
+        if (link.send(frame, 0, request.limit())) {
             asked = member;
             heardNs = context.clock().nowNs();
         } else {

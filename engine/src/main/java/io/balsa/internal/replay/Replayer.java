@@ -56,7 +56,7 @@ public final class Replayer implements Closeable {
             input.close();
             throw failure;
         }
-        service.feed().onRestored(index(), 0);
+        service.feed().onRestored(index());
     }
 
     private void restore(SnapshotHead head, SnapshotStore.Content content) throws IOException {

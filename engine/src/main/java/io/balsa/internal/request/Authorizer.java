@@ -150,6 +150,12 @@ public final class Authorizer {
         return client == null || refusal(client, feedRole(client)) == null;
     }
 
+    /** After {@link #authenticate}: who that client is, if it has the role {@code read}; null otherwise, and for plain text. */
+    public @Nullable Identity readerOf(long link) {
+        Principal client = principalOf(link);
+        return client == null || refusal(client, Role.READ) != null ? null : client.identity();
+    }
+
     /** The feed shows every caller's commands, and bypasses what the state machine allows in queries, so the role {@code read} alone is not enough. */
     private Role feedRole(Principal client) {
         return feedReaders.contains(client.identity().name()) ? Role.READ : Role.OPERATE;

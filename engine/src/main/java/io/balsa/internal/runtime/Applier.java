@@ -6,6 +6,7 @@ import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.eventloop.WorkCost;
+import io.balsa.internal.feed.EventLog;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Answers;
 import io.balsa.internal.request.LoadLimit;
@@ -22,7 +23,6 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
 import org.agrona.DirectBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Brings committed entries to the state machine, in order and each once, from memory or, after a restart, from the journal;
@@ -46,6 +46,7 @@ final class Applier implements LoopPart, CommittedEntries {
     private static final DirectBuffer NOTHING = BufferPool.emptyBuffer();
 
     final DivergenceMonitor divergence;
+    final EventLog events;
 
     private final EntryFrame entry = new EntryFrame();
     private final Requester requester = new Requester();
@@ -82,18 +83,18 @@ final class Applier implements LoopPart, CommittedEntries {
     private Runnable sendReplies = () -> {};
     private boolean isReading;
 
-    /** @param restored what the state machine reflects already; null for nothing */
     Applier(
             LoopContext context,
-            Journal journal,
+            ReplicaAssembly setup,
             GuardedStateMachine machine,
             PendingEntries pending,
             Answers answers,
             DivergenceMonitor divergence,
-            LoadLimit load,
-            @Nullable SnapshotHead restored) {
+            LoadLimit load) {
+        SnapshotHead restored = setup.restored();
         this.context = context;
-        this.journal = journal;
+        this.journal = setup.journal;
+        this.events = setup.newEventLog();
         this.machine = machine;
         this.service = machine.service();
         this.pending = pending;
@@ -108,15 +109,20 @@ final class Applier implements LoopPart, CommittedEntries {
         this.wholeIndex = appliedIndex;
         this.verifiedIndex = appliedIndex;
         this.clusterTimeMs = restored == null ? 0 : restored.clusterTimeMs();
-        onRestored();
+        events.onBackedUp(share::exhaust);
+        onRestored(0);
         if (restored != null) {
             divergence.onRestored(restored);
         }
     }
 
-    private void onRestored() {
+    /** @param replacedIndex the {@link #wholeIndex} of the state before */
+    private void onRestored(long replacedIndex) {
         service.onRestored(clusterTimeMs);
-        service.feed().onRestored(appliedIndex, context.limits().maxFeedEventBytes());
+        service.feed().onRestored(appliedIndex);
+        if (!service.isDiscarded()) {
+            events.onRestored(service.feed().events(), replacedIndex);
+        }
         if (service.hasBatches()) {
             context.raft().onBatchApplied();
         }
@@ -178,10 +184,11 @@ final class Applier implements LoopPart, CommittedEntries {
     /** The state machine has the state of a snapshot. What became of the commands that it passed over, nobody here knows. */
     void install(SnapshotHead head) {
         abandonUpTo(head.index());
+        long replacedIndex = wholeIndex;
         appliedIndex = head.index();
         wholeIndex = appliedIndex;
         clusterTimeMs = head.clusterTimeMs();
-        onRestored();
+        onRestored(replacedIndex);
         divergence.onRestored(head);
     }
 
@@ -198,6 +205,9 @@ final class Applier implements LoopPart, CommittedEntries {
     private boolean isStopped() {
         if (service.isHalted() || divergence.opposesLeader()) {
             abandonUpTo(Long.MAX_VALUE);
+        }
+        if (events.isBackedUp()) {
+            return true;
         }
         if (!service.isHalted()) {
             return service.isDiscarded() || service.isPaused();

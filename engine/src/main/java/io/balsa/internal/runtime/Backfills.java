@@ -5,11 +5,14 @@ import io.balsa.codec.BackfillRequestDecoder;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.feed.CursorRetention;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.snapshot.Backfill;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.spi.SnapshotHead;
+import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs this node's {@link Backfill}, and answers those of other members. Loop thread. */
@@ -20,10 +23,26 @@ final class Backfills {
     /** Null unless the log is being filled up to the restored snapshot. */
     private @Nullable Backfill backfill;
 
+    private BooleanSupplier isCopyingEvents = () -> false;
+
     Backfills(LoopContext context, Applier applier, CursorRetention cursors) {
         this.context = context;
         this.applier = applier;
         this.cursors = cursors;
+    }
+
+    /** A member that does not vote yet copies the log only after the events, so that it replaces no other before it has both. */
+    void awaitEvents(BooleanSupplier isCopying) {
+        isCopyingEvents = isCopying;
+    }
+
+    private boolean mustWait() {
+        SnapshotHead target = context.raft().backfillTarget();
+        int self = context.raft().envelope().nodeId();
+        return target != null
+                && isCopyingEvents.getAsBoolean()
+                && MembershipCodec.decode(new UnsafeBuffer(target.configuration()), 0).voters().stream()
+                        .noneMatch(voter -> voter.id() == self);
     }
 
     void poll(long nowNs) {
@@ -52,6 +71,7 @@ final class Backfills {
             Backfill.reply(raft, context.links().to(received.sender()), index, heldFrom);
         } else if (received.template() == BackfillReplyDecoder.TEMPLATE_ID
                 && backfill != null
+                && !mustWait()
                 && !HistoryId.differ(raft.envelope().history().id(), received.history())) {
             backfill.onReply(received.sender(), new BackfillReplyDecoder().wrap(frame, body, block, version));
         }

@@ -123,7 +123,7 @@ final class LoopParts {
         messages = addMessages();
         snapshots = addSnapshots(setup, names);
         connectCore(events);
-        feed = addFeed();
+        feed = addFeed(machine);
         repairer = addRepairer(loop, setup.transferWindows());
         router = new FrameRouter(this, new StatusAnswers(loop, context, events.refusals(), setup.snapshots));
     }
@@ -135,7 +135,9 @@ final class LoopParts {
 
     private Applier addApplier(ReplicaAssembly setup, GuardedStateMachine machine) {
         var divergence = add(new DivergenceMonitor(context, machine, journal, setup.listener, version.members));
-        return add(new Applier(context, journal, machine, pending, answers, divergence, load, setup.restored()));
+        Applier made = add(new Applier(context, setup, machine, pending, answers, divergence, load));
+        add(made.events);
+        return made;
     }
 
     private long appliedIndex() {
@@ -250,16 +252,21 @@ final class LoopParts {
                 context, setup.snapshots, service, applier, names, setup.transferWindows(), setup.sharesDisk));
     }
 
-    private Feed addFeed() {
+    private Feed addFeed(GuardedStateMachine machine) {
         var readers = snapshots == null ? null : snapshots.readers;
-        return add(new Feed(
+        Feed made = add(new Feed(
                 context,
-                service,
+                machine,
                 journal,
+                applier.events,
                 pendingCalls.forms(),
                 readers,
                 () -> applier.divergence.state() == NodeStatus.Divergence.State.DISPUTED,
                 applier.divergence::isInDisputeWithLeader));
+        if (snapshots != null) {
+            snapshots.backfills.awaitEvents(made::isCopyingEvents);
+        }
+        return made;
     }
 
     private @Nullable Repairer addRepairer(NodeLoop loop, TransferWindows windows) {

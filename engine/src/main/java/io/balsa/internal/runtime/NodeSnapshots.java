@@ -33,7 +33,9 @@ import io.balsa.internal.snapshot.SnapshotSource;
 import io.balsa.internal.snapshot.SnapshotTaker;
 import io.balsa.internal.snapshot.TransferRate;
 import io.balsa.internal.snapshot.UsableSnapshots;
+import io.balsa.internal.statemachine.FeedEvents;
 import io.balsa.internal.statemachine.FeedState;
+import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Decision;
 import io.balsa.internal.wire.ReceivedFrame;
@@ -115,7 +117,7 @@ final class NodeSnapshots
         this.ids = ids;
         store = setup.store();
         long heartbeatNs = context.raftConfig().heartbeatIntervalNs();
-        tasks = new BackgroundTasks(setup.elsewhere());
+        tasks = setup.tasks();
         usable = new UsableSnapshots(store, tasks);
         taker = new SnapshotTaker(store, service, tasks, setup.config(), usable, this);
         long electionNs = context.raftConfig().electionTimeoutNs();
@@ -317,9 +319,10 @@ final class NodeSnapshots
         int work = tasks.poll();
         backfills.poll(nowNs);
         long appliedBytes = applier.takeAppliedBytes();
-        taker.onApplied(appliedBytes);
+        long storedBytes = appliedBytes + applier.events.takeCompletedBytes();
+        taker.onApplied(storedBytes);
         compactIfFull(nowNs);
-        cursors.onApplied(applier.wholeIndex(), appliedBytes);
+        cursors.onApplied(applier.wholeIndex(), storedBytes);
         holds.onApplied(applier.wholeIndex(), appliedBytes);
         if (cursors.needsSnapshot(newestIndex())) {
             taker.want();
@@ -346,6 +349,7 @@ final class NodeSnapshots
         }
         publishCounts();
         purge(nowNs);
+        purgeEvents();
         disk.update(
                 service.feed(),
                 whileFull != null && taker.isSupported() ? applier.appliedIndex() + 1 : taker.neededFrom(),
@@ -487,6 +491,23 @@ final class NodeSnapshots
         }
     }
 
+    /** Events go with their entries. The log is purged in whole segments, so they go earlier if a segment has too many, or the disk is full. */
+    private void purgeEvents() {
+        long early = raft().diskSpace().isFull() ? purgedBefore : Math.min(purgedBefore, cursors.limitSinceStart(0));
+        if (raft().backfillTarget() == null) {
+            applier.events.purgeBefore(Math.max(raft().firstIndex(), Math.min(early, cursors.neededFrom())));
+        }
+    }
+
+    /** On a full disk, events that no cursor holds must not prevent the snapshots that free it. */
+    @Override
+    public SnapshotTaker.@Nullable Prerequisite onSnapshot() {
+        FeedEvents state = service.feed().events();
+        boolean isQuietStored = state.isRequested() || service.clusterVersion() >= RuleVersions.STORED_EVENTS;
+        var events = applier.events.onSnapshot(applier.appliedIndex(), isQuietStored);
+        return raft().diskSpace().isFull() && cursors.neededFrom() >= state.quietFrom() ? null : events;
+    }
+
     void purgeBefore(long index) {
         context.raft().purgeBefore(index);
         cursors.onPurged();
@@ -559,6 +580,10 @@ final class NodeSnapshots
     }
 
     private void fetch(int member, SnapshotOfferDecoder offer) {
+        if (applier.divergence.awaitsState() && !applier.events.discard()) {
+            // After a crash they would pass for the events of the new state. The offer is repeated.
+            return;
+        }
         Decision decision = Decision.of(offer);
         SnapshotWitness witness = witnessOf(offer);
         if (fetch.onOffer(member, offer, context.clock().nowNs())) {
@@ -672,6 +697,10 @@ final class NodeSnapshots
     @Override
     public void install(SnapshotHead head, Runnable state) {
         Raft raft = context.raft();
+        if (applier.divergence.awaitsState()) {
+            // The fetch may have begun before the verdict.
+            applier.events.discard();
+        }
         state.run();
         if (!raft.reaches(head)
                 && mayNeedBackfill(head, service.feed(), raft.envelope().nodeId())) {

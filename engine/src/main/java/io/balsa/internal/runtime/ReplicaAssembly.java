@@ -12,7 +12,10 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.core.Surroundings;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.divergence.HashBudget;
+import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.eventloop.Clocks;
+import io.balsa.internal.feed.EventLog;
+import io.balsa.internal.feed.EventMemory;
 import io.balsa.internal.membership.History;
 import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.platform.BufferPool;
@@ -67,6 +70,7 @@ public final class ReplicaAssembly {
     private int replayAcceptance;
     private @Nullable Latencies sharedLatencies;
     private @Nullable TransferWindows windows;
+    private @Nullable EventMemory eventMemory;
     private long transferWindowBytes = SnapshotConfig.builder().build().transferWindowBytes();
     private ClientMemory.@Nullable Budget clientBudget;
 
@@ -142,6 +146,16 @@ public final class ReplicaAssembly {
         return this;
     }
 
+    /** Shares the memory for the feed's events with the other replicas on its thread. */
+    public ReplicaAssembly eventMemory(EventMemory shared) {
+        eventMemory = shared;
+        return this;
+    }
+
+    EventLog newEventLog() {
+        return new EventLog(eventMemory == null ? new EventMemory(limits) : eventMemory, snapshots);
+    }
+
     /** Shares the memory for incoming snapshots and repairs with the other replicas on its thread. */
     public ReplicaAssembly transferWindows(TransferWindows shared) {
         windows = shared;
@@ -187,7 +201,7 @@ public final class ReplicaAssembly {
         if (store != null) {
             SnapshotHead head =
                     SnapshotRestore.newest(store, journal.recovered().firstIndex(), service);
-            snapshots = new SnapshotSetup(store, head, config, background);
+            snapshots = new SnapshotSetup(store, head, config, background, new BackgroundTasks(background));
         }
         return this;
     }

@@ -69,6 +69,9 @@ public final class SnapshotTaker {
     /** Null unless a snapshot is being written or verified. */
     private @Nullable SnapshotOutput output;
 
+    /** Of the snapshot that is being written. Set before its task begins. */
+    private @Nullable Prerequisite prerequisite;
+
     private @Nullable Runnable afterPause;
 
     /** The replica whose snapshots these are. */
@@ -83,8 +86,19 @@ public final class SnapshotTaker {
             return false;
         }
 
+        /** A snapshot of the present state begins. @return null if nothing else has to be durable before it */
+        default @Nullable Prerequisite onSnapshot() {
+            return null;
+        }
+
         /** The time of this turn. */
         long nowNs();
+    }
+
+    /** What a replay would no longer compute once a snapshot exists. */
+    public interface Prerequisite {
+        /** A thread that may wait. A failure fails the snapshot. */
+        void makeDurable() throws IOException;
     }
 
     /** Loop thread. */
@@ -267,6 +281,7 @@ public final class SnapshotTaker {
 
     private void begin(SnapshotHead head, ServiceSnapshot state, long nowNs) {
         isWriting = true;
+        prerequisite = owner.onSnapshot();
         logBytes = 0;
         room.forget();
         newestAtNs = nowNs;
@@ -340,7 +355,7 @@ public final class SnapshotTaker {
     private void writeHere(SnapshotHead head, ServiceSnapshot state, SnapshotOutput out, long nowNs) {
         try {
             Draft draft = write(head, state, out);
-            if (state.verifier() == null && !state.hasManyTimers()) {
+            if (state.verifier() == null && !state.hasManyTimers() && prerequisite == null) {
                 written(finish(draft));
             } else {
                 tasks.submit(() -> finish(draft), this::written, e -> failed(e, nowNs));
@@ -374,6 +389,9 @@ public final class SnapshotTaker {
             StateSnapshot.Verifier verifier = state.verifier();
             boolean isVerified =
                     verifier != null && verify(in -> verifier.verify(draft.pace.pacing(in)), file.readBack());
+            if (prerequisite != null) {
+                prerequisite.makeDurable();
+            }
             // Once this one is listed, the log is purged up to the one before, which must still be there.
             usable.probe();
             file.finish();

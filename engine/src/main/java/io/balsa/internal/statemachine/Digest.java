@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running hash of what the state machine has produced: results, messages and fired timers.
+ * A running hash of what the state machine has produced: results, messages, events and fired timers.
  *
  * <p>Replicas split a batch into blocks of results at different commands. So the results are one stream of bytes, whose checksum does not
  * depend on where it is cut, and the effects, which are interleaved with the blocks, have a hash of their own. Allocates nothing. Loop
@@ -115,6 +115,11 @@ public final class Digest {
         }
         effects = hash;
         addToEntry(alone);
+    }
+
+    /** Hashed like a message, to a receiver that no session can be. */
+    void addEvent(String topic, DirectBuffer event, int offset, int length) {
+        addMessage(Long.MIN_VALUE | Integer.toUnsignedLong(topic.hashCode()), event, offset, length);
     }
 
     void addTimer(long timer, long index) {

@@ -1,54 +1,59 @@
 package io.balsa.internal.statemachine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.api.Identity;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.FeedEvent;
 import io.balsa.internal.wire.FeedEvent.Kind;
 import java.nio.ByteBuffer;
-import org.agrona.MutableDirectBuffer;
+import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timer firings, session events and time resets that the state machine got, for feeds that ask for them (Rule 43). The log does not show them.
- * The record is a ring that drops the oldest index when it is full, and is exact from {@link #firstIndex} on. Loop thread.
+ * Passes the timer firings, session events, time resets and published events of a state machine to the node's store, because the log does not
+ * show them (Rule 43). The state itself only remembers where the last one was. Loop thread.
  */
 public final class FeedEvents {
-    /** Until a reader has asked, the limit is so many times smaller: enough for the moment between its opening and its request. */
-    private static final int UNREQUESTED_DIVISOR = 1024;
+    /** Bytes that {@link #write} takes. */
+    static final int LENGTH = Long.BYTES + Integer.BYTES;
 
-    private static final int INDEX = 0;
-    private static final int KIND = 1;
-    private static final int SUBJECT = 2;
-    private static final int TIME = 3;
-    private static final int FIELDS = 4;
-    /** Its fields, and the reference to its owner. */
-    private static final int EVENT_BYTES = (FIELDS + 1) * Long.BYTES;
+    private static final DirectBuffer NO_BODY = BufferPool.emptyBuffer();
+    private static final int CACHED_TOPICS = 256;
 
-    private static final int FIRST_CAPACITY = 1;
-    private static final long[] NO_NUMBERS = {};
-    private static final byte[][] NO_OWNERS = {};
+    /** Null outside a node. */
+    private @Nullable Sink sink;
 
-    private long[] numbers = NO_NUMBERS;
-    private byte[][] owners = NO_OWNERS;
-    private int oldest;
-    private int size;
-    private long ownerBytes;
+    /** 0 until {@link #onRestored}, unless a snapshot said it. */
+    private long quietFrom;
 
-    /** 0 outside a node, where nothing is recorded. */
-    private long maxBytes;
-
-    private long firstIndex;
     private boolean isRequested;
 
-    /** The lowest index from which no event is missing. */
-    public long firstIndex() {
-        return firstIndex;
+    /** The events in a snapshot of 0.3.0 to 0.9.0, each after its index, until {@link #recordTo} has passed them on. */
+    private DirectBuffer inSnapshot = NO_BODY;
+
+    /** By their hash codes, so that publishing allocates nothing. Null until the first is published. */
+    private @Nullable Topic @Nullable [] topics;
+
+    private record Topic(String name, byte[] bytes) {}
+
+    /** Takes events in their order. */
+    public interface Sink {
+        /** The event's owner or topic is {@code head}. */
+        void add(long index, Kind kind, long subject, long timeMs, byte[] head, DirectBuffer body, int at, int length);
     }
 
-    /** Whether an entry has said that a reader wants events. From then on, snapshots hold them. */
+    /** No event has occurred at this index or after it, up to the index of this state, apart from those that {@link #recordTo} passes on. */
+    public long quietFrom() {
+        return quietFrom;
+    }
+
+    /** Whether an entry has said that a reader wants events with its commands. Members of 0.9.0 keep them only from then on. */
     public boolean isRequested() {
         return isRequested;
     }
@@ -58,17 +63,27 @@ public final class FeedEvents {
     }
 
     /** The state machine has the state after that index. */
-    void onRestored(long index, long limitBytes) {
-        maxBytes = limitBytes;
-        firstIndex = firstIndex == 0 ? index + 1 : firstIndex;
-        makeRoom(0);
-        shrink();
+    void onRestored(long index) {
+        quietFrom = quietFrom == 0 ? index + 1 : quietFrom;
     }
 
-    /** The log begins at that index now. */
-    void onPurged(long index) {
-        dropBefore(index);
-        shrink();
+    /** The sink gets every event from {@link #quietFrom} on. */
+    public void recordTo(Sink store) {
+        sink = store;
+        DirectBuffer events = inSnapshot;
+        inSnapshot = NO_BODY;
+        for (int at = Long.BYTES; at < events.capacity(); at = after(events, at) + Long.BYTES) {
+            add(
+                    events.getLong(at - Long.BYTES, ByteOrder.LITTLE_ENDIAN),
+                    FeedEvent.kind(events, at),
+                    FeedEvent.subject(events, at),
+                    FeedEvent.timeMs(events, at),
+                    FeedEvent.owner(events, at));
+        }
+    }
+
+    private static int after(DirectBuffer events, int at) {
+        return FeedEvent.after(events, at, events.capacity());
     }
 
     void onTimer(long timer, long index, long timeMs) {
@@ -88,153 +103,46 @@ public final class FeedEvents {
         add(index, Kind.of(reason), session, timeMs, FeedEvent.NO_OWNER);
     }
 
-    private long limit() {
-        return isRequested ? maxBytes : maxBytes / UNREQUESTED_DIVISOR;
-    }
-
     private void add(long index, Kind kind, long subject, long timeMs, byte[] owner) {
-        if (!makeRoom(EVENT_BYTES + owner.length)) {
-            dropBefore(index + 1);
-        }
-        if (index >= firstIndex) {
-            if (size == owners.length) {
-                resize((int) Math.min(Math.max(FIRST_CAPACITY, 2L * size), limit() / EVENT_BYTES));
-            }
-            put(index, kind, subject, timeMs, owner);
+        quietFrom = index + 1;
+        if (sink != null) {
+            sink.add(index, kind, subject, timeMs, owner, NO_BODY, 0, 0);
         }
     }
 
-    /** @return false if even an empty record has no room for so many bytes */
-    private boolean makeRoom(int bytes) {
-        while ((long) size * EVENT_BYTES + ownerBytes + bytes > limit()) {
-            if (size == 0) {
-                return false;
-            }
-            dropBefore(field(0, INDEX) + 1);
-        }
-        return true;
-    }
-
-    private void put(long index, Kind kind, long subject, long timeMs, byte[] owner) {
-        int slot = slot(size++);
-        numbers[slot * FIELDS + INDEX] = index;
-        numbers[slot * FIELDS + KIND] = kind.ordinal();
-        numbers[slot * FIELDS + SUBJECT] = subject;
-        numbers[slot * FIELDS + TIME] = timeMs;
-        owners[slot] = owner;
-        ownerBytes += owner.length;
-    }
-
-    private void dropBefore(long index) {
-        firstIndex = Math.max(firstIndex, index);
-        while (size > 0 && field(0, INDEX) < firstIndex) {
-            ownerBytes -= owners[oldest].length;
-            owners[oldest] = FeedEvent.NO_OWNER;
-            oldest = slot(1);
-            size--;
+    void onPublished(String topic, DirectBuffer event, int offset, int length, long index, long timeMs) {
+        quietFrom = index + 1;
+        if (sink != null) {
+            byte[] name = bytesOf(topic);
+            sink.add(index, Kind.PUBLISHED, name.length, timeMs, name, event, offset, length);
         }
     }
 
-    private void shrink() {
-        if (size < owners.length / 4) {
-            resize(size);
+    private byte[] bytesOf(String name) {
+        topics = topics == null ? new Topic[CACHED_TOPICS] : topics;
+        int slot = name.hashCode() & (CACHED_TOPICS - 1);
+        Topic topic = topics[slot];
+        if (topic == null || !topic.name.equals(name)) {
+            topic = new Topic(name, name.getBytes(UTF_8));
+            topics[slot] = topic;
         }
+        return topic.bytes;
     }
 
-    private void resize(int capacity) {
-        long[] newNumbers = new long[capacity * FIELDS];
-        byte[][] newOwners = new byte[capacity][];
-        for (int event = 0; event < size; event++) {
-            System.arraycopy(numbers, slot(event) * FIELDS, newNumbers, event * FIELDS, FIELDS);
-            newOwners[event] = owners[slot(event)];
-        }
-        numbers = newNumbers;
-        owners = newOwners;
-        oldest = 0;
-    }
-
-    private int slot(int event) {
-        int slot = oldest + event;
-        return slot < owners.length ? slot : slot - owners.length;
-    }
-
-    private long field(int event, int field) {
-        return numbers[slot(event) * FIELDS + field];
-    }
-
-    /** The first event at that index or after it. */
-    private int find(long index) {
-        int low = 0;
-        int high = size;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (field(middle, INDEX) < index) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
-    }
-
-    /** Bytes that {@link #writeAt} takes. */
-    public int lengthAt(long index) {
-        int length = 0;
-        for (int event = find(index); event < size && field(event, INDEX) == index; event++) {
-            length += FeedEvent.LENGTH + owners[slot(event)].length;
-        }
-        return length;
-    }
-
-    /** Writes the events that came with the entry at an index, each as a {@link FeedEvent}. */
-    public void writeAt(long index, MutableDirectBuffer into, int offset) {
-        int at = offset;
-        for (int event = find(index); event < size && field(event, INDEX) == index; event++) {
-            at = write(event, into, at);
-        }
-    }
-
-    private int write(int event, MutableDirectBuffer into, int at) {
-        Kind kind = Kind.of((int) field(event, KIND));
-        FeedEvent.write(into, at, kind, field(event, SUBJECT), field(event, TIME));
-        return FeedEvent.writeOwner(into, at, owners[slot(event)]);
-    }
-
-    /** Bytes that {@link #write(ByteBuffer)} takes. */
-    int length() {
-        return Math.toIntExact(Long.BYTES + Integer.BYTES + (long) size * (Long.BYTES + FeedEvent.LENGTH) + ownerBytes);
-    }
-
-    /** For a snapshot: the first index, the count, and each event after its index. */
+    /** For a snapshot: an index, and the count of the events from there on, which is 0 because the node's store has them all. */
     void write(ByteBuffer into) {
-        UnsafeBuffer bytes = new UnsafeBuffer(into.array());
-        into.putLong(firstIndex).putInt(size);
-        for (int event = 0; event < size; event++) {
-            into.putLong(field(event, INDEX));
-            into.position(write(event, bytes, into.position()));
-        }
+        into.putLong(inSnapshot.capacity() == 0 ? quietFrom : 0).putInt(0);
     }
 
     /** @throws IllegalArgumentException if the bytes are damaged */
     void read(ByteBuffer from) {
         UnsafeBuffer bytes = new UnsafeBuffer(from.array());
-        isRequested = true;
-        firstIndex = from.getLong();
+        quietFrom = from.getLong();
         int count = from.getInt();
-        if (count < 0 || count > from.remaining() / FeedEvent.LENGTH) {
-            throw new IllegalArgumentException("no room for " + count + " events");
+        int start = from.position();
+        for (int left = count; left > 0; left--) {
+            from.position(FeedEvent.after(bytes, from.position() + Long.BYTES, from.limit()));
         }
-        resize(count);
-        while (size < count) {
-            long index = from.getLong();
-            int at = from.position();
-            from.position(FeedEvent.after(bytes, at, from.limit()));
-            put(
-                    index,
-                    FeedEvent.kind(bytes, at),
-                    FeedEvent.subject(bytes, at),
-                    FeedEvent.timeMs(bytes, at),
-                    FeedEvent.owner(bytes, at));
-        }
+        inSnapshot = count <= 0 ? NO_BODY : new UnsafeBuffer(bytes, start, from.position() - start);
     }
 }

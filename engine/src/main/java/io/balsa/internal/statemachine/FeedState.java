@@ -4,7 +4,9 @@ import io.balsa.api.Identity;
 import io.balsa.codec.CursorChange;
 import io.balsa.codec.FeedMode;
 import io.balsa.internal.stored.FeedSection;
+import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.internal.wire.CallerCodec;
+import io.balsa.internal.wire.FeedModes;
 import io.balsa.spi.EntryFrame;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -19,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a feed needs besides the log (Rule 43). An entry does not show whether it was applied, who its caller id stood for, or which session it
+ * What a feed needs besides the log (Rule 43). An entry does not show whether it was applied or rejected, who its caller id stood for, or which session it
  * resumed: that depended on the state of its time. So this is recorded as entries are applied, for as long as the log has them. The record is exact from
  * {@link #firstIndex} on, and no feed is served from before that.
  *
@@ -39,6 +41,9 @@ public final class FeedState {
 
     /** First and last index of each run of commands that were not applied. */
     private final Pairs skipped = new Pairs();
+
+    /** Each pair is an index divided by 64, and a bit for each rejected command among those indexes. */
+    private final Pairs rejected = new Pairs();
 
     private final FeedEvents events = new FeedEvents();
 
@@ -66,11 +71,7 @@ public final class FeedState {
 
     /** The lowest index from which the record has what pages of that mode need. */
     public long firstIndex(FeedMode mode) {
-        return switch (mode) {
-            case LOG -> 1;
-            case EVENTS -> Math.max(firstIndex, events.firstIndex());
-            default -> firstIndex;
-        };
+        return FeedModes.hasCommands(mode) ? firstIndex : 1;
     }
 
     public FeedEvents events() {
@@ -87,9 +88,9 @@ public final class FeedState {
         return storedSince;
     }
 
-    /** The state machine has the state after that index, from a snapshot or from the start. Events may take so many bytes. */
-    public void onRestored(long index, long maxEventBytes) {
-        events.onRestored(index, maxEventBytes);
+    /** The state machine has the state after that index, from a snapshot or from the start. */
+    public void onRestored(long index) {
+        events.onRestored(index);
         if (firstIndex == 0) {
             firstIndex = index + 1;
             holdableFrom = firstIndex;
@@ -112,17 +113,29 @@ public final class FeedState {
 
     /** Whether the command at an index, which the record covers, was not applied. */
     public boolean isSkipped(long index) {
-        int low = 0;
-        int high = skipped.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (skipped.second(middle) < index) {
-                low = middle + 1;
-            } else {
-                high = middle;
+        int run = skipped.search(index, 1);
+        return run < skipped.size() && skipped.first(run) <= index;
+    }
+
+    /** The state machine has rejected the command at that index. */
+    void onRejected(long index) {
+        int last = rejected.size() - 1;
+        if (last >= 0 && rejected.first(last) == index / Long.SIZE) {
+            rejected.second(last, rejected.second(last) | 1L << index);
+        } else {
+            rejected.add(index / Long.SIZE, 1L << index);
+        }
+    }
+
+    /** The index of the first rejected command from that one on; {@link Long#MAX_VALUE} if there is none. */
+    public long nextRejected(long index) {
+        for (int at = rejected.search(index / Long.SIZE, 0); at < rejected.size(); at++) {
+            long bits = rejected.second(at) & (rejected.first(at) == index / Long.SIZE ? -1L << index : -1L);
+            if (bits != 0) {
+                return rejected.first(at) * Long.SIZE + Long.numberOfTrailingZeros(bits);
             }
         }
-        return low < skipped.size() && skipped.first(low) <= index;
+        return Long.MAX_VALUE;
     }
 
     /** The state machine sees the commands of an entry under another session than the entry names. */
@@ -220,12 +233,8 @@ public final class FeedState {
     /** The log begins at that index now. */
     public void onPurged(long index) {
         firstIndex = Math.max(firstIndex, index);
-        events.onPurged(firstIndex);
-        int runs = 0;
-        while (runs < skipped.size() && skipped.second(runs) < firstIndex) {
-            runs++;
-        }
-        skipped.removeFirst(runs);
+        skipped.removeFirst(skipped.search(firstIndex, 1));
+        rejected.removeFirst(rejected.search(firstIndex / Long.SIZE, 0));
         if (resumed != null) {
             resumed.values().removeIf(session -> session.lastIndex < firstIndex);
         }
@@ -248,7 +257,7 @@ public final class FeedState {
         for (Definition definition : definitions) {
             length += Long.BYTES + 2 * Integer.BYTES + definition.payload().capacity();
         }
-        length += events.isRequested() ? events.length() : 0;
+        length += events.isRequested() ? FeedEvents.LENGTH : 0;
         ByteBuffer bytes = wrap(new byte[length]);
         bytes.putLong(firstIndex).putLong(holdableFrom).putLong(holdableBytes).putLong(openStretchBytes);
         skipped.write(bytes);
@@ -270,20 +279,35 @@ public final class FeedState {
         return new FeedSection(bytes.put(named), cursors.hasOwners(), events.isRequested()).toBytes();
     }
 
+    /** Its later section of a snapshot, which only members of 0.10.0 read. Without cursors, the record of rejections begins anew like the rest. */
+    byte[] toOutputs() {
+        Pairs kept = cursors == null ? new Pairs() : rejected;
+        ByteBuffer bytes = wrap(new byte[FeedEvents.LENGTH + kept.length()]);
+        events.write(bytes);
+        kept.write(bytes);
+        return SnapshotSections.ofOutputs(bytes.array());
+    }
+
     /**
      * Reads what {@link #toSection} returned.
      *
+     * @param outputs the content of the section from {@link #toOutputs}; empty for none
      * @param callers of the same snapshot, for one that has no such state
      * @return null if the bytes are damaged
      */
-    static @Nullable FeedState of(@Nullable FeedSection section, Callers callers) {
+    static @Nullable FeedState of(@Nullable FeedSection section, byte[] outputs, Callers callers) {
         FeedState state = new FeedState();
-        if (section == null) {
-            callers.defineIn(state);
-            return state;
-        }
         try {
-            state.read(section.content(), section.hasOwners(), section.hasEvents());
+            if (section == null) {
+                callers.defineIn(state);
+            } else {
+                state.read(section.content(), section.hasOwners(), section.hasEvents());
+            }
+            if (outputs.length > 0) {
+                ByteBuffer from = wrap(outputs);
+                state.events.read(from);
+                state.rejected.read(from);
+            }
             return state;
         } catch (BufferUnderflowException | IllegalArgumentException damaged) {
             return null;
@@ -308,6 +332,7 @@ public final class FeedState {
             define(index, id, CallerCodec.decode(payload));
         }
         if (hasEvents) {
+            events.onRequested();
             events.read(from);
         }
         cursors = Cursors.read(from, hasOwners);
@@ -347,6 +372,21 @@ public final class FeedState {
             }
             numbers[2 * size] = first;
             second(size++, second);
+        }
+
+        /** The first pair whose first (0) or second (1) number is at least that; {@link #size} for none. Those numbers ascend. */
+        int search(long number, int which) {
+            int low = 0;
+            int high = size;
+            while (low < high) {
+                int middle = (low + high) >>> 1;
+                if (numbers[2 * middle + which] < number) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+            return low;
         }
 
         void removeFirst(int count) {

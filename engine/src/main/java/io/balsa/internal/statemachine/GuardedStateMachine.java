@@ -47,6 +47,7 @@ public final class GuardedStateMachine {
     private final Service service;
     private final LoopCounters counters;
     private final Interrupts interrupts;
+    private final boolean isTyped;
 
     /** Of the entry that has begun; null where it has none. */
     private @Nullable Session session;
@@ -64,6 +65,7 @@ public final class GuardedStateMachine {
         this.resultLimit = new ResultLimit(maxResultLength);
         this.counters = counters;
         this.interrupts = interrupts;
+        this.isTyped = service.schemas().isDeclared() || service.stateMachine().typeInspector() != null;
     }
 
     /**
@@ -242,6 +244,8 @@ public final class GuardedStateMachine {
         int limit = Math.min(most, service.remaining());
         long first = entry.index() + done;
         long previewEnd = Math.min(first + most - 1, Math.max(entry.lastIndex(), following.commitIndex()));
+        // The result of another state machine may look like a rejection by chance.
+        boolean marksRejections = (isGuarded || isTyped) && service.clusterVersion() >= RuleVersions.STORED_EVENTS;
         int count = 0;
         try {
             do {
@@ -254,6 +258,9 @@ public final class GuardedStateMachine {
                 service.apply(command, results.beginPrefixed());
                 results.endPrefixed();
                 interrupts.putAside();
+                if (marksRejections && results.endsWithRejection()) {
+                    service.feed().onRejected(first + count);
+                }
             } while (++count < limit
                     && results.end() < BLOCK_LENGTH
                     && !results.endsExcluded()
@@ -284,6 +291,19 @@ public final class GuardedStateMachine {
             }
             counters.queryFailed(e);
             return Reason.FAILED;
+        } finally {
+            interrupts.putAside();
+        }
+    }
+
+    /** As {@link StateMachine#allowsTopic}. A failure counts as that of a query. */
+    public boolean allowsTopic(Identity reader, String topic) {
+        try {
+            return service.stateMachine().allowsTopic(reader, topic);
+        } catch (Throwable e) {
+            ProcessErrors.rethrow(e);
+            counters.queryFailed(e);
+            return false;
         } finally {
             interrupts.putAside();
         }

@@ -35,5 +35,8 @@ public final class RuleVersions {
     /** The state records where the last terms of its log begin. */
     public static final int APPLIED_TERMS = 19;
 
+    /** Snapshots say where the feed's last event was, and the feed marks rejected commands. */
+    public static final int STORED_EVENTS = 19;
+
     private RuleVersions() {}
 }

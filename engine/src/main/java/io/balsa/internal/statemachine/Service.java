@@ -711,6 +711,9 @@ public final class Service {
         SectionOutput kept = new SectionOutput().put(schemas.toSection()).put(feed.toSection());
         kept.put(
                 SnapshotSections.withVersion(clusterVersion, forks.toBytes(), AppliedTerms.before(terms, new byte[0])));
+        if (clusterVersion >= RuleVersions.STORED_EVENTS) {
+            kept.put(feed.toOutputs());
+        }
         sessions.write(kept);
         return new ServiceSnapshot(state, kept, timers.freeze());
     }
@@ -763,8 +766,10 @@ public final class Service {
         byte[] versioned = SnapshotSections.readVersion(kept);
         int restoredVersion = UnknownEntryException.checkVersion(SnapshotSections.versionIn(versioned));
         long[] restoredTerms = AppliedTerms.in(SnapshotSections.readTerms(kept));
+        byte[] outputs = SnapshotSections.readOutputs(kept);
         Sessions restoredSessions = Sessions.of(kept, resultMemory.new RestoreLimit());
-        FeedState restoredFeed = restoredSessions == null ? null : FeedState.of(ofFeed, restoredSessions.callers);
+        FeedState restoredFeed =
+                restoredSessions == null ? null : FeedState.of(ofFeed, outputs, restoredSessions.callers);
         AppliedForks restoredForks = AppliedForks.in(versioned);
         Timers restoredTimers = Timers.read(content.readTimers());
         if (restoredSessions == null || restoredFeed == null || restoredTimers == null) {

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The calls that a state machine makes to the engine: timers, messages, sessions and its schema. Loop thread. */
+/** The calls that a state machine makes to the engine: timers, messages, events, sessions and its schema. Loop thread. */
 final class ServiceEffects implements Effects {
     private static final FailureLog LOG = new FailureLog("io.balsa.node");
 
@@ -143,6 +143,17 @@ final class ServiceEffects implements Effects {
     }
 
     @Override
+    public void publish(String topic, DirectBuffer event, int offset, int length) {
+        requireApplying();
+        Objects.requireNonNull(topic, "topic");
+        Objects.checkFromIndexSize(offset, length, event.capacity());
+        if (service.digest != null) {
+            service.digest.addEvent(topic, event, offset, length);
+        }
+        service.feed().events().onPublished(topic, event, offset, length, applyingIndex(), service.nowMs());
+    }
+
+    @Override
     public long nextSession(long after) {
         return mayManage() ? service.sessionTable().nextPublicId(after) : 0;
     }
@@ -182,8 +193,8 @@ final class ServiceEffects implements Effects {
     private void requireApplying() {
         if (!isApplying) {
             throw new IllegalStateException(
-                    "timers are set, messages sent and sessions ended only from apply, onTimer, onTimeReset,"
-                            + " onVersionRaised, onSessionOpened or onSessionEnded");
+                    "timers are set, messages sent, events published and sessions ended only from apply, onTimer,"
+                            + " onTimeReset, onVersionRaised, onSessionOpened or onSessionEnded");
         }
     }
 }

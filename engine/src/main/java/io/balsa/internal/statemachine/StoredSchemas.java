@@ -79,6 +79,10 @@ public final class StoredSchemas {
         return own != null && own.text().equals(schema.text());
     }
 
+    boolean isDeclared() {
+        return own != null;
+    }
+
     /** @param listener gets each entry that completes a schema, unless it is replayed, and whether that schema is the first */
     public void onChange(BiConsumer<EntryFrame, Boolean> listener) {
         onChange = listener;

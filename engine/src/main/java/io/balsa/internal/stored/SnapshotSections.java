@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The sections at the start of a snapshot's sessions: schemas, feed, version and terms, in that order. Each begins with a mark, and a snapshot may
+ * The sections at the start of a snapshot's sessions: schemas, feed, version, terms and outputs, in that order. Each begins with a mark, and a snapshot may
  * lack any of them. A release that does not know a mark refuses it, as the messages of a session that does not exist.
  */
 public final class SnapshotSections {
@@ -54,6 +54,9 @@ public final class SnapshotSections {
      * because the backup of 0.9.0 reads up to there.
      */
     static final long TERMS = -21;
+
+    /** Where the feed's last event was, and its rejected commands follow, with their length as an {@code int} before them, and then the sessions. */
+    static final long OUTPUTS = -22;
 
     /** The marks that say which rules the sessions follow, oldest first. */
     static final List<Long> RULES = List.of(EVENTS, ORDER, STRICT_ORDER, MANAGED, LEADER_EXPIRY);
@@ -123,6 +126,15 @@ public final class SnapshotSections {
         return readSection(sessions, TERMS);
     }
 
+    /** Reads the content of the section {@link #OUTPUTS}, if it comes next; empty otherwise. */
+    public static byte[] readOutputs(InputStream sessions) throws IOException {
+        return section(OUTPUTS, readSection(sessions, OUTPUTS));
+    }
+
+    public static byte[] ofOutputs(byte[] content) {
+        return with(OUTPUTS, content, new byte[0]);
+    }
+
     public static byte[] withTerms(byte[] terms, byte[] sessions) {
         return with(TERMS, terms, sessions);
     }
@@ -169,7 +181,7 @@ public final class SnapshotSections {
                 : new byte[0];
     }
 
-    /** What follows the section {@link #SCHEMAS}, {@link #VERSION} or {@link #TERMS}; unchanged unless it begins with that. */
+    /** What follows the section {@link #SCHEMAS}, {@link #VERSION}, {@link #TERMS} or {@link #OUTPUTS}; unchanged unless it begins with that. */
     private static byte[] without(long mark, byte[] sessions) {
         return hasMark(sessions, mark) ? Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length) : sessions;
     }
@@ -237,8 +249,8 @@ public final class SnapshotSections {
             // Without the forks, because the restored log gets a root of its own.
             return withVersion(versionIn(sessions), new byte[0], afterRestore(without(VERSION, sessions)));
         }
-        if (hasMark(sessions, TERMS)) {
-            return afterRestore(without(TERMS, sessions));
+        if (hasMark(sessions, TERMS) || hasMark(sessions, OUTPUTS)) {
+            return afterRestore(without(markOf(sessions), sessions));
         }
         if (positionOfRules(sessions) < 0) {
             return hasMark(sessions, EVICTED) ? sessions : new byte[0];

@@ -11,5 +11,8 @@ public final class Features {
     /** {@code TIMERS} entries. */
     public static final int DIVIDED_DEADLINES = 19;
 
+    /** The feed's modes with topics. */
+    public static final int TOPICS = 19;
+
     private Features() {}
 }

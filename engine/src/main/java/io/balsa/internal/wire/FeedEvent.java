@@ -8,15 +8,16 @@ import io.balsa.api.TimeReset;
 import io.balsa.codec.FeedEventDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
 
-/** Writes and reads the template {@code FeedEvent}: an input of a state machine other than a command, in pages of the feed and in snapshots. */
+/** Writes and reads the template {@code FeedEvent}: an input of a state machine other than a command, or an event that it has published. */
 public final class FeedEvent {
-    /** Without an owner. */
+    /** Without its content. */
     public static final int LENGTH = FeedEventDecoder.BLOCK_LENGTH;
 
     public static final byte[] NO_OWNER = {};
 
-    private static final int OWNER_LENGTH = FeedEventDecoder.ownerLengthEncodingOffset();
+    private static final int CONTENT_LENGTH = FeedEventDecoder.contentLengthEncodingOffset();
     private static final int SUBJECT = FeedEventDecoder.subjectEncodingOffset();
     private static final int TIME = FeedEventDecoder.clusterTimeMsEncodingOffset();
     private static final Kind[] KINDS = Kind.values();
@@ -29,7 +30,8 @@ public final class FeedEvent {
         OPENED,
         CLOSED,
         EXPIRED,
-        EVICTED;
+        EVICTED,
+        PUBLISHED;
 
         public static Kind of(SessionEnd reason) {
             return switch (reason) {
@@ -46,18 +48,19 @@ public final class FeedEvent {
 
     private FeedEvent() {}
 
-    /** {@link #writeOwner} completes it. */
+    /** {@link #writeContent} completes it. */
     public static void write(MutableDirectBuffer into, int at, Kind kind, long subject, long timeMs) {
         into.putInt(at, kind.ordinal(), LITTLE_ENDIAN);
         into.putLong(at + SUBJECT, subject, LITTLE_ENDIAN);
         into.putLong(at + TIME, timeMs, LITTLE_ENDIAN);
     }
 
-    /** @return the offset after the event */
-    public static int writeOwner(MutableDirectBuffer into, int at, byte[] owner) {
-        into.putInt(at + OWNER_LENGTH, owner.length, LITTLE_ENDIAN);
-        into.putBytes(at + LENGTH, owner);
-        return at + LENGTH + owner.length;
+    /** @param head the owner or the topic */
+    public static void writeContent(
+            MutableDirectBuffer into, int at, byte[] head, DirectBuffer body, int offset, int length) {
+        into.putInt(at + CONTENT_LENGTH, head.length + length, LITTLE_ENDIAN);
+        into.putBytes(at + LENGTH, head);
+        into.putBytes(at + LENGTH + head.length, body, offset, length);
     }
 
     /** @return the offset after the event; negative unless a whole one of a known kind lies before {@code end} */
@@ -66,9 +69,12 @@ public final class FeedEvent {
             return -1;
         }
         int code = from.getInt(at, LITTLE_ENDIAN);
-        int ownerLength = from.getInt(at + OWNER_LENGTH, LITTLE_ENDIAN);
-        boolean isWhole = code >= 0 && code < KINDS.length && ownerLength >= 0 && ownerLength <= end - at - LENGTH;
-        return isWhole ? at + LENGTH + ownerLength : -1;
+        int length = from.getInt(at + CONTENT_LENGTH, LITTLE_ENDIAN);
+        boolean isWhole = code >= 0 && code < KINDS.length && length >= 0 && length <= end - at - LENGTH;
+        if (isWhole && code == Kind.PUBLISHED.ordinal()) {
+            isWhole = subject(from, at) >= 0 && subject(from, at) <= length;
+        }
+        return isWhole ? at + LENGTH + length : -1;
     }
 
     public static Kind kind(DirectBuffer from, int at) {
@@ -84,10 +90,21 @@ public final class FeedEvent {
     }
 
     public static byte[] owner(DirectBuffer from, int at) {
-        int length = from.getInt(at + OWNER_LENGTH, LITTLE_ENDIAN);
+        int length = from.getInt(at + CONTENT_LENGTH, LITTLE_ENDIAN);
         byte[] owner = length == 0 ? NO_OWNER : new byte[length];
         from.getBytes(at + LENGTH, owner);
         return owner;
+    }
+
+    /** Of a published event; null if it is not among the chosen. */
+    public static @Nullable String topic(DirectBuffer from, int at, Topics chosen) {
+        return chosen.find(from, at + LENGTH, (int) subject(from, at));
+    }
+
+    /** Lets a buffer show the bytes of a published event. */
+    public static void wrapPublished(DirectBuffer from, int at, DirectBuffer view) {
+        int topicLength = (int) subject(from, at);
+        view.wrap(from, at + LENGTH + topicLength, from.getInt(at + CONTENT_LENGTH, LITTLE_ENDIAN) - topicLength);
     }
 
     /** Makes the call that the state machine got for the entry at that index. */
@@ -105,6 +122,7 @@ public final class FeedEvent {
             case CLOSED -> handler.onSessionEnded(subject, SessionEnd.CLOSED, index, timeMs);
             case EXPIRED -> handler.onSessionEnded(subject, SessionEnd.EXPIRED, index, timeMs);
             case EVICTED -> handler.onSessionEnded(subject, SessionEnd.EVICTED, index, timeMs);
+            case PUBLISHED -> throw new IllegalArgumentException("a published event is no input");
         }
     }
 }

@@ -289,6 +289,7 @@ public final class ReceivedFrame {
                 int frames = afterData(frame, offset, end);
                 yield frames >= 0 && afterData(frame, frames, end) >= 0;
             }
+            case FeedRequestDecoder.TEMPLATE_ID -> version() < Features.TOPICS || afterData(frame, offset, end) >= 0;
             case RequestsDecoder.TEMPLATE_ID -> groupFits(RequestDecoder.sbeBlockLength(), frame, offset, end);
             case RepliesDecoder.TEMPLATE_ID -> groupFits(ReplyDecoder.sbeBlockLength(), frame, offset, end);
             case WelcomeDecoder.TEMPLATE_ID -> {

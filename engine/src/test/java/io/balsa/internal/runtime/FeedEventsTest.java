@@ -3,12 +3,10 @@ package io.balsa.internal.runtime;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
-import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.api.Identity;
 import io.balsa.api.Outcome;
@@ -35,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** Rule 43: a reader that asks for events gets the inputs of the state machine in their order, or is told of a gap. */
 class FeedEventsTest {
     private static final long HOUR_MS = 3_600_000;
-    /** More than are kept before a reader has asked. */
+    /** More than 0.9.0 kept before a reader had asked. */
     private static final int MANY = 1_000;
 
     private final SecuredCluster secured = new SecuredCluster(Mode.OFF);
@@ -243,26 +241,14 @@ class FeedEventsTest {
     }
 
     @Test
-    void eventsThatWereNotKeptAreAGapForTheirReadersOnly() {
+    void eventsFromBeforeTheFirstReaderSurviveARestart() {
+        CommandFeed commands = local().tail("holds", 1);
+        secured.until("the cursor", () -> commands.poll(_ -> {}, Duration.ZERO) >= 0 && commands.position() > 1);
         fire(MANY);
-        add(-1);
-        Reader reader = new Reader(remote().tail(1));
+        snapshotAll();
+        restartAll();
 
-        GapException gap = catchThrowableOfType(GapException.class, reader::toEnd);
-
-        assertThat(gap).hasMessageContaining("max-feed-event-bytes").hasMessageContaining("take a snapshot");
-        assertThat(reader.inputs).isEmpty();
-        CommandFeed plain = local().tail(1);
-        secured.until("commands", () -> plain.poll(command -> {}, Duration.ZERO) > 0);
-        reader.feed.seek(gap.firstIndex());
-        assertThat(reader.toEnd().inputs).endsWith("command -1");
-        // The timers have fired in several entries, and the events of the last may have been kept.
-        List<String> kept = reader.inputs.stream()
-                .filter(input -> input.startsWith("timer"))
-                .toList();
-        assertThat(kept).hasSizeLessThan(MANY / 2).isEqualTo(timers(MANY).subList(MANY - kept.size(), MANY));
-        fire(MANY);
-        assertThat(reader.toEnd().inputs).containsSequence(timers(MANY));
+        assertThat(read(remote().tail(1)).inputs).containsSequence(timers(MANY));
     }
 
     @Test

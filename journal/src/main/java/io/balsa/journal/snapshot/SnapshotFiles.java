@@ -6,6 +6,7 @@ import io.balsa.journal.errors.FileErrors;
 import io.balsa.journal.scrub.DirectFile;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.DiskWork;
+import io.balsa.spi.EventStore;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -34,6 +35,7 @@ public final class SnapshotFiles implements SnapshotStore {
 
     private final Folder folder;
     private final KeptSnapshots kept;
+    private final EventFiles events;
     /** Null in the store of a group. */
     private final @Nullable GroupFolders groups;
 
@@ -49,6 +51,7 @@ public final class SnapshotFiles implements SnapshotStore {
         this.groups = groups;
         this.folder = folder;
         this.kept = new KeptSnapshots(folder);
+        this.events = new EventFiles(folder);
     }
 
     /**
@@ -194,6 +197,7 @@ public final class SnapshotFiles implements SnapshotStore {
             }
         }
         kept.heads().stream().findFirst().ifPresent(newest -> deleteReceived(newest.index()));
+        events.load();
     }
 
     static SnapshotHead headOf(Path file) throws IOException {
@@ -208,6 +212,11 @@ public final class SnapshotFiles implements SnapshotStore {
     @Override
     public List<SnapshotHead> list() {
         return kept.heads();
+    }
+
+    @Override
+    public EventStore events() {
+        return events;
     }
 
     @Override
@@ -349,6 +358,7 @@ public final class SnapshotFiles implements SnapshotStore {
                 }
             }
         }
+        events.scrub(pace);
         if (groups != null) {
             groups.stores().forEach(group -> group.scrub(pace));
         }
@@ -452,6 +462,7 @@ public final class SnapshotFiles implements SnapshotStore {
     @Override
     public void close() throws IOException {
         isClosed = true;
+        events.close();
         try {
             closeOwnFiles();
         } finally {

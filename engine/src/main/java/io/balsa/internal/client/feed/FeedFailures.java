@@ -5,6 +5,7 @@ import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.codec.FeedMode;
+import io.balsa.internal.wire.FeedModes;
 import java.io.IOException;
 
 /** Turns a member's refusal of a fetch into the exception for its reader. */
@@ -24,7 +25,7 @@ final class FeedFailures {
     static FeedException of(FeedFetch answer, FeedMode mode, long position) {
         return switch (answer.status) {
             case GAP -> gap(answer, mode, position);
-            case DENIED -> new FeedException("the feed needs " + NEEDED);
+            case DENIED -> new FeedException(denial(answer));
             case OTHER_LOG -> new LogChangedException(FeedCalls.otherLog(position));
             case CURSOR_LOST ->
                 new CursorLostException(
@@ -35,8 +36,19 @@ final class FeedFailures {
         };
     }
 
+    private static String denial(FeedFetch answer) {
+        if (answer.isModeUnknown) {
+            return "the member runs a release before Balsa 0.10.0, which has no topics; upgrade it, and poll again";
+        }
+        return answer.mode == FeedMode.TOPICS && answer.wantedSnapshot == FeedFetch.COMMANDS
+                ? "the state machine does not allow this client all of its topics; see StateMachine.allowsTopic, or"
+                        + " use "
+                        + NEEDED
+                : "the feed needs " + NEEDED;
+    }
+
     private static GapException gap(FeedFetch answer, FeedMode mode, long position) {
-        if (mode != FeedMode.EVENTS) {
+        if (!FeedModes.hasEvents(mode)) {
             return new GapException(position, answer.next, answer.snapshotIndex);
         }
         String restore = answer.snapshotIndex + 1 < answer.next
@@ -44,8 +56,8 @@ final class FeedFailures {
                 : "restore the snapshot at index " + answer.snapshotIndex;
         return new GapException(
                 "the events from index " + position + " to " + (answer.next - 1)
-                        + " are not all known: they were compacted away, came before the first reader asked for"
-                        + " events, or exceeded balsa.limits.max-feed-event-bytes; " + restore
+                        + " are not all known: no member has them any more, usually because no cursor held them"
+                        + " when the log was compacted; " + restore
                         + ", or continue at index " + answer.next,
                 answer.next,
                 answer.snapshotIndex);

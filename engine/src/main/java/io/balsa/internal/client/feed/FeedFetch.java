@@ -8,6 +8,9 @@ import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.codec.FeedStatus;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.wire.Features;
+import io.balsa.internal.wire.FeedModes;
+import io.balsa.internal.wire.Topics;
 import io.balsa.spi.Plausible;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
@@ -21,7 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the type {@code CALLER} wherever the caller changes. An empty entry of the type {@code SESSION} comes before each of a resumed
  * session, with the id that the state machine saw. Every member builds the same bytes for the same range, so a late or repeated answer
  * does no harm, and needs no request id. In the mode {@code LOG} a page holds all entries of the range, and nothing else. In
- * the mode {@code EVENTS}, the events of an index come first, as the payload of a {@code NO_OP} with the term and time of the entry there.
+ * the modes with events, those of an entry come first, as the payload of a {@code NO_OP} with its index, term and time.
  */
 public final class FeedFetch {
     /** In place of {@link #wantedSnapshot}: the request is for commands. */
@@ -40,6 +43,7 @@ public final class FeedFetch {
     public long reader;
 
     public FeedMode mode = FeedMode.COMMANDS;
+    public Topics topics = Topics.NONE;
     /** The first index wanted, or the offset in a snapshot's state. */
     public long from;
     /** The entry that the reader has seen last: the one before {@link #from}, or that one itself if it has had some of its events. */
@@ -74,6 +78,8 @@ public final class FeedFetch {
     public long snapshotId;
     /** Whether a member that served or relayed it is in a dispute. */
     public boolean isDisputed;
+    /** Whether it is {@code DENIED} because the member is too old for the mode. */
+    boolean isModeUnknown;
     /** The member that sent it to a client; 0 if that is not known. */
     public int sourceId;
 
@@ -101,6 +107,7 @@ public final class FeedFetch {
         snapshotIndex = 0;
         snapshotId = 0;
         isDisputed = false;
+        isModeUnknown = false;
         sourceId = 0;
         length = 0;
         announcedLength = -1;
@@ -122,6 +129,7 @@ public final class FeedFetch {
         boolean isForCommands = answer.status == FeedStatus.COMMANDS;
         reader = answer.reader;
         mode = answer.mode;
+        topics = answer.topics;
         from = answer.next;
         previousIndex = from - 1;
         previousTerm = isForCommands ? answer.term : 0;
@@ -137,6 +145,7 @@ public final class FeedFetch {
     boolean isSameRequest(FeedFetch other) {
         return from == other.from
                 && mode == other.mode
+                && topics.equals(other.topics)
                 && previousIndex == other.previousIndex
                 && previousTerm == other.previousTerm
                 && previousTimeMs == other.previousTimeMs
@@ -189,6 +198,10 @@ public final class FeedFetch {
         return at;
     }
 
+    public void truncate(int keptLength) {
+        length = keptLength;
+    }
+
     public void append(DirectBuffer source, int offset, int count) {
         int at = reserve(count);
         page.putBytes(at, source, offset, count);
@@ -224,12 +237,13 @@ public final class FeedFetch {
                 .ownerSince(ownerSince)
                 .historyId(knownHistory)
                 .snapshotIndex(wantedSnapshot)
-                .snapshotId(wantedSnapshotId);
+                .snapshotId(wantedSnapshotId)
+                .putTopics(topics.encoded(), 0, topics.encoded().length);
     }
 
     public void readRequest(FeedRequestDecoder request) {
         reader = request.reader();
-        mode = modeOf(request.modeRaw());
+        mode = FeedModes.of(request.modeRaw());
         from = request.fromIndex();
         previousIndex = request.previousIndex() == from ? from : from - 1;
         previousTerm = request.previousTerm();
@@ -239,12 +253,9 @@ public final class FeedFetch {
         knownHistory = request.historyId();
         wantedSnapshot = request.snapshotIndex();
         wantedSnapshotId = request.snapshotId();
+        topics = topics.read(
+                request.buffer(), request.limit() + FeedRequestDecoder.topicsHeaderLength(), request.topicsLength());
         clear();
-    }
-
-    /** An unknown mode is answered as {@code COMMANDS}, and the answer says so. */
-    private static FeedMode modeOf(short code) {
-        return code > FeedMode.EVENTS.value() ? FeedMode.COMMANDS : FeedMode.get(code);
     }
 
     public boolean isSameRequest(FeedRequestDecoder request) {
@@ -253,7 +264,7 @@ public final class FeedFetch {
 
     /** Whether that asks for the same log or snapshot in the same form, at whatever position. */
     public boolean isOfSameContent(FeedRequestDecoder request) {
-        return mode == modeOf(request.modeRaw())
+        return mode == FeedModes.of(request.modeRaw())
                 && wantedSnapshot == request.snapshotIndex()
                 && wantedSnapshotId == request.snapshotId();
     }
@@ -278,6 +289,13 @@ public final class FeedFetch {
 
     /** Takes a part of an answer. @return false if it is ignored, because it neither begins an answer to this request nor continues one */
     public boolean readPart(FeedPageDecoder part) {
+        if (FeedModes.hasStoredEvents(mode) && part.actingVersion() < Features.TOPICS && part.fromIndex() == from) {
+            clear();
+            status = FeedStatus.DENIED;
+            isModeUnknown = true;
+            announcedLength = 0;
+            return true;
+        }
         int count = part.bytesLength();
         if (!answersRequest(part) || part.pageOffset() < 0 || count > (long) part.pageLength() - part.pageOffset()) {
             return false;
@@ -310,7 +328,7 @@ public final class FeedFetch {
     }
 
     private boolean answersRequest(FeedPageDecoder part) {
-        if (modeOf(part.modeRaw()) != mode) {
+        if (FeedModes.of(part.modeRaw()) != mode) {
             return false;
         }
         int code = part.statusRaw();

@@ -1,5 +1,6 @@
 package io.balsa.internal.client.feed;
 
+import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.codec.CursorChange;
 import io.balsa.codec.EntryType;
@@ -8,6 +9,8 @@ import io.balsa.codec.FeedStatus;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Verdict;
+import io.balsa.internal.wire.FeedModes;
+import io.balsa.internal.wire.Topics;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
@@ -34,6 +37,7 @@ final class FeedReader implements CommandFeed, LogFeed {
     private final FeedCalls calls;
     private final FeedSource source;
     private final FeedCommands commands = new FeedCommands();
+    private final TopicsOnly topicsOnly = new TopicsOnly();
     private final Runnable wake = this::wake;
 
     private volatile @Nullable FeedCursor cursor;
@@ -41,6 +45,8 @@ final class FeedReader implements CommandFeed, LogFeed {
     private long id;
 
     private FeedMode mode = FeedMode.COMMANDS;
+    private Topics topics = Topics.NONE;
+    private boolean wasPolled;
     private FeedFetch delivering = new FeedFetch(wake);
     private volatile FeedFetch fetching = new FeedFetch(wake);
     private boolean isFetching;
@@ -105,17 +111,27 @@ final class FeedReader implements CommandFeed, LogFeed {
 
     @Override
     public int pollWithEvents(EventHandler handler, Duration timeout) {
-        return poll(FeedMode.EVENTS, Objects.requireNonNull(handler, "handler"), null, timeout);
+        FeedMode wanted = topics.equals(Topics.NONE) ? FeedMode.EVENTS : FeedMode.ALL;
+        return poll(wanted, Objects.requireNonNull(handler, "handler"), null, timeout);
     }
 
     @Override
-    public CommandFeed topics(String... topics) {
-        throw new UnsupportedOperationException();
+    public CommandFeed topics(String... names) {
+        if (wasPolled) {
+            throw new IllegalStateException("choose a feed's topics before its first poll, or open another feed");
+        }
+        topics = Topics.of(names);
+        return this;
     }
 
     @Override
     public int pollTopics(TopicHandler handler, Duration timeout) {
-        throw new UnsupportedOperationException();
+        if (topics.equals(Topics.NONE)) {
+            throw new IllegalStateException("this feed has no topics; choose them with topics() before its first poll");
+        }
+        requireUsable();
+        topicsOnly.handler = Objects.requireNonNull(handler, "handler");
+        return poll(FeedMode.TOPICS, topicsOnly, null, timeout);
     }
 
     @Override
@@ -126,7 +142,8 @@ final class FeedReader implements CommandFeed, LogFeed {
     /** One of the handlers is null. */
     private int poll(FeedMode wanted, @Nullable Handler handler, @Nullable EntryHandler entries, Duration timeout) {
         requireUsable();
-        if (mode == FeedMode.COMMANDS && wanted == FeedMode.EVENTS && position.index == END) {
+        wasPolled = true;
+        if (mode == FeedMode.COMMANDS && FeedModes.hasEvents(wanted) && position.index == END) {
             // The fetch in flight asks for the end. A later one would skip what has been committed since.
             id = calls.newReader();
         } else if (mode != wanted) {
@@ -169,11 +186,16 @@ final class FeedReader implements CommandFeed, LogFeed {
                 // The first entry may be a batch that begins before the position.
                 handled.set(commands.index() + 1, commands.term(), commands.clusterTimeMs());
                 isOnCommand = true;
-                handler.onCommand(commands);
+                boolean isRejected = commands.isRejected();
+                if (isRejected) {
+                    handler.onRejected(commands);
+                } else {
+                    handler.onCommand(commands);
+                }
                 isOnCommand = false;
                 position.set(handled);
                 progress = position.index;
-                count++;
+                count += isRejected ? 0 : 1;
             }
         }
         return count;
@@ -182,12 +204,13 @@ final class FeedReader implements CommandFeed, LogFeed {
     /** @return false if the event was delivered before the checkpoint that this feed began at */
     private boolean deliverEvent(EventHandler handler) {
         EntryFrame entry = commands.entry();
-        if (entry.index() == position.index && commands.eventNumber() <= position.events) {
+        if (commands.eventIndex() == position.index && commands.eventNumber() <= position.events) {
             return false;
         }
-        handled.set(entry.index(), entry.term(), TimeStamps.millis(entry.clusterTimeMs()), commands.eventNumber());
+        handled.set(
+                commands.eventIndex(), entry.term(), TimeStamps.millis(entry.clusterTimeMs()), commands.eventNumber());
         isOnCommand = true;
-        commands.deliverEvent(handler);
+        commands.deliverEvent(handler, topics);
         isOnCommand = false;
         position.set(handled);
         progress = position.index + 1;
@@ -249,7 +272,7 @@ final class FeedReader implements CommandFeed, LogFeed {
             onServedByOtherMember(named);
             return;
         }
-        if (!commands.wrap(answer.page(), answer.length(), mode == FeedMode.EVENTS)) {
+        if (!commands.wrap(answer, mode)) {
             throw new FeedException("the commands from index " + position.index + " arrived damaged; poll again");
         }
         fetching = delivering;
@@ -308,6 +331,7 @@ final class FeedReader implements CommandFeed, LogFeed {
         boolean isForCommands = snapshotIndex == FeedFetch.COMMANDS;
         request.reader = id;
         request.mode = mode;
+        request.topics = topics;
         request.from = from;
         request.previousIndex = isForCommands && pageEnd.events > 0 ? from : from - 1;
         request.previousTerm = isForCommands ? pageEnd.term : 0;
@@ -562,6 +586,19 @@ final class FeedReader implements CommandFeed, LogFeed {
         fetching.cancel();
         calls.wakeLoop();
         wake();
+    }
+
+    /** Pages in the mode {@code TOPICS} have nothing else. */
+    private static final class TopicsOnly implements EventHandler {
+        TopicHandler handler = _ -> {};
+
+        @Override
+        public void onCommand(Command command) {}
+
+        @Override
+        public void onEvent(Event event) {
+            handler.onEvent(event);
+        }
     }
 
     /** The state in a snapshot. An empty part ends it. */

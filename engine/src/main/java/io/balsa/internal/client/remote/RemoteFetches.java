@@ -12,7 +12,7 @@ import io.balsa.internal.wire.ReceivedFrame;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,7 @@ final class RemoteFetches {
         final List<Sent> sent = new ArrayList<>();
         final List<Sent> spare = new ArrayList<>();
         final List<PagesAhead> ahead = new ArrayList<>();
-        final UnsafeBuffer frame = new UnsafeBuffer(new byte[Envelope.LENGTH + FeedRequestEncoder.BLOCK_LENGTH]);
+        final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
         final FeedRequestEncoder request = new FeedRequestEncoder();
         final FeedPageDecoder part = new FeedPageDecoder();
 
@@ -137,7 +137,7 @@ final class RemoteFetches {
         envelope.write(open.frame, nodeId, FeedRequestEncoder.TEMPLATE_ID, FeedRequestEncoder.BLOCK_LENGTH);
         fetch.writeRequest(open.request.wrap(open.frame, Envelope.LENGTH));
         open.request.reader(fetch.reader | (budget.hasRoom() ? FeedFetch.READS_AHEAD : 0));
-        return sink.send(open.frame, 0, open.frame.capacity());
+        return sink.send(open.frame, 0, open.request.limit());
     }
 
     /** A part of a page has arrived, in a frame that was found whole. */

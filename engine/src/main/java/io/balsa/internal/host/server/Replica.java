@@ -241,6 +241,7 @@ public final class Replica extends RunQueue.Item {
                 .admission(config.section(AdmissionConfig.class), isCatalogue() ? null : shard.load)
                 .feedReaders(config.section(SecurityConfig.class).feedReaders())
                 .clientBudget(shard.clientBudget)
+                .eventMemory(shard.eventMemory)
                 .transferWindows(shard.transferWindows)
                 .sharedLatencies(shard.latencies)
                 .divergenceChecks(config.section(DivergenceConfig.class), shard.hashBudget)

@@ -10,6 +10,7 @@ import io.balsa.internal.divergence.HashBudget;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
+import io.balsa.internal.feed.EventMemory;
 import io.balsa.internal.host.HostReport;
 import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
@@ -70,6 +71,7 @@ public final class Shard implements Loop {
     final ClientMemory.Budget clientBudget;
     final ResultMemory.Total retainedResults = new ResultMemory.Total();
     final HashBudget hashBudget;
+    final EventMemory eventMemory;
     final TransferWindows transferWindows;
     final BackgroundTasks tasks;
     final RunQueue<Replica> queue;
@@ -141,6 +143,7 @@ public final class Shard implements Loop {
         pool = new BufferPool(hostConfig.maxIdleBufferBytes());
         clientBudget = new ClientMemory.Budget(setup.config().limits());
         transferWindows = new TransferWindows(setup.config().snapshots().transferWindowBytes());
+        eventMemory = new EventMemory(setup.config().limits());
         hashBudget = new HashBudget(setup.config().section(DivergenceConfig.class));
         tasks = new BackgroundTasks(setup.background());
         long nowNs = nowNs();
