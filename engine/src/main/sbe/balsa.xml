@@ -143,6 +143,7 @@
             <validValue name="TAKE" sinceVersion="10" description="OPEN that makes `reader` the cursor's owner">5</validValue>
             <validValue name="COMMIT" sinceVersion="10" description="MOVE that names its `reader`">6</validValue>
             <validValue name="KEEP_EVENTS" sinceVersion="12" description="Names no cursor. From now on, members keep timer firings and session events for feeds, also in snapshots">7</validValue>
+            <validValue name="REPLAY_RECORD" sinceVersion="19" description="Names no cursor, and is never in the log. Asks for the hashes of what the leader has computed, as io.balsa.internal.divergence.ReplayRecord stores them">8</validValue>
         </enum>
         <enum name="FeedMode" encodingType="uint8" description="What the pages of a feed hold">
             <validValue name="COMMANDS" description="The commands that were applied, and the state in a snapshot">0</validValue>

@@ -8,6 +8,7 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.replay.Bounds;
 import io.balsa.internal.replay.FeedInput;
 import io.balsa.internal.replay.Groups;
@@ -53,6 +54,7 @@ public final class Replay {
     private long toTimeMs = Long.MAX_VALUE;
     private @Nullable BooleanSupplier condition;
     private Limits limits = Limits.DEFAULT;
+    private boolean comparesWithCluster = true;
     private Observer observer = Observer.NONE;
 
     private Replay(@Nullable LogSource source, @Nullable CommandFeed feed) {
@@ -120,9 +122,13 @@ public final class Replay {
         return this;
     }
 
-    /** Takes the limits from the cluster's configuration, in place of the defaults. They do not affect the state. */
+    /**
+     * Takes the limits from the cluster's configuration, in place of the defaults. They do not affect the state. With
+     * {@code balsa.divergence.check-interval = 0s}, {@link #follow} does not compare the replay with the cluster.
+     */
     public Replay config(BalsaConfig config) {
         limits = Limits.of(config);
+        comparesWithCluster = config.section(DivergenceConfig.class).checkIntervalNs() > 0;
         return this;
     }
 
@@ -185,8 +191,12 @@ public final class Replay {
      * Follows the cluster without an end, under the feed's cursor. It resumes from the file. If there is none, it starts as {@link #run} does, and
      * creates it. From then on, only close the feed: a commit would release log that the saved state still needs.
      *
+     * <p>The replay is compared with the leader, and {@link Live#poll} throws if they differ. If this call refuses to start, a feed from
+     * {@code tail(cursor)} has not taken the cursor from another reader.
+     *
      * @param stateMachine in its initial state, and not used by a node. It must take snapshots
-     * @param file where {@link Live#save} keeps the state, in a directory that exists. One replay uses it at a time
+     * @param file where {@link Live#save} keeps the state, in a directory that exists. One replay uses it at a time. Other files
+     *     beside it begin with its name
      * @throws IOException if the file cannot be read or written, or is missing although the cursor has moved and the results since then can no
      *     longer be computed
      * @throws IllegalStateException if this is not the replay of a feed with a cursor, or a start or a stop is set
@@ -201,7 +211,9 @@ public final class Replay {
                     "follow starts at the saved state and has no end; leave out fromIndex, toIndex, toTime and until");
         }
         CommandFeed followed = feed;
-        return new Live(claim(stateMachine, () -> new LiveReplay(followed, file, stateMachine, limits, observer)));
+        return new Live(claim(
+                stateMachine,
+                () -> new LiveReplay(followed, file, stateMachine, limits, observer, comparesWithCluster)));
     }
 
     /** A replay that {@linkplain #follow follows} a running cluster. It ends with its feed. Not thread safe. */
@@ -218,7 +230,9 @@ public final class Replay {
          *
          * @param timeout how long to wait if there is no entry yet, as in {@link CommandFeed#poll}
          * @return the number of commands applied. It can be 0 before the timeout, because some entries hold none
-         * @throws StateMachineException if the state machine throws, as it would on a replica
+         * @throws StateMachineException if the state machine throws, as it would on a replica, or has computed something else than the leader's.
+         *     The next {@code follow} then resumes from the last state that was confirmed
+         * @throws java.io.UncheckedIOException if a state that is now confirmed cannot be moved to the file. Follow again
          * @throws CommandFeed.FeedException as {@link CommandFeed#poll}, for example if the file is from another log. The state is unchanged
          */
         public int poll(Duration timeout) {
@@ -228,6 +242,9 @@ public final class Replay {
         /**
          * Writes the whole state to the file, atomically and durably, and then commits the cursor without waiting. Make the listener's output
          * durable first. After a restart, the listener gets everything since the last save again, with the same indexes.
+         *
+         * <p>A state that the leader has not confirmed yet, or whose type is not in force yet, is written beside the file. A restart uses it too,
+         * but only a later poll moves it to the file and commits the cursor.
          *
          * @throws IOException if the state cannot be written. The file keeps a complete state, and the call may be repeated
          * @throws IllegalStateException if the listener calls it

@@ -91,7 +91,7 @@ public final class ReplayGuard {
         ReplayRecord stored = new ReplayRecord(bytes);
         StateHasher hasher = new StateHasher(context, machine, config, null, this::onHashFinished);
         boolean isOn = config.checkIntervalNs() > 0;
-        code = mix(mix(0, service.codeVersion()), config.comparesResults() ? 1 : 0);
+        code = ReplayRecord.codeOf(service.codeVersion(), config.comparesResults());
         hashFormat = hasher.format;
         index = restoredIndex;
         if (!isOn || !stored.isOf(code) || acceptance > stored.acceptance() || service.isDiscarded() || hadDiverged) {
@@ -99,6 +99,7 @@ public final class ReplayGuard {
             stored.setSuspect(false);
         }
         record = isOn ? stored : null;
+        inputs = stored.firstInputs();
         verification = plan(stored, hasher);
         if (verification == null) {
             beginRecord();
@@ -146,6 +147,17 @@ public final class ReplayGuard {
             record.reset(code, record.acceptance());
             record.putBase(index, inputs, outputs);
         }
+    }
+
+    /** As {@link #beginRecord}, where the outputs no longer follow from the entries. A {@link LeaderComparison} must not compare across that. */
+    private void beginUnrelatedRecord() {
+        inputs = mix(inputs, outputs);
+        beginRecord();
+    }
+
+    /** For a {@link LeaderComparison}; empty while the guard is off. */
+    public byte[] copyOfRecord() {
+        return record == null ? new byte[0] : record.toBytes();
     }
 
     private void endVerification() {
@@ -225,7 +237,7 @@ public final class ReplayGuard {
                 on.eraseAfter(index);
                 endVerification();
             } else {
-                beginRecord();
+                beginUnrelatedRecord();
             }
         }
     }
@@ -285,6 +297,6 @@ public final class ReplayGuard {
     void onInstalled(long snapshotIndex) {
         index = snapshotIndex;
         machine.takeEntryDigest();
-        beginRecord();
+        beginUnrelatedRecord();
     }
 }

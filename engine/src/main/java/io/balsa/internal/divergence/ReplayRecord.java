@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The format of {@link io.balsa.spi.Journal#replayRecord}: what a replica has computed, in a header and seven slots.
  *
  * <p>A crash can tear any of them, and a power cut can leave older contents. So each has a checksum, one that is damaged counts as absent, and
- * each is true by itself. The checksums of the slots include the header's code and acceptance, so that a new header voids them. Loop thread.
+ * each is true by itself. The checksums of the slots include the header's code and acceptance, so that a new header voids them.
+ *
+ * <p>A leader also sends it to a {@link LeaderComparison}, so a release that changes the layout takes new numbers for the digest's format. One thread.
  */
 final class ReplayRecord {
     private static final int CODE = 0;
@@ -52,6 +54,30 @@ final class ReplayRecord {
         boolean isIntact = word(HEADER_CHECKSUM) == mix(salt, flagged);
         acceptance = isIntact ? (int) (flagged >>> 1) : 0;
         isSuspect = !isIntact || (flagged & 1) != 0;
+    }
+
+    /** What a record was computed with. The lowest byte is the format of the digest. */
+    static long codeOf(long codeVersion, boolean comparesResults) {
+        return mix(0, codeVersion) << Byte.SIZE | Reports.digestFormat(comparesResults);
+    }
+
+    boolean hasDigestFormat(int format) {
+        return (byte) code == format;
+    }
+
+    boolean isSuspect() {
+        return isSuspect;
+    }
+
+    /** Where the hash of the entries begins. Records of other code or of another acceptance have other outputs, and must not look related. */
+    long firstInputs() {
+        return salt;
+    }
+
+    byte[] toBytes() {
+        byte[] copy = new byte[bytes.capacity()];
+        bytes.getBytes(0, copy);
+        return copy;
     }
 
     /** The highest {@code accept-changed-replay} that the replica has started with. */

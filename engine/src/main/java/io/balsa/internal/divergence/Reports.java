@@ -60,7 +60,11 @@ final class Reports {
         this.lineage = lineage;
         this.decisions = decisions;
         this.witnesses = witnesses;
-        this.digestFormat = comparesResults ? WITH_RESULTS : WITHOUT_RESULTS;
+        this.digestFormat = digestFormat(comparesResults);
+    }
+
+    static int digestFormat(boolean comparesResults) {
+        return comparesResults ? WITH_RESULTS : WITHOUT_RESULTS;
     }
 
     /** Sends so many of the newest checks to all members. */

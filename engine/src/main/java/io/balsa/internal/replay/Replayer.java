@@ -4,6 +4,7 @@ import io.balsa.api.Command;
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
+import io.balsa.internal.divergence.LeaderComparison;
 import io.balsa.internal.statemachine.OfflineApplier;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.node.StateMachineException;
@@ -156,7 +157,9 @@ public final class Replayer implements Closeable {
 
     /** Whether the release whose schema is in force could not restore a snapshot of the present state. */
     public boolean isStateAheadOfSchema() {
-        return service.schemas().own() instanceof StateMachineSchema own && !own.isStateReadableBy(schema());
+        return schema() == null
+                ? service.schemas().own() instanceof StateMachineSchema own && !own.isStateReadableBy(null)
+                : service.schemas().defersSnapshots();
     }
 
     /** Identifies the function behind {@link #stateHash}. */
@@ -170,6 +173,13 @@ public final class Replayer implements Closeable {
     public long stateHash() {
         try (var _ = new ContextLoader(loader)) {
             return OfflineApplier.stateHash(stateMachine);
+        }
+    }
+
+    /** Before the first entry. */
+    LeaderComparison compareWithLeader() {
+        try (var _ = new ContextLoader(loader)) {
+            return new LeaderComparison(applier, stateMachine.codeVersion(), hashFormat(), this::stateHash);
         }
     }
 

@@ -12,12 +12,15 @@ import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's side of requests about named cursors: answers those that need no log entry, or must not get one. Loop thread. */
 final class CursorRequests {
     private static final byte[] NOTHING = {};
+
+    Supplier<byte[]> replayRecord = () -> NOTHING;
 
     private final LoopContext context;
     private final Service service;
@@ -43,6 +46,8 @@ final class CursorRequests {
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (request.change() == CursorChange.LIST) {
             answer(from, Verdict.DONE, cursors == null ? NOTHING : cursors.toBytes());
+        } else if (request.change() == CursorChange.REPLAY_RECORD) {
+            answer(from, Verdict.DONE, replayRecord.get());
         } else if (request.change() == CursorChange.KEEP_EVENTS) {
             return admitKeepEvents(from);
         } else {

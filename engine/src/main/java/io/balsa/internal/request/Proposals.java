@@ -24,6 +24,7 @@ import io.balsa.spi.CommandBatch;
 import io.balsa.spi.CommandNumber;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -381,6 +382,11 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         } else {
             queries.offer(from, deadlineNs, 0, payload, offset, length);
         }
+    }
+
+    /** Sets what a replay that follows the feed is compared with. Before the first turn. */
+    public void shareReplayRecord(Supplier<byte[]> record) {
+        cursors.replayRecord = record;
     }
 
     /** @return false if the request is about something else */

@@ -135,6 +135,7 @@ final class LoopParts {
 
     private Applier addApplier(ReplicaAssembly setup, GuardedStateMachine machine) {
         var divergence = add(new DivergenceMonitor(context, machine, journal, setup.listener, version.members));
+        proposals.shareReplayRecord(divergence.replay::copyOfRecord);
         Applier made = add(new Applier(context, setup, machine, pending, answers, divergence, load));
         add(made.events);
         return made;

@@ -89,6 +89,16 @@ public final class OfflineApplier {
         }
     }
 
+    /** As {@link GuardedStateMachine#keepDigest}. */
+    public void keepDigest(boolean coversResults) {
+        machine.keepDigest(coversResults);
+    }
+
+    /** As {@link GuardedStateMachine#takeEntryDigest}. */
+    public long takeEntryDigest() {
+        return machine.takeEntryDigest();
+    }
+
     /** The last index that the state reflects. */
     public long index() {
         return index;

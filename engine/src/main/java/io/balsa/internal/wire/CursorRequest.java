@@ -96,7 +96,7 @@ public record CursorRequest(
         }
         CursorEntryDecoder entry =
                 new CursorEntryDecoder().wrap(payload, offset, LENGTH_WITHOUT_CLAIM, CursorEntryDecoder.SCHEMA_VERSION);
-        if (entry.changeRaw() < CursorChange.OPEN.value() || entry.changeRaw() > CursorChange.KEEP_EVENTS.value()) {
+        if (entry.changeRaw() < CursorChange.OPEN.value() || entry.changeRaw() > CursorChange.REPLAY_RECORD.value()) {
             return null;
         }
         CursorChange change = switch (entry.change()) {
@@ -115,7 +115,10 @@ public record CursorRequest(
         try {
             return new CursorRequest(
                     change,
-                    change == CursorChange.LIST || change == CursorChange.KEEP_EVENTS ? name : checkName(name),
+                    switch (change) {
+                        case LIST, KEEP_EVENTS, REPLAY_RECORD -> name;
+                        default -> checkName(name);
+                    },
                     entry.index(),
                     hasClaim ? claimOf(entry) : null);
         } catch (IllegalArgumentException damaged) {

@@ -140,6 +140,22 @@ public final class FeedCalls {
         return call(request, nanos(timeout), ByteBuffer::getLong).thenAccept(index -> {});
     }
 
+    /** As {@link LogFeed#replayRecord}. */
+    CompletableFuture<byte[]> replayRecord() {
+        CursorRequest request = new CursorRequest(CursorChange.REPLAY_RECORD, "", 0);
+        return send(request.encode(), calls.defaultTimeoutNs())
+                .thenApply(
+                        outcome -> outcome instanceof Outcome.NotAppended refused && refused.reason() == Reason.FAILED
+                                ? new byte[0] // a leader of 0.9.0 does not know the request
+                                : read(request, outcome, FeedCalls::readRest));
+    }
+
+    private static byte[] readRest(ByteBuffer reply) {
+        byte[] rest = new byte[reply.remaining()];
+        reply.get(rest);
+        return rest;
+    }
+
     /** @return completed with the cursor's index afterwards */
     CompletableFuture<Long> change(CursorRequest request) {
         return call(request, calls.defaultTimeoutNs(), ByteBuffer::getLong);
@@ -162,11 +178,15 @@ public final class FeedCalls {
     }
 
     private <T> CompletableFuture<T> call(CursorRequest request, long timeoutNs, Function<ByteBuffer, T> reader) {
-        return send(request.encode(), timeoutNs).thenApply(outcome -> switch (outcome) {
+        return send(request.encode(), timeoutNs).thenApply(outcome -> read(request, outcome, reader));
+    }
+
+    private static <T> T read(CursorRequest request, Outcome outcome, Function<ByteBuffer, T> reader) {
+        return switch (outcome) {
             case Outcome.Applied applied -> read(request, applied.result(), reader);
             case Outcome.NotAppended refused -> throw refusal(request, refused.reason());
             case Outcome.Unknown unknown -> throw refusal(request, unknown.reason());
-        });
+        };
     }
 
     /** Every request about a cursor is idempotent, so it is repeated when the leader changes. */

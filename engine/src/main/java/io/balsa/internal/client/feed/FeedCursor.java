@@ -8,6 +8,7 @@ import io.balsa.internal.client.feed.FeedCalls.Opened;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Claim;
 import io.balsa.internal.wire.CursorRequest.Verdict;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ final class FeedCursor {
     private final long from;
     private final @Nullable Checkpoint toCheck;
     private final AtomicLong committed = new AtomicLong();
+
+    /** A reader that only names the cursor creates it at once, but takes it from another only when it begins to read. It may be refused before. */
+    private final CompletableFuture<@Nullable Void> mayTakeOver = new CompletableFuture<>();
 
     /** The attempt that is in flight or has succeeded; null between attempts. */
     private @Nullable CompletableFuture<Opened> opening;
@@ -45,6 +49,9 @@ final class FeedCursor {
         this.from = from;
         this.toCheck = toCheck;
         owner = calls.newOwner();
+        if (from != CursorRequest.KEEP) {
+            mayTakeOver.complete(null);
+        }
     }
 
     /** @param wake runs when the answer has arrived */
@@ -61,7 +68,7 @@ final class FeedCursor {
                         from,
                         new Claim(owner, replaces, toCheck == null ? null : comparable(toCheck))))
                 .thenCompose(opened -> opened.at() == null && !isClosed
-                        ? take(opened.ownerSince())
+                        ? mayTakeOver.thenCompose(_ -> take(opened.ownerSince()))
                         : CompletableFuture.completedFuture(opened));
     }
 
@@ -73,6 +80,7 @@ final class FeedCursor {
     /** While the cursor {@link #isOpening}. @return where it is, once it is open; else null */
     @Nullable
     Checkpoint advanceOpening(Runnable wake) {
+        mayTakeOver.complete(null);
         if (opening == null && calls.nowNs() - openAtNs >= 0) {
             beginOpening(wake);
         }
@@ -146,6 +154,13 @@ final class FeedCursor {
         return committed.get();
     }
 
+    /** As {@link LogFeed#storedCursorIndex}. */
+    CompletableFuture<Long> storedIndex() {
+        return from != CursorRequest.KEEP
+                ? CompletableFuture.completedFuture(from)
+                : calls.cursors(Duration.ofNanos(calls.leaderTimeoutNs())).thenApply(all -> all.getOrDefault(name, 0L));
+    }
+
     /** @param reached the reader's position, which shows the leader in which log it has read */
     CompletableFuture<Void> commit(long index, Checkpoint reached) {
         if (isOfOtherLog) {
@@ -155,6 +170,7 @@ final class FeedCursor {
             return CompletableFuture.failedFuture(
                     new FeedException("cannot commit the cursor " + name + ": it is not open yet; poll first"));
         }
+        mayTakeOver.complete(null);
         return opening.thenCompose(opened -> {
                     Claim claim = new Claim(opened.ownerSince() == 0 ? 0 : owner, 0, comparable(reached));
                     return calls.change(new CursorRequest(CursorChange.MOVE, name, index, claim));

@@ -54,6 +54,7 @@ final class FeedReader implements CommandFeed, LogFeed {
     private boolean isOnCommand;
 
     private boolean isInHandler;
+    private boolean isCursorLeft;
     /** After the last command whose handler has returned. */
     private final FeedPosition position = new FeedPosition();
     /** The position once the running handler has returned. */
@@ -243,7 +244,7 @@ final class FeedReader implements CommandFeed, LogFeed {
             eventRequest.advance();
         }
         FeedCursor named = cursor;
-        if (named != null && named.isOpening()) {
+        if (named != null && named.isOpening() && !isCursorLeft) {
             return advanceOpening(named);
         }
         if (!isFetching && !mayFetch()) {
@@ -527,6 +528,23 @@ final class FeedReader implements CommandFeed, LogFeed {
     @Override
     public long cursorIndex() {
         return requireCursor().committed();
+    }
+
+    @Override
+    public void leaveCursor(boolean isLeft) {
+        isCursorLeft = isLeft;
+    }
+
+    @Override
+    public CompletableFuture<Long> storedCursorIndex() {
+        calls.checkMayWait();
+        return requireCursor().storedIndex();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> replayRecord() {
+        calls.checkMayWait();
+        return calls.replayRecord();
     }
 
     private FeedCursor requireCursor() {

@@ -6,6 +6,7 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads a feed as a replica reads its log: every committed entry, and snapshots with their sessions and timers. The position, the cursor and the
@@ -43,6 +44,18 @@ public interface LogFeed {
      * @throws IllegalStateException if the feed has no cursor
      */
     long cursorIndex();
+
+    /**
+     * While this is set, polls leave the cursor to the reader that has it. That works only for a feed that was opened without a position, and has
+     * not been polled. Seek after clearing it.
+     */
+    void leaveCursor(boolean isLeft);
+
+    /** Where the cursor is or will be once it has opened, without taking it over; less than 1 for none, or at the end. The caller may wait for it. */
+    CompletableFuture<Long> storedCursorIndex();
+
+    /** The leader's {@link io.balsa.spi.Journal#replayRecord}; empty if it keeps none. The caller may wait for it. */
+    CompletableFuture<byte[]> replayRecord();
 
     /** Whether the last page came from a member that is in a dispute. */
     boolean isSourceDisputed();

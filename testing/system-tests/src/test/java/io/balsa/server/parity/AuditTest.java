@@ -17,12 +17,16 @@ import io.balsa.api.Identity.Role;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.api.StateMachine;
+import io.balsa.config.BalsaConfig;
 import io.balsa.internal.security.TestCertificates;
+import io.balsa.node.StateMachineException;
 import io.balsa.server.parity.EmbeddedCluster.Kind;
 import io.balsa.server.parity.EmbeddedCluster.Replica;
 import io.balsa.transport.aeron.AeronClientTransport;
 import io.balsa.transport.aeron.AeronConfig;
 import io.balsa.typed.Protocol;
+import io.balsa.typed.StateType;
 import io.balsa.typed.TypedOutcome;
 import io.balsa.typed.TypedReplayListener;
 import io.balsa.typed.TypedStateMachine;
@@ -32,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A {@link Replay} that follows a cluster. */
@@ -60,6 +66,7 @@ class AuditTest {
     private final List<String> answered = new ArrayList<>();
 
     private final List<String> audited = new ArrayList<>();
+    private long lastAnswered;
     private long lastAudited;
 
     record Withdraw(long amount, String note) {}
@@ -70,6 +77,10 @@ class AuditTest {
         static final Protocol<Withdraw, Balance, String> PROTOCOL =
                 Protocol.binary(Withdraw.class, Balance.class, String.class);
 
+        transient String refusal = "refused";
+        /** Changes the state at a refusal, and no result until the next withdrawal. */
+        transient long fee;
+
         Account() {
             super(PROTOCOL, Long.class, 1000L);
         }
@@ -77,7 +88,8 @@ class AuditTest {
         @Override
         protected String apply(Withdraw withdraw, Command entry) {
             if (withdraw.amount() > state) {
-                return "refused";
+                state -= fee;
+                return refusal;
             }
             state -= withdraw.amount();
             return "left " + state;
@@ -86,6 +98,29 @@ class AuditTest {
         @Override
         protected String query(Balance balance) {
             return "left " + state;
+        }
+    }
+
+    record Funds(long cents) {}
+
+    /** The next release, with another type of state. */
+    private static final class ConvertedAccount extends TypedStateMachine<Withdraw, Balance, String, Funds> {
+        ConvertedAccount() {
+            super(Account.PROTOCOL, StateType.of(Long.class).convertedTo(Funds.class, Funds::new), new Funds(1000));
+        }
+
+        @Override
+        protected String apply(Withdraw withdraw, Command entry) {
+            if (withdraw.amount() > state.cents()) {
+                return "refused";
+            }
+            state = new Funds(state.cents() - withdraw.amount());
+            return "left " + state.cents();
+        }
+
+        @Override
+        protected String query(Balance balance) {
+            return "left " + state.cents();
         }
     }
 
@@ -220,6 +255,226 @@ class AuditTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void anAuditorWithAnotherRuleStopsAndTheRightBuildResumesBeforeTheDifference(Kind kind) throws IOException {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(kind, folder, 1, SETTINGS)) {
+            cluster.startAll(Account::new);
+            RaftClient client = cluster.client(_ -> {});
+            try (CommandFeed feed = client.tail("audit")) {
+                Replay.Live replay = follow(feed);
+                withdraw(cluster, 2, "");
+                catchUp(replay);
+                replay.save();
+            }
+            long rightUpTo = lastAudited;
+            // Several pages, so that it saves before it reaches a check. Only the first has a difference.
+            withdraw(cluster, 2, "");
+            for (int i = 0; i < 10; i++) {
+                withdraw(cluster, 1, "x".repeat(100_000));
+            }
+
+            for (int run = 0; run < 3; run++) {
+                try (CommandFeed feed = client.tail("audit")) {
+                    Replay.Live wrong = follow(feed, withOtherResults());
+                    if (run == 0) {
+                        pollUntil(wrong, rightUpTo + 3);
+                        wrong.save();
+                        continue;
+                    }
+                    assertThatThrownBy(() -> saveAfterEachPoll(wrong))
+                            .isInstanceOf(StateMachineException.class)
+                            .hasMessageContainingAll("other results", "build", "docs/replay.md");
+                    assertThatThrownBy(wrong::save).hasMessageContaining("follow again");
+                }
+            }
+
+            audited.subList(2, audited.size()).clear();
+            lastAudited = rightUpTo;
+            try (CommandFeed feed = client.tail("audit")) {
+                saveAfterEachPoll(follow(feed));
+                assertThat(audited).isEqualTo(answered);
+                eventually(() ->
+                        assertThat(client.cursors(TIMEOUT).join().get("audit")).isGreaterThan(lastAudited));
+            }
+        }
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void aDifferenceIsFoundAcrossAFailoverAndCompactions(Kind kind) throws IOException {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(kind, folder, 3, SETTINGS)) {
+            cluster.startAll(Account::new);
+            try (CommandFeed feed = cluster.leader().node().tail("audit")) {
+                Replay.Live replay = follow(feed);
+                withdraw(cluster, 1, "");
+                saveAfterEachPoll(replay);
+            }
+            withdraw(cluster, 2, ""); // the only refusal
+            for (int i = 0; i < 6; i++) {
+                withdraw(cluster, 1, "");
+                cluster.ids().forEach(cluster::takeSnapshots);
+            }
+            cluster.leader().close();
+            withdraw(cluster, 1, "");
+
+            try (CommandFeed feed = cluster.leader().node().tail("audit")) {
+                Replay.Live wrong = follow(feed, withOtherResults());
+                assertThatThrownBy(() -> saveAfterEachPoll(wrong)).hasMessageContaining("other results");
+            }
+            try (CommandFeed feed = cluster.leader().node().tail("audit")) {
+                saveAfterEachPoll(follow(feed));
+            }
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void anAuditorWithAnotherStateStopsBeforeItsResultsDiffer() throws IOException {
+        String settings = SETTINGS + "balsa.divergence.check-interval = 10ms";
+        try (EmbeddedCluster cluster = new EmbeddedCluster(Kind.NODES, folder, 1, settings)) {
+            cluster.startAll(Account::new);
+            Account charging = new Account();
+            charging.fee = 1;
+            try (CommandFeed feed = cluster.leader().node().tail("audit")) {
+                Replay.Live replay = follow(feed, charging);
+                assertThatThrownBy(() -> {
+                            for (int i = 0; i < 200; i++) {
+                                submit(cluster.leader(), new Withdraw(5000, ""));
+                                catchUp(replay);
+                                replay.poll(POLL);
+                            }
+                        })
+                        .hasMessageContaining("another state");
+            }
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void resultsAreNotComparedIfTheClusterOrTheAuditorSaysSo() throws IOException {
+        for (String off : List.of("compare-results = false", "check-interval = 0s")) {
+            Files.deleteIfExists(file());
+            answered.clear();
+            Path members = folder.resolve(off.substring(0, 2));
+            boolean isOffInCluster = off.startsWith("compare");
+            String setting = "balsa.divergence." + off;
+            try (var cluster =
+                    new EmbeddedCluster(Kind.NODES, members, 1, SETTINGS + (isOffInCluster ? setting : ""))) {
+                cluster.startAll(Account::new);
+                Files.writeString(cluster.file(1), isOffInCluster ? "" : setting, APPEND);
+                ReplicatedStateMachine node = cluster.leader().node();
+                for (int run = 0; run < 2; run++) {
+                    try (CommandFeed feed = node.tail("audit")) {
+                        Replay.Live replay = Replay.of(feed)
+                                .config(BalsaConfig.load(cluster.file(1)))
+                                .follow(withOtherResults(), file());
+                        withdraw(cluster, 2, "");
+                        saveAfterEachPoll(replay);
+                        eventually(() -> assertThat(node.cursors(TIMEOUT).join().get("audit"))
+                                .isGreaterThan(lastAnswered));
+                    }
+                }
+            }
+        }
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void aSecondAuditorThatIsRefusedLeavesTheCursorToTheFirst(Kind kind) throws IOException {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(kind, folder, 1, SETTINGS)) {
+            cluster.startAll(Account::new);
+            RaftClient client = cluster.client(_ -> {});
+            try (CommandFeed feed = client.tail("audit")) {
+                Replay.Live first = follow(feed);
+                compact(cluster);
+                saveAfterEachPoll(first);
+                eventually(() ->
+                        assertThat(client.cursors(TIMEOUT).join().get("audit")).isGreaterThan(lastAnswered));
+                compact(cluster);
+                eventually(
+                        () -> assertThatThrownBy(() -> readFirst(client)).isInstanceOf(CommandFeed.GapException.class));
+
+                try (CommandFeed second = client.tail("audit")) {
+                    assertThatThrownBy(() -> Replay.of(second).follow(new Account(), folder.resolve("second.state")))
+                            .hasMessageContaining("there is no saved state");
+                }
+
+                withdraw(cluster, 2, "");
+                catchUp(first);
+                feed.commit(feed.position()).join();
+            }
+        }
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"NODES, file", "HOSTS, file", "NODES, log", "NODES, snapshot"})
+    void anAuditorResumesAfterAHeldConversionIsRolledBack(Kind kind, String start) throws IOException {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(kind, folder, 1, SETTINGS)) {
+            cluster.startAll(Account::new);
+            withdraw(cluster, 2, "");
+            ReplicatedStateMachine before = cluster.leader().node();
+            if (start.equals("file")) {
+                try (CommandFeed feed = before.tail("audit")) {
+                    saveAfterEachPoll(follow(feed));
+                }
+            } else if (start.equals("snapshot")) {
+                compact(cluster);
+                eventually(
+                        () -> assertThatThrownBy(() -> readFirst(before)).isInstanceOf(CommandFeed.GapException.class));
+                answered.clear();
+            }
+            assertThat(cluster.leader().node().holdUpgrade(TIMEOUT).join()).isInstanceOf(ClusterOutcome.Done.class);
+
+            audit(cluster, ConvertedAccount::new);
+            audit(cluster, Account::new);
+
+            assertThat(cluster.leader().node().releaseUpgrade(TIMEOUT).join()).isInstanceOf(ClusterOutcome.Done.class);
+            audit(cluster, ConvertedAccount::new);
+            ReplicatedStateMachine after = cluster.leader().node();
+            eventually(
+                    () -> assertThat(after.cursors(TIMEOUT).join().get("audit")).isGreaterThan(lastAnswered));
+        }
+    }
+
+    /** Restarts the member and the auditor with a release. */
+    private void audit(EmbeddedCluster cluster, Supplier<StateMachine> release) throws IOException {
+        cluster.leader().close();
+        cluster.start(1, release);
+        try (CommandFeed feed = cluster.leader().node().tail("audit")) {
+            Replay.Live replay = follow(feed, release.get());
+            withdraw(cluster, 2, "");
+            saveAfterEachPoll(replay);
+            assertThat(audited).isEqualTo(answered);
+        }
+    }
+
+    private static Account withOtherResults() {
+        Account account = new Account();
+        account.refusal = "declined";
+        return account;
+    }
+
+    private static void pollUntil(Replay.Live replay, long index) {
+        while (replay.index() < index && !Thread.currentThread().isInterrupted()) {
+            replay.poll(POLL);
+        }
+    }
+
+    /** Until it has the last command, and nothing more arrives. */
+    private void saveAfterEachPoll(Replay.Live replay) throws IOException {
+        long before;
+        do {
+            before = replay.index();
+            replay.poll(POLL);
+            replay.save();
+        } while ((replay.index() < lastAnswered || replay.index() > before)
+                && !Thread.currentThread().isInterrupted());
+    }
+
     @Test
     void aReaderIsListedByItsName() {
         assertThatThrownBy(() -> AeronConfig.of("balsa.security.feed-readers = [\"balsa://parity/client/audit/read\"]"))
@@ -231,6 +486,10 @@ class AuditTest {
     }
 
     private Replay.Live follow(CommandFeed feed) throws IOException {
+        return follow(feed, new Account());
+    }
+
+    private Replay.Live follow(CommandFeed feed, StateMachine build) throws IOException {
         return Replay.of(feed)
                 .listener(new TypedReplayListener<>(Account.PROTOCOL) {
                     @Override
@@ -241,7 +500,7 @@ class AuditTest {
                         }
                     }
                 })
-                .follow(new Account(), file());
+                .follow(build, file());
     }
 
     private void catchUp(Replay.Live replay) {
@@ -255,10 +514,15 @@ class AuditTest {
     private void withdraw(EmbeddedCluster cluster, int count, String note) {
         Replica leader = cluster.leader();
         for (int i = 0; i < count; i++) {
-            byte[] command = Account.PROTOCOL.encodeCommand(new Withdraw(i % 2 == 0 ? 1 : 5000, note));
-            Outcome.Applied applied = (Outcome.Applied) leader.node().submitAndWait(command, TIMEOUT);
-            answered.add(applied.index() + " " + Account.PROTOCOL.resultOf(applied));
+            submit(leader, new Withdraw(i % 2 == 0 ? 1 : 5000, note));
         }
+    }
+
+    private void submit(Replica to, Withdraw withdraw) {
+        byte[] command = Account.PROTOCOL.encodeCommand(withdraw);
+        Outcome.Applied applied = (Outcome.Applied) to.node().submitAndWait(command, TIMEOUT);
+        answered.add(applied.index() + " " + Account.PROTOCOL.resultOf(applied));
+        lastAnswered = applied.index();
     }
 
     /** A member keeps the log after its older snapshots. */
