@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Drives a state machine from a data directory, a backup or the feed of a running cluster, on the calling thread and without a node. The state
  * machine gets every input as a replica got it: commands with their sessions, callers and cluster time, timers, and session events. A replay only
- * reads, and its messages reach no client.
+ * reads, and its messages and events reach no client.
  *
  * <pre>{@code
  * try (LogSource log = StoredLog.open(Path.of("backups/orders"))) {
@@ -132,7 +132,7 @@ public final class Replay {
         return this;
     }
 
-    /** Sets the listener for inputs, results and messages. */
+    /** Sets the listener for inputs, results, messages and events. */
     public Replay listener(Listener listener) {
         observer = new ListenerAdapter(Objects.requireNonNull(listener, "listener"));
         return this;
@@ -279,7 +279,7 @@ public final class Replay {
 
     /**
      * Sees each input just before the state machine does, and each output. Commands and buffers are valid only during the call, and a buffer holds
-     * nothing but its result or message. An exception ends the replay, and {@link #run} throws it.
+     * nothing but its result, message or event. An exception ends the replay, and {@link #run} throws it.
      */
     public interface Listener {
         /** Before {@link StateMachine#apply}. A retry that the replicas did not apply again is left out. */
@@ -298,6 +298,9 @@ public final class Replay {
 
         /** The state machine sent a message to an open session, while it processed the input at that index. */
         default void onMessage(long session, DirectBuffer message, long index) {}
+
+        /** The state machine published an event, of any topic. A typed one is decoded by its {@code EventType}, as in the feed. */
+        default void onEvent(CommandFeed.Event event) {}
 
         /** Before {@link StateMachine#onTimer}. */
         default void onTimer(long timer, long index, long clusterTimeMs) {}
@@ -331,6 +334,11 @@ public final class Replay {
         @Override
         public void onMessage(long session, DirectBuffer message, long index) {
             listener.onMessage(session, message, index);
+        }
+
+        @Override
+        public void onEvent(CommandFeed.Event event) {
+            listener.onEvent(event);
         }
 
         @Override

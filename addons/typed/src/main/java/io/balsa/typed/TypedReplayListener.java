@@ -6,8 +6,8 @@ import io.balsa.api.ResultNotice;
 import org.agrona.DirectBuffer;
 
 /**
- * A {@link Replay.Listener} that decodes commands, results and messages. Override what you need, also the methods for timers and sessions. An
- * entry is valid only during the call.
+ * A {@link Replay.Listener} that decodes commands, results and messages. Override what you need, also the methods for timers and sessions. In
+ * {@link #onEvent}, call {@link EventType#decode}. An entry is valid only during the call.
  *
  * @param <C> commands
  * @param <R> replies

@@ -1,6 +1,7 @@
 package io.balsa.internal.replay;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.node.StateMachineException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the first index at which two versions of a state machine differ: in a result, a message, a timer, an exception or the state hash.
+ * Finds the first index at which two versions of a state machine differ: in a result, a message, an event, a timer, an exception or the state hash.
  *
  * <p>A state hash can take long, so both versions are checked only at intervals. After a mismatch, new instances replay the log again and check
  * the last interval in smaller steps, down to single indexes. States that differ and agree again within one interval are not noticed. One thread.
@@ -40,6 +41,9 @@ public final class Comparison {
         String result(DirectBuffer result);
 
         String message(DirectBuffer message);
+
+        /** Its topic and its content. */
+        String event(CommandFeed.Event event);
     }
 
     /** The outcome of a comparison. */

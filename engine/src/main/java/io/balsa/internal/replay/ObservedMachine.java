@@ -11,6 +11,7 @@ import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
 import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.statemachine.WholeEvent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Iterator;
@@ -40,6 +41,7 @@ final class ObservedMachine implements StateMachine {
     Object input;
 
     private long index;
+    private long timeMs;
 
     ObservedMachine(StateMachine machine, Observer observer) {
         this.machine = machine;
@@ -49,6 +51,7 @@ final class ObservedMachine implements StateMachine {
     @Override
     public void apply(Command command, ResultWriter result) {
         index = command.index();
+        timeMs = command.clusterTimeMs();
         try {
             observer.onCommand(command);
         } catch (RuntimeException e) {
@@ -86,6 +89,7 @@ final class ObservedMachine implements StateMachine {
         deliver(
                 "timer " + timer,
                 atIndex,
+                clusterTimeMs,
                 () -> observer.onTimer(timer, atIndex, clusterTimeMs),
                 () -> machine.onTimer(timer, atIndex, clusterTimeMs));
     }
@@ -95,6 +99,7 @@ final class ObservedMachine implements StateMachine {
         deliver(
                 "a reset of the cluster time",
                 reset.index(),
+                reset.toMs(),
                 () -> observer.onTimeReset(reset),
                 () -> machine.onTimeReset(reset));
     }
@@ -104,6 +109,7 @@ final class ObservedMachine implements StateMachine {
         deliver(
                 "the opening of session " + session,
                 atIndex,
+                clusterTimeMs,
                 () -> observer.onSessionOpened(session, owner, atIndex, clusterTimeMs),
                 () -> machine.onSessionOpened(session, owner, atIndex, clusterTimeMs));
     }
@@ -113,6 +119,7 @@ final class ObservedMachine implements StateMachine {
         deliver(
                 "the end of session " + session + " (" + reason + ")",
                 atIndex,
+                clusterTimeMs,
                 () -> observer.onSessionEnded(session, reason, atIndex, clusterTimeMs),
                 () -> machine.onSessionEnded(session, reason, atIndex, clusterTimeMs));
     }
@@ -127,12 +134,14 @@ final class ObservedMachine implements StateMachine {
         deliver(
                 "the change to version " + to,
                 atIndex,
+                clusterTimeMs,
                 () -> {},
                 () -> machine.onVersionRaised(from, to, atIndex, clusterTimeMs));
     }
 
-    private void deliver(String event, long atIndex, Runnable toObserver, Runnable toMachine) {
+    private void deliver(String event, long atIndex, long atMs, Runnable toObserver, Runnable toMachine) {
         index = atIndex;
+        timeMs = atMs;
         report(toObserver);
         input = event;
         toMachine.run();
@@ -212,6 +221,8 @@ final class ObservedMachine implements StateMachine {
         @Override
         public void publish(String topic, DirectBuffer event, int offset, int length) {
             effects.publish(topic, event, offset, length);
+            output.wrap(event, offset, length);
+            report(() -> observer.onEvent(new WholeEvent(topic, index, timeMs, output)));
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.balsa.internal.replay;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Identity;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
@@ -17,6 +18,9 @@ public interface Observer {
     default void onResult(Command command, DirectBuffer result, boolean isCompared) {}
 
     default void onMessage(long session, DirectBuffer message, long index) {}
+
+    /** @param event its buffer holds nothing else */
+    default void onEvent(CommandFeed.Event event) {}
 
     default void onTimer(long timer, long index, long clusterTimeMs) {}
 

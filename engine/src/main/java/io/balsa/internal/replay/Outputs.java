@@ -1,6 +1,7 @@
 package io.balsa.internal.replay;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.internal.wire.Guards;
 import io.balsa.spi.Checksum;
 import java.time.Instant;
@@ -59,6 +60,15 @@ final class Outputs implements Observer {
         add(index, message, message.capacity());
         if (lines != null) {
             lines.add("sends session " + session + " " + printer.message(message));
+        }
+    }
+
+    @Override
+    public void onEvent(CommandFeed.Event event) {
+        add(~event.index(), event.topic().hashCode());
+        add(event.index(), event.buffer(), event.length());
+        if (lines != null) {
+            lines.add("publishes to " + printer.event(event));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Identity;
 import io.balsa.api.Outcome;
 import io.balsa.api.StateInspector;
@@ -15,6 +16,7 @@ import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.wire.CallerCodec;
+import io.balsa.internal.wire.FeedEvent;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
@@ -26,6 +28,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -45,6 +48,8 @@ public final class DrivenReplica implements Outbox {
     private static final long NEVER_MS = 1L << 50;
 
     private static final DirectBuffer NO_PAYLOAD = new UnsafeBuffer(new byte[0]);
+
+    public final List<CommandFeed.Event> events = new ArrayList<>();
 
     private final EntryFrame.Writer writer = new EntryFrame.Writer();
     private final Map<Long, Client> clients = new HashMap<>();
@@ -294,6 +299,12 @@ public final class DrivenReplica implements Outbox {
 
     private void beginTerm() {
         applier.service.sendTo(this);
+        applier.service.feed().events().recordTo((index, kind, _, timeMs, topic, body, at, length) -> {
+            if (kind == FeedEvent.Kind.PUBLISHED) {
+                events.add(
+                        WholeEvent.copyOf(new String(topic, StandardCharsets.UTF_8), index, timeMs, body, at, length));
+            }
+        });
         term++;
         append(EntryType.NO_OP, NO_PAYLOAD);
         putInForce();

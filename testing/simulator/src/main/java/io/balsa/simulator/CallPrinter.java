@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Outcome;
 import io.balsa.api.StateMachine;
 import io.balsa.api.TypeInspector;
@@ -13,7 +14,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints calls and messages with the types of the first release that can decode them. Otherwise it prints ASCII as it is, and other bytes
+ * Prints calls, messages and events with the types of the first release that can decode them. Otherwise it prints ASCII as it is, and other bytes
  * in hexadecimal.
  *
  * @hidden Internal, not part of the API.
@@ -64,6 +65,12 @@ public final class CallPrinter implements Comparison.Printer {
     @Override
     public String message(DirectBuffer message) {
         return print(copy(message, 0, message.capacity()), TypeInspector::printMessage);
+    }
+
+    @Override
+    public String event(CommandFeed.Event event) {
+        return event.topic() + " "
+                + print(copy(event.buffer(), event.offset(), event.length()), TypeInspector::printEvent);
     }
 
     private static byte[] copy(DirectBuffer buffer, int offset, int length) {

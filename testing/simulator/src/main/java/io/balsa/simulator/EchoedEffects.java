@@ -1,12 +1,16 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Effects;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.internal.statemachine.LostTimers;
+import io.balsa.internal.statemachine.WholeEvent;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -31,6 +35,11 @@ final class EchoedEffects {
 
     /** Of the input that is being applied; 0 between inputs. */
     long index;
+
+    long timeMs;
+
+    /** By the first instance, for that input. */
+    final List<CommandFeed.Event> published = new ArrayList<>();
 
     private record TimerChange(long timer, long deadlineBeforeMs) {}
 
@@ -100,6 +109,8 @@ final class EchoedEffects {
         public void publish(String topic, DirectBuffer event, int offset, int length) {
             real.publish(topic, event, offset, length);
             ofFirst = foldEvent(ofFirst, topic, event, offset, length);
+            published.add(WholeEvent.copyOf(topic, index, timeMs, event, offset, length));
+            transcript.onEvent(published.getLast());
         }
 
         @Override

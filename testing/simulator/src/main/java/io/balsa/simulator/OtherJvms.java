@@ -1,5 +1,6 @@
 package io.balsa.simulator;
 
+import io.balsa.api.CommandFeed;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.ObjectInputStream;
@@ -45,7 +46,7 @@ public final class OtherJvms {
     }
 
     /**
-     * Runs a scenario in this JVM and in two new ones, and compares the result and the state hash after every command.
+     * Runs a scenario in this JVM and in two new ones, and compares the events, and the result and the state hash after every command.
      *
      * @param timeout for each new JVM
      * @throws NondeterminismError with the first index at which they differ
@@ -98,6 +99,11 @@ public final class OtherJvms {
                         + simulation.resultHashes().at(index));
                 lines.add("the state after the command at index " + index + "="
                         + simulation.stateHashes().at(index));
+            }
+            for (CommandFeed.Event event : simulation.events()) {
+                long content = Transcript.hashOf(event.buffer(), event.offset(), event.length());
+                lines.add("an event at index " + event.index() + "="
+                        + event.topic().hashCode() + " " + content);
             }
             lines.add("the course of the simulation=" + simulation.traceHash());
             return lines;

@@ -70,6 +70,7 @@ final class Replica implements StateMachine {
     private boolean isDiscarded;
     private boolean isPaused;
     private long lastCommand;
+    private PublishedEvents.Input lastInput = PublishedEvents.Input.NONE;
     private long appliedStateHash;
     private @Nullable AssertionError failure;
 
@@ -137,7 +138,7 @@ final class Replica implements StateMachine {
         simulation.observers().onEvent(node, SimEvent.timer(timer, index, clusterTimeMs));
         coverage.exercised(Coverage.Feature.TIMER);
         transcript.onTimer(timer, index, clusterTimeMs);
-        beginEffects(index);
+        beginEffects(index, clusterTimeMs);
         first.onTimer(timer, index, clusterTimeMs);
         second.onTimer(timer, index, clusterTimeMs);
         appliedStateHash = hashOf(first);
@@ -151,7 +152,7 @@ final class Replica implements StateMachine {
     public void onTimeReset(TimeReset reset) {
         simulation.observers().onEvent(node, SimEvent.reset(reset));
         transcript.onTimeReset(reset);
-        beginEffects(reset.index());
+        beginEffects(reset.index(), reset.toMs());
         first.onTimeReset(reset);
         second.onTimeReset(reset);
         appliedStateHash = hashOf(first);
@@ -165,7 +166,11 @@ final class Replica implements StateMachine {
         simulation.observers().onSessionEvent(node, session, null, index);
         simulation.observers().onEvent(node, SimEvent.opened(session, owner, index, clusterTimeMs));
         transcript.onSessionOpened(session, owner, index, clusterTimeMs);
-        onEvent("session event", index, machine -> machine.onSessionOpened(session, owner, index, clusterTimeMs));
+        onEvent(
+                "session event",
+                index,
+                clusterTimeMs,
+                machine -> machine.onSessionOpened(session, owner, index, clusterTimeMs));
     }
 
     @Override
@@ -173,7 +178,11 @@ final class Replica implements StateMachine {
         simulation.observers().onSessionEvent(node, session, reason, index);
         simulation.observers().onEvent(node, SimEvent.ended(session, reason, index, clusterTimeMs));
         transcript.onSessionEnded(session, reason, index, clusterTimeMs);
-        onEvent("session event", index, machine -> machine.onSessionEnded(session, reason, index, clusterTimeMs));
+        onEvent(
+                "session event",
+                index,
+                clusterTimeMs,
+                machine -> machine.onSessionEnded(session, reason, index, clusterTimeMs));
     }
 
     @Override
@@ -183,13 +192,17 @@ final class Replica implements StateMachine {
 
     @Override
     public void onVersionRaised(int from, int to, long index, long clusterTimeMs) {
-        onEvent("change of version", index, machine -> machine.onVersionRaised(from, to, index, clusterTimeMs));
+        onEvent(
+                "change of version",
+                index,
+                clusterTimeMs,
+                machine -> machine.onVersionRaised(from, to, index, clusterTimeMs));
     }
 
-    private void onEvent(String kind, long index, Consumer<StateMachine> event) {
+    private void onEvent(String kind, long index, long timeMs, Consumer<StateMachine> event) {
         requireState("a " + kind);
         long before = hashOf(first);
-        beginEffects(index);
+        beginEffects(index, timeMs);
         event.accept(first);
         event.accept(second);
         long hash = hashOf(first);
@@ -216,7 +229,7 @@ final class Replica implements StateMachine {
         }
         simulation.onApply(node, command);
         transcript.onCommand(command);
-        beginEffects(command.index());
+        beginEffects(command.index(), command.clusterTimeMs());
         first.apply(command, result.over(writer));
         second.apply(command, repeated.over(null));
         // A rejection stays intact, or the node would apply the rest of its batch and differ in its state too.
@@ -489,6 +502,7 @@ final class Replica implements StateMachine {
             takeFaultOfSnapshot(faultAndIndex >>> FAULT_SHIFT);
             isDiscarded = false;
             transcript.restartAfter(index);
+            lastInput = PublishedEvents.Input.NONE;
             isSecondRestored = isUnderTest;
             // Another release of a typed state machine has other hashes.
             long hash = format == 0 || (written & FORMAT_BITS) == format ? written : hashOf(first);
@@ -572,15 +586,21 @@ final class Replica implements StateMachine {
         return appliedStateHash;
     }
 
-    private void beginEffects(long index) {
+    private void beginEffects(long index, long timeMs) {
         if (echoed != null) {
             echoed.index = index;
+            echoed.timeMs = timeMs;
+            echoed.published.clear();
         }
     }
 
     private void requireSameEffects(long index) {
-        beginEffects(0);
         require(echoed == null || echoed.agree(), "two sets of events, messages or timers at", index);
+        if (isUnderTest && echoed != null) {
+            lastInput = lastInput.next(index);
+            require(simulation.published.agree(lastInput, echoed.published), "events unlike another node's at", index);
+        }
+        beginEffects(0, 0);
     }
 
     private void require(boolean isTrue, String what, long index) {

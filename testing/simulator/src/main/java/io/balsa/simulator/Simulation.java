@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Identity;
 import io.balsa.api.Membership;
 import io.balsa.internal.client.CallForms;
@@ -109,6 +110,7 @@ public final class Simulation implements AutoCloseable {
     public boolean hasSpareLinks;
 
     final SnapshotReleases snapshotReleases = new SnapshotReleases();
+    final PublishedEvents published = new PublishedEvents();
 
     /** Set by {@link UpgradeAudit}. */
     boolean testsUpgrade;
@@ -352,6 +354,14 @@ public final class Simulation implements AutoCloseable {
     /** Every client so far. */
     public List<SimClient> clients() {
         return List.copyOf(clients);
+    }
+
+    /**
+     * What the state machine has {@linkplain io.balsa.api.Effects#publish published} so far, in all topics: each event once and in order, as a
+     * reader of the feed gets them. Empty with {@link SimulationOptions#bare} options.
+     */
+    public List<CommandFeed.Event> events() {
+        return published.all();
     }
 
     /** Adds an observer that is called after each step. */

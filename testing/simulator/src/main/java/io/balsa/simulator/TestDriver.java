@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command.Returns;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Identity;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine.Encoding;
@@ -100,6 +101,14 @@ public final class TestDriver<C, Q, R> {
     /** As {@link Session#messages}, of the driver's own {@link #session}. */
     public List<R> messages() {
         return session().messages();
+    }
+
+    /**
+     * All events that the state machine has {@linkplain io.balsa.api.Effects#publish published}, in order, and none again after a restart. Decode
+     * typed ones with their {@code EventType}, as a reader of the feed does.
+     */
+    public List<CommandFeed.Event> events() {
+        return List.copyOf(replica.events);
     }
 
     /** The driver's own session, which opens at its first use. */

@@ -2,6 +2,7 @@ package io.balsa.simulator;
 
 import io.balsa.Replay;
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Identity;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
@@ -62,6 +63,12 @@ final class Transcript implements Replay.Listener {
     /** A message of the input that was recorded last. */
     void onMessage(long session, DirectBuffer message, int offset, int length) {
         add(index, 3, session, hashOf(message, offset, length));
+    }
+
+    @Override
+    public void onEvent(CommandFeed.Event event) {
+        long content = hashOf(event.buffer(), event.offset(), event.length());
+        add(event.index(), 8, event.topic().hashCode(), event.clusterTimeMs(), content);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
@@ -13,11 +14,14 @@ import io.balsa.internal.replay.Replayer;
 import io.balsa.internal.replay.StoredInput;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.StoredSchemas;
+import io.balsa.internal.statemachine.WholeEvent;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -161,7 +165,13 @@ public final class UpgradeAudit {
         StateMachine machine = release.get();
         long format = Replica.formatOf(machine, true);
         Tee copy = new Tee();
+        List<CommandFeed.Event> events = new ArrayList<>();
         Observer check = new Observer() {
+            @Override
+            public void onEvent(CommandFeed.Event event) {
+                events.add(WholeEvent.copyOf(event));
+            }
+
             @Override
             public void onResult(Command command, DirectBuffer result, boolean isCompared) {
                 copy.over(null).putBytes(result, 0, isCompared ? result.capacity() : 0);
@@ -182,6 +192,29 @@ public final class UpgradeAudit {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        requireSameEvents(events, new CallPrinter(List.of(machine)));
+    }
+
+    private void requireSameEvents(List<CommandFeed.Event> ofReplay, CallPrinter printer) {
+        long end = Math.min(log.lastIndex() + 1, simulation.published.newestIndex());
+        Iterator<CommandFeed.Event> replayed = below(end, ofReplay);
+        Iterator<CommandFeed.Event> live = below(end, simulation.events());
+        while (replayed.hasNext() || live.hasNext()) {
+            CommandFeed.Event one = replayed.hasNext() ? replayed.next() : null;
+            CommandFeed.Event other = live.hasNext() ? live.next() : null;
+            if (!Objects.equals(one, other)) {
+                throw new NondeterminismError("a replay of the whole log publishes " + describe(one, printer)
+                        + ", where the replicas have published " + describe(other, printer) + ADVICE);
+            }
+        }
+    }
+
+    private static Iterator<CommandFeed.Event> below(long index, List<CommandFeed.Event> events) {
+        return events.stream().takeWhile(event -> event.index() < index).iterator();
+    }
+
+    private static String describe(CommandFeed.@Nullable Event event, CallPrinter printer) {
+        return event == null ? "nothing more" : "to " + printer.event(event) + " at index " + event.index();
     }
 
     private Replayer open(StateMachine machine, long toIndex, Observer observer) throws IOException {

@@ -98,7 +98,7 @@ public final class RollingUpgrade {
      * Runs the upgrades, and logs what came into force. The same seed gives the same run.
      *
      * @return every command and query that the clients sent, with its outcome, in the order of the calls
-     * @throws AssertionError if releases or replicas differ in a result, a message, a timer or the state, if a member stops or cannot start,
+     * @throws AssertionError if releases or replicas differ in a result, a message, an event, a timer or the state, if a member stops or cannot start,
      *     if a query throws, or if a release does not come into force
      */
     public List<Operation> run(long seed) {

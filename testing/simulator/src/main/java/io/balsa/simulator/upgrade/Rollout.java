@@ -70,7 +70,7 @@ final class Rollout {
             for (int number = 2; number <= releases.size(); number++) {
                 upgrade(releases.get(number - 2), releases.get(number - 1), number);
             }
-            return new UpgradeReport(steps, traffic.calls, traffic::print);
+            return new UpgradeReport(steps, traffic.calls, simulation.events(), traffic::print);
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
                     "while " + phase + " with seed " + simulation.seed() + ": " + e.getMessage() + lastCalls(), e);

@@ -1,5 +1,6 @@
 package io.balsa.simulator.upgrade;
 
+import io.balsa.api.CommandFeed;
 import io.balsa.simulator.Operation;
 import java.util.List;
 import java.util.function.Function;
@@ -9,6 +10,7 @@ import java.util.stream.Collectors;
 public final class UpgradeReport {
     private final List<Step> steps;
     private final List<Operation> operations;
+    private final List<CommandFeed.Event> events;
     private final Function<Operation, String> printer;
 
     /**
@@ -34,7 +36,12 @@ public final class UpgradeReport {
         }
     }
 
-    UpgradeReport(List<Step> steps, List<Operation> operations, Function<Operation, String> printer) {
+    UpgradeReport(
+            List<Step> steps,
+            List<Operation> operations,
+            List<CommandFeed.Event> events,
+            Function<Operation, String> printer) {
+        this.events = events;
         this.steps = List.copyOf(steps);
         this.operations = List.copyOf(operations);
         this.printer = printer;
@@ -48,6 +55,11 @@ public final class UpgradeReport {
     /** Every command and query that the clients sent, with its outcome, in the order of the calls. */
     public List<Operation> operations() {
         return operations;
+    }
+
+    /** As {@link io.balsa.simulator.Simulation#events}, of all releases. */
+    public List<CommandFeed.Event> events() {
+        return events;
     }
 
     /** A line for each of {@link #operations}. The calls and results of a typed state machine are decoded. */

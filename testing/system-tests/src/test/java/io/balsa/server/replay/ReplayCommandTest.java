@@ -3,10 +3,13 @@ package io.balsa.server.replay;
 import static io.balsa.server.replay.OneNode.TIMEOUT;
 import static io.balsa.server.replay.OneNode.submit;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.RaftNode;
+import io.balsa.Replay;
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.cli.command.Operator;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.divergence.DivergenceMonitor;
@@ -18,12 +21,15 @@ import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
+import io.balsa.typed.EventType;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.TypedStateMachine;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.function.LongSupplier;
@@ -70,6 +76,43 @@ class ReplayCommandTest {
         @Override
         protected Balance query(String query) {
             return new Balance(state);
+        }
+    }
+
+    static class Shop extends TypedStateMachine<Deposit, String, Balance, Long> {
+        static final Protocol<Deposit, String, Balance> PROTOCOL = Account.PROTOCOL.withEvents(Deposit.class);
+        static final EventType<Deposit> DEPOSITS = PROTOCOL.events(Deposit.class);
+
+        Shop() {
+            super(PROTOCOL, Long.class, 0L);
+        }
+
+        String topic() {
+            return "deposits";
+        }
+
+        @Override
+        protected Balance apply(Deposit deposit, Command entry) {
+            publish(DEPOSITS, topic(), deposit);
+            effects().schedule(1, entry.clusterTimeMs());
+            return new Balance(state);
+        }
+
+        @Override
+        public void onTimer(long timer, long index, long clusterTimeMs) {
+            publish(DEPOSITS, "interest", new Deposit(1));
+        }
+
+        @Override
+        protected Balance query(String query) {
+            return new Balance(state);
+        }
+    }
+
+    static final class OtherTopic extends Shop {
+        @Override
+        String topic() {
+            return "two\nlines";
         }
     }
 
@@ -347,6 +390,50 @@ class ReplayCommandTest {
         assertThat(expect(
                         0, "replay " + bank.directory + " --committed all --print --class " + Account.class.getName()))
                 .contains(" {\"amount\":7}\n  returns {\"amount\":12}\n", "replayed 2 commands", "the state hash is");
+    }
+
+    @Test
+    void eventsArePrintedComparedAndGivenToAListenerAsTheFeedHasThem(@TempDir Path folder) throws IOException {
+        OneNode shop = new OneNode(folder, "shop");
+        List<String> ofFeed = new ArrayList<>();
+        List<String> ofReplay = new ArrayList<>();
+        try (RaftNode node = shop.start(new Shop());
+                CommandFeed feed = node.tail(1).topics("deposits", "interest");
+                CommandFeed audit = node.tail("audit")) {
+            Shop.PROTOCOL.client(node).submitAndWait(new Deposit(7), TIMEOUT).result();
+            while (ofFeed.size() < 2) {
+                assertThat(feed.pollTopics(event -> ofFeed.add(describe(event)), TIMEOUT))
+                        .isPositive();
+            }
+            Replay.of(audit)
+                    .listener(new Replay.Listener() {
+                        @Override
+                        public void onEvent(CommandFeed.Event event) {
+                            ofReplay.add(describe(event));
+                        }
+                    })
+                    .run(new Shop());
+
+            Replay.Live auditor = Replay.of(audit).follow(new OtherTopic(), folder.resolve("audit.state"));
+            assertThatThrownBy(() -> {
+                        while (auditor.index() < node.status().commitIndex()) {
+                            auditor.poll(TIMEOUT);
+                        }
+                    })
+                    .hasMessageContaining("other results, messages, events");
+        }
+        String replay = "replay " + shop.directory + " --committed all --class " + Shop.class.getName();
+
+        assertThat(ofReplay).isEqualTo(ofFeed);
+        assertThat(expect(0, replay + " --print"))
+                .contains(
+                        "  publishes to deposits {\"amount\":7}\n", "fires\n  publishes to interest {\"amount\":1}\n");
+        assertThat(expect(1, replay + " --compare-class " + OtherTopic.class.getName()))
+                .contains("publishes to deposits {\"amount\":7}", "publishes to two\\");
+    }
+
+    private static String describe(CommandFeed.Event event) {
+        return event.index() + " " + event.clusterTimeMs() + " " + event.topic() + " " + Shop.DEPOSITS.decode(event);
     }
 
     @ParameterizedTest

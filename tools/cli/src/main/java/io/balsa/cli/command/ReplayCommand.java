@@ -76,7 +76,7 @@ final class ReplayCommand implements Callable<Integer> {
 
     @Option(
             names = "--print",
-            description = "Print each command, timer and session event, with its result and messages.")
+            description = "Print each command, timer and session event, with its result, messages and events.")
     private boolean prints;
 
     @Option(
@@ -102,7 +102,7 @@ final class ReplayCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "10000",
             description = "Indexes between two comparisons of the state hashes (default: ${DEFAULT-VALUE}). Results,"
-                    + " messages and timers are all compared.")
+                    + " messages, events and timers are all compared.")
     private int interval = 10_000;
 
     private final ReplayText text = new ReplayText();

@@ -1,6 +1,7 @@
 package io.balsa.cli.command;
 
 import io.balsa.api.Command;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Identity;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
@@ -10,9 +11,11 @@ import io.balsa.typed.internal.binary.BinaryPrinter;
 import io.balsa.typed.internal.schema.Schema;
 import io.balsa.typed.internal.schema.SchemaText;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The inputs and outputs of a replay as text. Binary typed values are printed as JSON, by the schema that the log has in force. */
@@ -59,11 +62,24 @@ final class ReplayText implements Comparison.Printer {
         return reply(message, 0);
     }
 
+    /** A topic is any text, which must not break the line. */
+    @Override
+    public String event(CommandFeed.Event event) {
+        Schema schema = schema();
+        String json = schema == null ? null : BinaryPrinter.printEvent(schema, event.buffer(), 0, event.length());
+        DirectBuffer topic = new UnsafeBuffer(event.topic().getBytes(StandardCharsets.UTF_8));
+        return FeedText.escaped(topic, 0, topic.capacity()) + " " + orEscaped(json, event.buffer());
+    }
+
     private String reply(DirectBuffer bytes, int offset) {
         Schema schema = schema();
         String json = schema == null || bytes.capacity() <= offset
                 ? null
                 : BinaryPrinter.printReply(schema, bytes, offset, bytes.capacity() - offset);
+        return orEscaped(json, bytes);
+    }
+
+    private static String orEscaped(@Nullable String json, DirectBuffer bytes) {
         if (json != null) {
             return json;
         }
@@ -97,6 +113,11 @@ final class ReplayText implements Comparison.Printer {
         @Override
         public void onMessage(long session, DirectBuffer message, long index) {
             print(index, () -> "  sends session " + session + " " + message(message));
+        }
+
+        @Override
+        public void onEvent(CommandFeed.Event event) {
+            print(event.index(), () -> "  publishes to " + event(event));
         }
 
         @Override
