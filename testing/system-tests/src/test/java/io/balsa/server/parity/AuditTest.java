@@ -274,20 +274,13 @@ class AuditTest {
                 withdraw(cluster, 1, "x".repeat(100_000));
             }
 
-            for (int run = 0; run < 3; run++) {
-                try (CommandFeed feed = client.tail("audit")) {
-                    Replay.Live wrong = follow(feed, withOtherResults());
-                    if (run == 0) {
-                        pollUntil(wrong, rightUpTo + 3);
-                        wrong.save();
-                        continue;
-                    }
-                    assertThatThrownBy(() -> saveAfterEachPoll(wrong))
-                            .isInstanceOf(StateMachineException.class)
-                            .hasMessageContainingAll("other results", "build", "docs/replay.md");
-                    assertThatThrownBy(wrong::save).hasMessageContaining("follow again");
-                }
+            try (CommandFeed feed = client.tail("audit")) {
+                Replay.Live wrong = follow(feed, withOtherResults());
+                pollUntil(wrong, rightUpTo + 3);
+                wrong.save();
             }
+            assertThatOtherResultsStop(client);
+            assertThatOtherResultsStop(client);
 
             audited.subList(2, audited.size()).clear();
             lastAudited = rightUpTo;
@@ -319,10 +312,7 @@ class AuditTest {
             cluster.leader().close();
             withdraw(cluster, 1, "");
 
-            try (CommandFeed feed = cluster.leader().node().tail("audit")) {
-                Replay.Live wrong = follow(feed, withOtherResults());
-                assertThatThrownBy(() -> saveAfterEachPoll(wrong)).hasMessageContaining("other results");
-            }
+            assertThatOtherResultsStop(cluster.leader().node());
             try (CommandFeed feed = cluster.leader().node().tail("audit")) {
                 saveAfterEachPoll(follow(feed));
             }
@@ -449,6 +439,16 @@ class AuditTest {
             withdraw(cluster, 2, "");
             saveAfterEachPoll(replay);
             assertThat(audited).isEqualTo(answered);
+        }
+    }
+
+    private void assertThatOtherResultsStop(ReplicatedStateMachine cluster) throws IOException {
+        try (CommandFeed feed = cluster.tail("audit")) {
+            Replay.Live wrong = follow(feed, withOtherResults());
+            assertThatThrownBy(() -> saveAfterEachPoll(wrong))
+                    .isInstanceOf(StateMachineException.class)
+                    .hasMessageContainingAll("other results", "build", "docs/replay.md");
+            assertThatThrownBy(wrong::save).hasMessageContaining("follow again");
         }
     }
 
