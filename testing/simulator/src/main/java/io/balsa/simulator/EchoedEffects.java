@@ -108,6 +108,7 @@ final class EchoedEffects {
         @Override
         public void publish(String topic, DirectBuffer event, int offset, int length) {
             real.publish(topic, event, offset, length);
+            simulation.observers().onPublish(node, topic, event, offset, length);
             ofFirst = foldEvent(ofFirst, topic, event, offset, length);
             published.add(WholeEvent.copyOf(topic, index, timeMs, event, offset, length));
             transcript.onEvent(published.getLast());

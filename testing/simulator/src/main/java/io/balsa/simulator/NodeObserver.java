@@ -87,6 +87,13 @@ public interface NodeObserver {
     default void onEvent(Node node, SimEvent event) {}
 
     /**
+     * The state machine has published an event while it handled its last input.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onPublish(Node node, String topic, DirectBuffer event, int offset, int length) {}
+
+    /**
      * A client learns what became of a command, at a time when the cluster must know it.
      *
      * @hidden Internal, not part of the API.

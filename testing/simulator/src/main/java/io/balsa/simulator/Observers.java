@@ -120,6 +120,10 @@ final class Observers {
         tell(node, observer -> observer.onEvent(node, event));
     }
 
+    void onPublish(Node node, String topic, DirectBuffer event, int offset, int length) {
+        tell(node, observer -> observer.onPublish(node, topic, event, offset, length));
+    }
+
     void onLookup(SimHistory history, CommandId id, Outcome outcome) {
         ofNodes.forEach(observer -> observer.onLookup(history, id, outcome));
     }

@@ -64,7 +64,11 @@ public final class SimFeed {
     }
 
     /** Never waits. */
-    public int pollWithEvents(CommandFeed.Handler commands, Consumer<SimEvent> events) {
-        return feed.pollWithEvents(SimEvent.handler(commands, events), Duration.ZERO);
+    public int poll(FeedSelection.Poll poll, CommandFeed.Handler commands, Consumer<SimEvent> events) {
+        return switch (poll) {
+            case COMMANDS -> poll(commands);
+            case WITH_EVENTS -> feed.pollWithEvents(SimEvent.handler(commands, events), Duration.ZERO);
+            case TOPICS -> feed.pollTopics(event -> events.accept(SimEvent.published(event)), Duration.ZERO);
+        };
     }
 }

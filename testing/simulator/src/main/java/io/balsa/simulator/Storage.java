@@ -4,6 +4,7 @@ import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.simulator.machine.DiskPace;
 import io.balsa.simulator.machine.EventQueue;
 import io.balsa.simulator.machine.FailedSync;
+import io.balsa.simulator.machine.SimEventFiles;
 import io.balsa.simulator.machine.SimReserve;
 import io.balsa.simulator.machine.SimSnapshots;
 import io.balsa.simulator.machine.SimStore;
@@ -277,6 +278,20 @@ public final class Storage {
     /** Deletes the files of all snapshots. A node that runs still lists them. @return false when there is none */
     public boolean deleteAllSnapshots() {
         return snapshots.loseAll(true);
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public SimEventFiles eventFiles() {
+        return snapshots.eventFiles();
+    }
+
+    /**
+     * From the next start of its node on, the feed's events are stored beside the snapshots.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void storeEvents() {
+        snapshots.storeEvents();
     }
 
     /** @hidden Internal, not part of the API. */

@@ -1,15 +1,18 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Identity;
+import io.balsa.simulator.FeedSelection;
 import io.balsa.simulator.SimEvent;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a feed of one history must deliver: the commands and events that its state machines got, in their order. Also what is certain about its cursor.
+ * What a feed of one history must deliver: the commands and events that its state machines got or published, in their order. Also what is certain about its cursor.
  *
  * @hidden Internal, not part of the API.
  */
@@ -23,10 +26,6 @@ public final class FeedRecord {
     /** By the time of each commit of the cursor: the highest index that was confirmed until then. */
     final TreeMap<Long, Long> confirmed = new TreeMap<>(Map.of(Long.MIN_VALUE, 1L));
 
-    // The request for events is at or before this index, and was granted before this time.
-    long eventsRequestedAt = Long.MAX_VALUE;
-    long eventsRequestedAtNs = Long.MAX_VALUE;
-
     record Seen(
             long term,
             long timeMs,
@@ -35,13 +34,16 @@ public final class FeedRecord {
             int payload,
             @Nullable Identity caller) {}
 
+    /** Whether the state machine has rejected each command. Missing where the cluster's version does not mark that yet. */
+    final Map<Long, Boolean> rejected = new HashMap<>();
+
     /**
-     * Before the command at an index, and after so many of its events.
+     * Before the command at an index, and after so many of its events, whether a reader asks for them or not.
      *
      * @hidden Internal, not part of the API.
      */
     public record Position(long index, int events) {
-        public Position after(SimEvent event) {
+        Position after(SimEvent event) {
             return new Position(event.index(), event.index() == index ? events + 1 : 1);
         }
 
@@ -70,15 +72,17 @@ public final class FeedRecord {
         return events.isEmpty() ? 0 : events.lastKey();
     }
 
-    /** Whether a reader has asked for events before that index. */
-    public boolean hasEventsAt(long index) {
-        return index > eventsRequestedAt;
+    /** Those between two indexes, both included. */
+    public BitSet indexesWithEvents(long first, long last) {
+        BitSet indexes = new BitSet();
+        events.subMap(first, Math.max(first, last + 1)).keySet().forEach(index -> indexes.set(Math.toIntExact(index)));
+        return indexes;
     }
 
     // Each of these says what is wrong with a step of a reader in this history, or returns null.
 
     @Nullable
-    String faultOfCommand(Position from, long index, Seen delivered, boolean withEvents) {
+    String faultOfCommand(Position from, long index, Seen delivered, boolean isRejected, FeedSelection selection) {
         Seen seen = applied.get(index);
         if (index < from.index()) {
             return "delivers index " + index + " again, at position " + from.index();
@@ -87,36 +91,56 @@ public final class FeedRecord {
             return "delivers " + delivered + " at index " + index + ", applied was "
                     + (seen == null ? "nothing" : seen);
         }
-        return skipped(from, index, withEvents ? index + 1 : 0);
+        if (isRejected != rejected.getOrDefault(index, isRejected)) {
+            return "delivers the command at index " + index + (isRejected ? " as rejected" : " as applied")
+                    + ", which it was not";
+        }
+        return skipped(from, index, index + 1, selection);
     }
 
     @Nullable
-    String faultOfEvent(Position from, SimEvent event) {
-        SimEvent next = next(from);
+    String faultOfEvent(Position from, SimEvent event, FeedSelection selection) {
+        SimEvent next = eventBefore(afterNext(from, selection));
         return event.equals(next)
-                ? skipped(from, event.index(), 0)
+                ? skipped(from, event.index(), 0, selection)
                 : "delivers " + event + " at " + from + ", where the next event is " + next;
     }
 
     /** The reader was given no command before one index, and no event before another. */
     @Nullable
-    String skipped(Position from, long commandsBefore, long eventsBefore) {
+    String skipped(Position from, long commandsBefore, long eventsBefore, FeedSelection selection) {
         Long command = applied.ceilingKey(from.index());
-        if (command != null && command < commandsBefore) {
+        if (selection.hasCommands() && command != null && command < commandsBefore) {
             return "skips the command at index " + command + ", from " + from.index() + " to " + commandsBefore;
         }
-        SimEvent event = next(from);
-        return event == null || event.index() >= eventsBefore
-                ? null
-                : "skips " + event + ", from " + from + " to " + eventsBefore;
+        Position after = afterNext(from, eventsBefore, selection);
+        return after == null ? null : "skips " + eventBefore(after) + ", from " + from + " to " + eventsBefore;
     }
 
-    private @Nullable SimEvent next(Position from) {
-        List<SimEvent> here = events.getOrDefault(from.index(), List.of());
-        if (from.events() < here.size()) {
-            return here.get(from.events());
+    /** The position behind the next event of that selection; null if there is none. */
+    @Nullable
+    Position afterNext(Position from, FeedSelection selection) {
+        return afterNext(from, Long.MAX_VALUE, selection);
+    }
+
+    private @Nullable Position afterNext(Position from, long beforeIndex, FeedSelection selection) {
+        for (Map.Entry<Long, List<SimEvent>> ofIndex :
+                events.subMap(from.index(), Math.max(from.index(), beforeIndex)).entrySet()) {
+            long index = ofIndex.getKey();
+            for (int at = index == from.index() ? from.events() : 0;
+                    at < ofIndex.getValue().size();
+                    at++) {
+                if (selection.has(ofIndex.getValue().get(at))) {
+                    return new Position(index, at + 1);
+                }
+            }
         }
-        Map.Entry<Long, List<SimEvent>> later = events.higherEntry(from.index());
-        return later == null ? null : later.getValue().getFirst();
+        return null;
+    }
+
+    private @Nullable SimEvent eventBefore(@Nullable Position after) {
+        return after == null
+                ? null
+                : events.getOrDefault(after.index(), List.of()).get(after.events() - 1);
     }
 }

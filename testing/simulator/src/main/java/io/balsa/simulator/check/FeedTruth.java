@@ -1,7 +1,9 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
+import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.membership.MembershipCodec;
+import io.balsa.simulator.FeedSelection;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.SimEvent;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Rule 43: a feed delivers the commands that the state machines were given, each once and in order, and nothing else but the events that a reader asks for.
  * All that a reader gets, also across its checkpoints, is of one history. It is told of a gap
  * only if no member can serve it, and no node purges what a cursor holds, except to remove a hole from its journal.
- * Rule 56: no node skips such entries while its leader can send them.
+ * Rule 56: no node skips such entries while its leader can send them. Events live as long as their entries.
  *
  * @hidden Internal, not part of the API.
  */
@@ -42,6 +45,7 @@ public final class FeedTruth implements NodeObserver, StepObserver {
     private final HistoryRecords histories;
     private final PerHistory<FeedRecord> records;
     private final FeedInputs inputs;
+    private final ComputedEvents computed;
     private final Map<Integer, Log> logs = new TreeMap<>();
     /** By the id of each snapshot: the {@link Log#unservableIndex} of the node that took it. */
     private final Map<Long, Long> inherited = new TreeMap<>();
@@ -80,12 +84,14 @@ public final class FeedTruth implements NodeObserver, StepObserver {
         this.histories = record.histories();
         this.records = new PerHistory<>(histories, _ -> new FeedRecord());
         this.inputs = new FeedInputs(records, what -> require(false, what));
+        this.computed = new ComputedEvents(simulation);
         this.count = simulation.judgements.of(NAME);
         this.isJudging = isJudging;
     }
 
     public void watch() {
         simulation.observe(inputs);
+        simulation.observe(computed);
         simulation.observe((NodeObserver) this);
         simulation.observe((StepObserver) this);
     }
@@ -94,31 +100,42 @@ public final class FeedTruth implements NodeObserver, StepObserver {
         return records.of(histories.followed().id);
     }
 
-    public Progress onDelivered(Progress from, Sources sources, Command command, boolean withEvents) {
+    public Progress onDelivered(
+            Progress from, Sources sources, Command command, boolean isRejected, FeedSelection selection) {
+        if (isRejected) {
+            simulation.judgements.reach("a reader gets a rejected command");
+        }
         count.judge();
         FeedRecord.Seen delivered = inputs.see(command);
         return advance(
                 from,
-                new Position(command.index() + 1, 0),
+                _ -> new Position(command.index() + 1, 0),
                 sources,
-                record -> record.faultOfCommand(from.position, command.index(), delivered, withEvents));
+                record -> record.faultOfCommand(from.position, command.index(), delivered, isRejected, selection));
     }
 
-    public Progress onDelivered(Progress from, Sources sources, SimEvent event) {
+    public Progress onDelivered(Progress from, Sources sources, SimEvent event, FeedSelection selection) {
         count.judge();
-        return advance(from, from.position.after(event), sources, record -> record.faultOfEvent(from.position, event));
+        return advance(
+                from,
+                record -> Objects.requireNonNullElse(record.afterNext(from.position, selection), from.position),
+                sources,
+                record -> record.faultOfEvent(from.position, event, selection));
     }
 
     /** A reader's position moves without a delivery. */
-    public Progress onPassed(Progress from, Sources sources, long to, boolean withEvents) {
+    public Progress onPassed(Progress from, Sources sources, long to, FeedSelection selection) {
         require(to > from.position.index(), "goes back from index " + from.position.index() + " to " + to);
         return advance(
-                from, new Position(to, 0), sources, record -> record.skipped(from.position, to, withEvents ? to : 0));
+                from, _ -> new Position(to, 0), sources, record -> record.skipped(from.position, to, to, selection));
     }
 
     /** The step must be right in a history that the reader's process has heard, and that has all which the reader has read before. */
     private Progress advance(
-            Progress from, Position to, Sources sources, Function<FeedRecord, @Nullable String> faultIn) {
+            Progress from,
+            Function<FeedRecord, Position> to,
+            Sources sources,
+            Function<FeedRecord, @Nullable String> faultIn) {
         List<HistoryRecord> explaining = new ArrayList<>();
         List<String> faults = new ArrayList<>();
         for (HistoryRecord history : histories.of(sources.heard())) {
@@ -136,7 +153,8 @@ public final class FeedTruth implements NodeObserver, StepObserver {
         if (!from.histories.isEmpty() && !from.histories.containsAll(explaining)) {
             simulation.judgements.reach("a reader goes on in another history");
         }
-        return new Progress(to, explaining);
+        HistoryRecord any = explaining.isEmpty() ? histories.followed() : explaining.getFirst();
+        return new Progress(to.apply(records.of(any.id)), explaining);
     }
 
     /** A reader is told that the log is no longer the one that it has read. A drill accepts no checkpoint of the original. */
@@ -177,20 +195,6 @@ public final class FeedTruth implements NodeObserver, StepObserver {
                         nowNs, Math.max(position, record.confirmed.lastEntry().getValue())));
     }
 
-    public void onEventsGranted(Sources sources) {
-        long nowNs = simulation.nowNs();
-        onAnswer(sources, (record, index) -> {
-            record.eventsRequestedAt = Math.min(record.eventsRequestedAt, index);
-            record.eventsRequestedAtNs = Math.min(record.eventsRequestedAtNs, nowNs);
-        });
-    }
-
-    /** Whether a request for events of that time can have been the first of its history. */
-    public boolean mayBeFirstRequest(Sources sources, long timeNs) {
-        return sources.heard().isEmpty()
-                || sources.heard().stream().anyMatch(history -> records.of(history).eventsRequestedAtNs >= timeNs);
-    }
-
     /** A reader was told of a gap while all was healed, and these members could be asked. */
     public void onGap(long position, List<Node> members) {
         count.judgeUnless(members.isEmpty());
@@ -198,6 +202,54 @@ public final class FeedTruth implements NodeObserver, StepObserver {
             boolean canServe = node.isUp() && node.firstIndex() <= position && log(node).restoredIndex < position;
             require(!canServe, "reports a gap at index " + position + ", from which " + node + " has applied the log");
         }
+    }
+
+    /**
+     * The same for a reader of events, which is told that it can go on at {@code firstIndex}. Where the cursor holds the log, the members must
+     * also have taken over the events of a node that was removed.
+     */
+    public void onGapInEvents(long position, long firstIndex, List<Node> members) {
+        count.judgeUnless(members.isEmpty());
+        for (Node node : members) {
+            long index = computed.next(node, Math.max(position, firstKept(node)));
+            require(
+                    !node.isUp() || index >= firstIndex,
+                    "reports a gap from index " + position + " to " + firstIndex + ", but " + node
+                            + " has computed the events at " + index + ", and has their entry");
+        }
+        long held = members.stream()
+                .filter(Node::isUp)
+                .mapToLong(this::firstHeld)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        for (Node node : simulation.nodes()) {
+            if (held < firstIndex && node.isRemoved() && !node.isApart()) {
+                long index = computed.next(node, Math.max(position, held));
+                require(index >= firstIndex, "has lost the events at index " + index + " with the removal of " + node);
+            }
+        }
+    }
+
+    /** A full disk and the limit of a cursor's lag take events before their segment goes, if a snapshot covers them and no cursor holds them. */
+    private long firstKept(Node node) {
+        boolean isLimited = node.storage().reserve().wasEverFull()
+                || (node.options().snapshots() instanceof SnapshotConfig config
+                        && config.maxCursorLagBytes() < Integer.MAX_VALUE);
+        return isLimited
+                ? Math.max(
+                        firstServed(node),
+                        Math.min(firstHeld(node), node.storage().highestSnapshotIndex() + 1))
+                : firstServed(node);
+    }
+
+    private long firstServed(Node node) {
+        return Math.max(node.firstIndex(), log(node).unservableIndex + 1);
+    }
+
+    /** From where the cursor certainly holds that node's log; {@link Long#MAX_VALUE} if it may hold none. */
+    public long firstHeld(Node node) {
+        long knownAt = followed().cursorKnownAt;
+        return knownAt == Long.MAX_VALUE ? knownAt : Math.max(firstServed(node), Math.max(knownAt + 1, cursorAtMost));
     }
 
     public void onCommitAsked(long index) {
@@ -306,7 +358,11 @@ public final class FeedTruth implements NodeObserver, StepObserver {
     @Override
     public void afterStep(Simulation watched, Step step) {
         Node node = step.turned();
-        if (node == null || !node.isUp() || node.isApart()) {
+        if (node == null || !node.isUp()) {
+            return;
+        }
+        computed.afterTurn(node);
+        if (node.isApart()) {
             return;
         }
         Log log = log(node);

@@ -79,7 +79,8 @@ public final class Generators {
             of("changed-rule", 0.15, GuardTrouble::withChangedRules),
             of("dropped-results", 0.12, FeatureChoice::withDroppedResults),
             exclusive("absent-witness", 0.02, SpreadTrouble::withAbsentWitness),
-            exclusive("costly-timers", 0.02, CostlyTimers::draw));
+            exclusive("costly-timers", 0.02, CostlyTimers::draw),
+            of("events", 0.12, EventTrouble::draw));
 
     private static final int ONLY_SNAPSHOT_BYTES = 8_192;
 

@@ -71,6 +71,10 @@ public final class DiskFaults {
         isFull = full;
     }
 
+    boolean isFull() {
+        return isFull;
+    }
+
     /** Of what the next sync covers one sector does not reach the disk, although the sync reports success. */
     public void loseSector() {
         syncsToLose++;

@@ -27,7 +27,10 @@ public final class Hardware {
         this.time = time;
         faults = new DiskFaults(chance.branch(FAULTS));
         store = new SimStore(chance.branch(DISK), faults, segmentBytes);
-        snapshots = new SimSnapshots(chance.branch(SNAPSHOTS), faults);
+        snapshots = new SimSnapshots(
+                chance.branch(SNAPSHOTS),
+                faults,
+                () -> faults.isFull() ? 0 : store.reserve().spareBytes());
         pace = new DiskPace(chance.branch(PACE));
         clock = new VirtualClock(time, chance.branch(CLOCK).nextLong() >>> 14);
     }

@@ -2,6 +2,7 @@ package io.balsa.simulator.machine;
 
 import io.balsa.journal.snapshot.SnapshotSource;
 import io.balsa.spi.DamagedSnapshotException;
+import io.balsa.spi.EventStore;
 import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -17,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,8 @@ public final class SimSnapshots implements SnapshotStore {
 
     private final Chance chance;
     private final DiskFaults faults;
+    private final LongSupplier freeBytes;
+    private final SimEventFiles events;
     /** The stores of a host's groups. What happens to this disk happens to them. */
     private final SortedMap<Integer, SimSnapshots> groups = new TreeMap<>();
 
@@ -46,6 +50,7 @@ public final class SimSnapshots implements SnapshotStore {
     private @Nullable Written written;
     private @Nullable Received received;
     private int stepsLeft = UNLIMITED;
+    private boolean storesEvents;
     private boolean hasFailedNames;
     private boolean isUnreadable;
     private boolean isDamaged;
@@ -55,8 +60,29 @@ public final class SimSnapshots implements SnapshotStore {
     private BiConsumer<SnapshotHead, IOException> damageListener = (head, failure) -> {};
 
     public SimSnapshots(Chance chance, DiskFaults faults) {
+        this(chance, faults, () -> Long.MAX_VALUE);
+    }
+
+    /** @param freeBytes the room for a file of events */
+    SimSnapshots(Chance chance, DiskFaults faults, LongSupplier freeBytes) {
         this.chance = chance;
         this.faults = faults;
+        this.freeBytes = freeBytes;
+        events = new SimEventFiles(chance, this::step, freeBytes);
+    }
+
+    @Override
+    public @Nullable EventStore events() {
+        return storesEvents ? events : null;
+    }
+
+    /** From the next start on. Until then, events stay in memory, as beside a custom journal. */
+    public void storeEvents() {
+        storesEvents = true;
+    }
+
+    public SimEventFiles eventFiles() {
+        return events;
     }
 
     @Override
@@ -66,7 +92,7 @@ public final class SimSnapshots implements SnapshotStore {
 
     @Override
     public SimSnapshots ofGroup(int groupId) {
-        return groups.computeIfAbsent(groupId, id -> new SimSnapshots(chance, faults));
+        return groups.computeIfAbsent(groupId, id -> new SimSnapshots(chance, faults, freeBytes));
     }
 
     @Override
@@ -81,6 +107,7 @@ public final class SimSnapshots implements SnapshotStore {
         groups.values().forEach(SimSnapshots::open);
         loseProcess();
         hasFailedNames = false;
+        events.open();
         rejected.clear();
         StoredSnapshot renamed = unsynced;
         unsynced = null;
@@ -115,6 +142,7 @@ public final class SimSnapshots implements SnapshotStore {
     public void losePower(PageCache fate) {
         groups.values().forEach(group -> group.losePower(fate));
         loseProcess();
+        events.losePower(fate);
         if (fate == PageCache.KEPT) {
             return;
         }
@@ -129,6 +157,7 @@ public final class SimSnapshots implements SnapshotStore {
     /** Somebody emptied the directory. */
     public void wipe() {
         groups.values().forEach(SimSnapshots::wipe);
+        events.wipe();
         newestFirst = List.of();
         heads = List.of();
         unsynced = null;
@@ -208,9 +237,9 @@ public final class SimSnapshots implements SnapshotStore {
         return isDamaged;
     }
 
-    /** Whether nothing more can be kept until the next life, because the name of one may not be durable. */
+    /** Whether nothing more can be kept until the next life, because the name of one, or a file of events, may not be durable. */
     public boolean isStuck() {
-        return hasFailedNames;
+        return hasFailedNames || events.isStuck();
     }
 
     private void step() throws IOException {
@@ -359,6 +388,7 @@ public final class SimSnapshots implements SnapshotStore {
                 damageListener.accept(head, failure);
             }
         }
+        events.scrub(pace);
         groups.values().forEach(group -> group.scrub(pace));
     }
 

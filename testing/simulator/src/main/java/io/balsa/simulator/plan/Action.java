@@ -30,6 +30,7 @@ public sealed interface Action
             case DiskAction.TakeSnapshot _,
                     DiskAction.DamageSnapshot _,
                     DiskAction.DeleteSnapshot _,
+                    DiskAction.HarmEvents _,
                     DiskAction.LoseSnapshots _ -> true;
             default -> false;
         };

@@ -31,6 +31,8 @@ public enum Demand {
     EVERY_SESSION_ENDS,
     /** After a scrub, every node has only intact snapshots, and one of them reaches its log. */
     INTACT_SNAPSHOTS,
+    /** After a scrub, every member has durable files with the events that a cursor holds, if another member has them. */
+    HELD_EVENTS_COPIED,
     /** Every running node has repaired the damage to its journal, and can read each entry of its log. */
     REPAIRED_JOURNALS,
     /** Once every member runs the present release and no hold is left, all of them have its version. */

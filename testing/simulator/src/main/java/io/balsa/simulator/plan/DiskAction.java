@@ -4,6 +4,7 @@ import io.balsa.simulator.Node;
 import io.balsa.simulator.Range;
 import io.balsa.simulator.Storage;
 import io.balsa.simulator.machine.DiskFaults.Operation;
+import io.balsa.simulator.machine.SimEventFiles;
 import java.time.Duration;
 
 /** What is wrong with a node's disk. */
@@ -160,6 +161,15 @@ public sealed interface DiskAction extends Action {
             return how == How.DAMAGED
                     ? victim.storage().damageAllSnapshots()
                     : victim.storage().deleteAllSnapshots();
+        }
+    }
+
+    /** Files of the feed's events are damaged or deleted. */
+    record HarmEvents(int node, SimEventFiles.Harm how) implements DiskAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return stage.find(node) instanceof Node victim
+                    && victim.storage().eventFiles().harm(how);
         }
     }
 

@@ -97,7 +97,7 @@ public enum Parameter {
     OLD_NODES(0, 0, 7),
     /** 1: readers follow the feed, one with a cursor; 2: and that holds only as much log as lies between two snapshots. */
     FEED(0, 0, 2),
-    /** 1: most of those readers ask for events; 2: and nodes have room for only a few. */
+    /** 1: most of those readers ask for events; 2: and nodes have little memory for those, so that their files are short. */
     FEED_EVENTS(0, 0, 2),
     /** 1: remote clients restart, keep and resume sessions, ask by command ids, and read stale state. */
     CLIENT_RESTARTS(0, 0, 1),
@@ -142,7 +142,9 @@ public enum Parameter {
     /** The longest result, up to which those of {@code offer-work} may grow; 0: as {@link #COMMAND_BYTES}, and they do not grow. */
     RESULT_BYTES(0, 0, 1 << 20),
     /** 1: windows, queues and the work of a turn have their default limits, whatever other parameters say, and buffers hold megabytes. */
-    DEFAULT_LIMITS(0, 0, 1);
+    DEFAULT_LIMITS(0, 0, 1),
+    /** The state machine publishes events to so many topics, from which the readers of {@link #FEED_EVENTS} choose. */
+    TOPICS(0, 0, 5);
 
     /** The value of {@link #PROVISIONING} that has a generator of its own. */
     public static final int EMPTY_MAJORITY = 5;
@@ -174,6 +176,7 @@ public enum Parameter {
         APART.add(OLD_NODES);
         APART.add(FEED);
         APART.add(FEED_EVENTS);
+        APART.add(TOPICS);
         APART.add(CLIENT_RESTARTS);
         APART.add(STREAMS);
         APART.add(REJECTED_PERCENT);

@@ -37,7 +37,7 @@ public final class Parameters {
     private static final int KIB = 1024;
     private static final long CATCH_UP_WINDOW_NS = 2_000_000_000L;
     private static final int FEW_COMMANDS = 32;
-    private static final int FEW_EVENTS_BYTES = 400;
+    private static final int FEW_EVENTS_BYTES = 16 * KIB;
     private static final int LEAST_RING_BYTES = 16 * KIB;
     /** So many of the longest commands, and what the ring adds to each. */
     private static final int RING_COMMANDS = 8;
@@ -231,9 +231,11 @@ public final class Parameters {
         boolean discards = get(Parameter.DISCARDS_STATE) != 0;
         boolean pauses = get(Parameter.SNAPSHOT_PAUSES) != 0;
         boolean isLong = get(Parameter.LONG_OUTPUT) != 0;
+        int topics = get(Parameter.TOPICS);
+        StateMachine machine = topics == 0 ? plainStateMachine() : new Publisher(plainStateMachine(), topics);
         return discards || pauses || isLong || get(Parameter.RESULT_BYTES) != 0
-                ? new LargeState(plainStateMachine(), discards, pauses, isLong)
-                : plainStateMachine();
+                ? new LargeState(machine, discards, pauses, isLong)
+                : machine;
     }
 
     private StateMachine plainStateMachine() {

@@ -191,12 +191,13 @@ public final class Stage implements Machines {
         clients = performer;
     }
 
-    /** Before the first step: the nodes that the plan wants elastic, pacing, with limits of their own, or old with journals that store no batches, start again as such. */
+    /** Before the first step: the nodes that the plan wants elastic, pacing, with limits of their own, with files of events, or old with journals that store no batches, start again as such. */
     public void restartNodes() {
         for (Node node : simulation.nodes()) {
             boolean isOld = node.id() <= plan.get(Parameter.OLD_NODES);
             boolean differs = plan.get(Parameter.RELEASE_PERCENT) != 0 || plan.get(Parameter.LONG_OUTPUT) != 0;
             differs |= plan.get(Parameter.MIXED_LIMITS) != 0;
+            differs |= storeEvents(node);
             if (isOld || differs || plan.get(Parameter.FIRST_VERSION) != 0 || plan.get(Parameter.SYNC_DELAY_US) != 0) {
                 node.crash();
                 node.storage().storesBatches(!isOld);
@@ -204,6 +205,14 @@ public final class Stage implements Machines {
                 start(node);
             }
         }
+    }
+
+    /** Only in plans that read events, because their files cost every run with sessions time. @return whether the node must restart for it */
+    private boolean storeEvents(Node node) {
+        if (plan.get(Parameter.FEED_EVENTS) != 0) {
+            node.storage().storeEvents();
+        }
+        return plan.get(Parameter.FEED_EVENTS) != 0;
     }
 
     /** From now on work with snapshots takes as long as the plan says. */
@@ -231,7 +240,7 @@ public final class Stage implements Machines {
             Node node = simulation.join(id);
             slowSnapshots(node);
             sites.lost.keepCut();
-            if (plan.get(Parameter.FIRST_VERSION) != 0) {
+            if (storeEvents(node) || plan.get(Parameter.FIRST_VERSION) != 0) {
                 node.crash();
                 start(node);
             }

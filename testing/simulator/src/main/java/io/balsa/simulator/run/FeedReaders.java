@@ -1,5 +1,6 @@
 package io.balsa.simulator.run;
 
+import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.CommandFeed.CursorLostException;
@@ -7,6 +8,8 @@ import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.CommandFeed.GapException;
 import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.internal.client.feed.FeedCalls;
+import io.balsa.simulator.FeedSelection;
+import io.balsa.simulator.FeedSelection.Poll;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.SimClient;
 import io.balsa.simulator.SimFeed;
@@ -21,6 +24,7 @@ import io.balsa.simulator.machine.SimHistory;
 import io.balsa.simulator.machine.Sources;
 import io.balsa.simulator.plan.Parameter;
 import io.balsa.simulator.plan.Parameters;
+import io.balsa.simulator.plan.Publisher;
 import io.balsa.simulator.plan.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,12 +38,12 @@ import org.jspecify.annotations.Nullable;
  * The readers of plans with {@link Parameter#FEED}, which {@link FeedTruth} judges. They stall, crash, and move between the processes of nodes
  * and remote clients. One resumes from a named cursor, after which its predecessor tries to commit. The other goes back to earlier indexes or
  * to its checkpoint, and so reads from journals and through restarts and recoveries.
- * With {@link Parameter#FEED_EVENTS}, most feeds are read with events.
+ * With {@link Parameter#FEED_EVENTS}, most feeds are read with events, or only for some {@link Parameter#TOPICS}.
  */
 final class FeedReaders {
     private static final String CURSOR = "reader";
     private static final int UNLIMITED_LAG = 1;
-    private static final int UNLIMITED_EVENTS = 1;
+    private static final int AMPLE_MEMORY = 1;
     private static final Duration TICK = Duration.ofMillis(50);
     private static final long LONGEST_STALL_MS = 12_000;
     /** Election timeouts without progress: a member that is down is waited for before a gap is reported. */
@@ -53,8 +57,11 @@ final class FeedReaders {
     private final HistoryRecords histories;
     private final List<SimClient> remote;
     private final List<Reader> readers = List.of(new Reader(true), new Reader(false));
-    /** Closed, but their processes may still have calls about the cursor or about events. */
+    /** Closed, but their processes may still have calls about the cursor. */
     private final List<SimFeed> abandoned = new ArrayList<>();
+
+    /** From then on, the cursor stays where it is, as if its reader were down. */
+    private final long commitsUntilNs;
 
     private boolean isOver;
 
@@ -77,6 +84,9 @@ final class FeedReaders {
                         && parameters.get(Parameter.IDENTITIES) == 0
                         && parameters.get(Parameter.CLIENT_RESTARTS) == 0)
                 .toList();
+        boolean stopsCommitting = parameters.get(Parameter.TOPICS) != 0 && chance.happens(0.6);
+        this.commitsUntilNs =
+                stopsCommitting ? chance.between(0, parameters.ns(Parameter.SAFETY_MS) / 2) : Long.MAX_VALUE;
         if (parameters.get(Parameter.FEED) != 0) {
             truth.watch();
             simulation.in(TICK, this::tick);
@@ -103,38 +113,70 @@ final class FeedReaders {
         if (parameters.get(Parameter.FEED) == 0) {
             return;
         }
-        checkReaders(stage, false);
-        if (truth.followed().hasEventsAt(Long.MAX_VALUE)) {
-            checkReaders(stage, true);
+        checkReaders(stage, FeedSelection.COMMANDS);
+        if (parameters.get(Parameter.FEED_EVENTS) != 0) {
+            checkReaders(stage, new FeedSelection(Poll.WITH_EVENTS, topics()));
         }
+        if (!topics().isEmpty()) {
+            checkReaders(stage, new FeedSelection(Poll.TOPICS, drawTopics()));
+        }
+        new HeldEvents(simulation, truth, runningMembers(stage)).awaitCopies(patienceNs(stage));
     }
 
-    private void checkReaders(Stage stage, boolean withEvents) {
+    private static List<Node> runningMembers(Stage stage) {
+        return new Electorate(stage).members().stream().filter(Node::isUp).toList();
+    }
+
+    private static long patienceNs(Stage stage) {
+        return PROGRESS_WITHIN * stage.slowest().ns(Parameter.ELECTION_MS) + 2 * Liveness.REMOTE_NS;
+    }
+
+    /** A journal without snapshots stores no events, so that only their memory is left. */
+    private boolean hasRoomForEvents() {
+        return parameters.get(Parameter.FEED_EVENTS) == AMPLE_MEMORY
+                || simulation.options().node().snapshots() != null;
+    }
+
+    private List<String> topics() {
+        return Publisher.TOPICS.subList(0, parameters.get(Parameter.TOPICS));
+    }
+
+    /** At least one, which may be without events. */
+    private List<String> drawTopics() {
+        String one = Publisher.TOPICS.get(chance.below(Math.min(topics().size() + 1, Publisher.TOPICS.size())));
+        return Publisher.TOPICS.stream()
+                .filter(topic -> topic.equals(one) || chance.below(3) == 0)
+                .toList();
+    }
+
+    private FeedSelection drawSelection() {
+        if (parameters.get(Parameter.FEED_EVENTS) == 0 || chance.below(4) == 0) {
+            return FeedSelection.COMMANDS;
+        }
+        return topics().isEmpty() || chance.below(6) == 0
+                ? new FeedSelection(Poll.WITH_EVENTS, List.of())
+                : new FeedSelection(chance.below(2) == 0 ? Poll.TOPICS : Poll.WITH_EVENTS, drawTopics());
+    }
+
+    private void checkReaders(Stage stage, FeedSelection selection) {
         List<Node> members = new Electorate(stage).members();
-        List<Node> up = members.stream().filter(Node::isUp).toList();
-        long patienceNs = PROGRESS_WITHIN * stage.slowest().ns(Parameter.ELECTION_MS) + 2 * Liveness.REMOTE_NS;
+        List<Node> up = runningMembers(stage);
         for (long from : List.of(readers.getFirst().position(), 1L)) {
             Reader reader = new Reader(false);
             reader.progress = Progress.at(Math.max(1, from));
-            reader.hasEvents = withEvents;
+            reader.selection = selection;
             reader.open(up, calls -> calls.tail(reader.position()));
             long last = Math.max(
                     truth.followed().lastCommand(),
-                    reader.hasEvents ? truth.followed().lastEvent() : 0);
-            long progressNs = simulation.nowNs();
-            while (reader.position() <= last && simulation.nowNs() - progressNs < patienceNs) {
-                long before = reader.position();
-                simulation.advance(TICK);
-                reader.poll(members);
-                progressNs = reader.position() > before ? simulation.nowNs() : progressNs;
-            }
+                    selection.hasEvents() ? truth.followed().lastEvent() : 0);
+            reader.readBeyond(last, patienceNs(stage), members);
             truth.require(reader.position() > last, "stalls at index " + reader.position() + " of " + last);
             reader.close();
         }
     }
 
     /** A checkpoint, and what it stands for. */
-    private record Stored(Checkpoint checkpoint, Progress progress) {}
+    private record Stored(Checkpoint checkpoint, Progress progress, FeedSelection selection) {}
 
     private final class Reader {
         private final boolean hasCursor;
@@ -142,7 +184,7 @@ final class FeedReaders {
         /** At {@link CommandFeed#END} while the position is not known. */
         private Progress progress = Progress.at(1);
 
-        private boolean hasEvents;
+        private FeedSelection selection = FeedSelection.COMMANDS;
         private long openedNs;
         private long stalledUntilNs;
         /** See {@link FeedTruth#openingsIn}. Null until the position of the cursor is known. */
@@ -161,6 +203,17 @@ final class FeedReaders {
             return progress.position().index();
         }
 
+        /** Gives up after so long without progress. */
+        void readBeyond(long last, long patienceNs, List<Node> reachable) {
+            long progressNs = simulation.nowNs();
+            while (position() <= last && simulation.nowNs() - progressNs < patienceNs) {
+                Progress before = progress;
+                simulation.advance(TICK);
+                poll(reachable);
+                progressNs = progress.position().equals(before.position()) ? progressNs : simulation.nowNs();
+            }
+        }
+
         void act() {
             if (open != null && (!open.completeCalls() || chance.below(hasCursor ? 120 : 40) == 0)) {
                 close();
@@ -176,7 +229,7 @@ final class FeedReaders {
         }
 
         private void reopen() {
-            hasEvents = parameters.get(Parameter.FEED_EVENTS) != 0 && chance.below(4) != 0;
+            selection = drawSelection();
             if (hasCursor) {
                 progress = Progress.at(CommandFeed.END);
                 open(simulation.nodes(), calls -> calls.tail(CURSOR));
@@ -195,6 +248,11 @@ final class FeedReaders {
 
         private void resume(Stored from) {
             progress = from.progress;
+            if (from.checkpoint.events() > 0
+                    && from.selection.topics().isEmpty() != selection.topics().isEmpty()) {
+                // The two count the events of an index differently.
+                selection = from.selection;
+            }
             open(simulation.nodes(), calls -> calls.tail(from.checkpoint));
         }
 
@@ -208,6 +266,9 @@ final class FeedReaders {
             if (open != null) {
                 // Faults may last longer than the default.
                 open.feed().leaderTimeout(Duration.ofDays(1));
+                if (!selection.topics().isEmpty()) {
+                    open.feed().topics(selection.topics().toArray(String[]::new));
+                }
             }
         }
 
@@ -219,23 +280,20 @@ final class FeedReaders {
             }
             Sources sources = reading.sourcesSince(openedNs);
             CommandFeed feed = reading.feed();
-            CommandFeed.Handler commands =
-                    command -> onHandled(truth.onDelivered(progress, sources, command, hasEvents), feed);
             try {
-                if (!hasEvents) {
-                    reading.poll(commands);
-                } else if (reading.pollWithEvents(
-                                commands, event -> onHandled(truth.onDelivered(progress, sources, event), feed))
-                        > 0) {
-                    truth.onEventsGranted(sources);
-                }
+                reading.poll(
+                        selection.poll(),
+                        commandHandler(sources, feed),
+                        event -> onHandled(truth.onDelivered(progress, sources, event, selection), feed));
                 onPosition(feed.position(), sources);
             } catch (GapException gap) {
                 onPosition(feed.position(), sources);
-                boolean areKept = parameters.get(Parameter.FEED_EVENTS) == UNLIMITED_EVENTS
-                        && truth.followed().hasEventsAt(position());
-                truth.onGap(position(), !hasEvents || areKept ? reachable : List.of());
                 simulation.tell(() -> "a reader is told: " + gap.getMessage());
+                if (selection.hasEvents()) {
+                    truth.onGapInEvents(position(), gap.firstIndex(), hasRoomForEvents() ? reachable : List.of());
+                } else {
+                    truth.onGap(position(), reachable);
+                }
                 progress = Progress.at(gap.firstIndex());
                 feed.seek(position());
             } catch (LogChangedException changed) {
@@ -248,28 +306,48 @@ final class FeedReaders {
             }
         }
 
+        private CommandFeed.Handler commandHandler(Sources sources, CommandFeed feed) {
+            return new CommandFeed.Handler() {
+                @Override
+                public void onCommand(Command command) {
+                    onHandled(truth.onDelivered(progress, sources, command, false, selection), feed);
+                }
+
+                @Override
+                public void onRejected(Command command) {
+                    onHandled(truth.onDelivered(progress, sources, command, true, selection), feed);
+                }
+            };
+        }
+
         private void onFailure(FeedException refused, Sources sources) {
             String message = String.valueOf(refused.getMessage());
             if (refused instanceof CursorLostException) {
                 truth.onCursorLost(openings == null ? truth.openingsIn(sources) : openings, sources, message);
             } else {
-                truth.require(mayFail(refused, sources), "fails: " + message);
+                truth.require(mayFail(refused), "fails: " + message);
             }
         }
 
-        /** The first cursor and the first request for events need all members, and a node that was removed stops. */
-        private boolean mayFail(FeedException refused, Sources sources) {
+        /** The first cursor needs all members, an earlier release has no topics, and a node that was removed stops. */
+        private boolean mayFail(FeedException refused) {
+            boolean mayLackTopics = parameters.get(Parameter.FIRST_VERSION) != 0
+                    && !selection.topics().isEmpty();
             return position() == CommandFeed.END
-                    || (hasEvents && truth.mayBeFirstRequest(sources, openedNs))
+                    || (mayLackTopics && String.valueOf(refused.getMessage()).contains("has no topics"))
                     || String.valueOf(refused.getMessage()).contains("has stopped");
         }
 
         private void onHandled(Progress reached, CommandFeed feed) {
             progress = reached;
-            Stored now = new Stored(feed.checkpoint(), reached);
+            Stored now = new Stored(feed.checkpoint(), reached, selection);
+            // A feed without topics does not count the published events.
+            boolean countsAll = topics().isEmpty() || !selection.topics().isEmpty();
+            int events = reached.position().events();
             truth.require(
                     feed.position() == position()
-                            && now.checkpoint.events() == reached.position().events(),
+                            && (now.checkpoint.events() == events
+                                    || (!countsAll && now.checkpoint.events() > 0 && now.checkpoint.events() < events)),
                     "shows its handler another position than the next");
             stored = stored == null ? now : stored;
             furthest = furthest == null || furthest.checkpoint.index() < position() ? now : furthest;
@@ -280,7 +358,7 @@ final class FeedReaders {
                 return;
             }
             if (position() != CommandFeed.END) {
-                progress = truth.onPassed(progress, sources, reached, hasEvents);
+                progress = truth.onPassed(progress, sources, reached, selection);
                 return;
             }
             progress = Progress.at(reached);
@@ -311,7 +389,8 @@ final class FeedReaders {
         }
 
         private void commitSometimes() {
-            if (hasCursor && open != null && position() != CommandFeed.END && chance.below(40) == 0) {
+            boolean commits = hasCursor && simulation.nowNs() < commitsUntilNs;
+            if (commits && open != null && position() != CommandFeed.END && chance.below(40) == 0) {
                 long index = position();
                 truth.onCommitAsked(index);
                 commit(open, index, sources -> truth.onCommitted(sources, index));
@@ -326,7 +405,7 @@ final class FeedReaders {
         void close() {
             if (open != null) {
                 open.feed().close();
-                if (hasCursor || hasEvents) {
+                if (hasCursor) {
                     abandoned.add(open);
                 }
                 open = null;

@@ -1,0 +1,202 @@
+package io.balsa.simulator.machine;
+
+import io.balsa.spi.DamagedSnapshotException;
+import io.balsa.spi.EventStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** The files of one replica's events on a simulated disk. A power cut may lose or tear what was written since the last sync, and undo deletions. */
+public final class SimEventFiles implements EventStore {
+    private static final Comparator<Span> ORDER = Comparator.comparingLong(Span::firstIndex)
+            .thenComparingLong(Span::lastIndex)
+            .thenComparingInt(Span::length);
+
+    /** As a process finds them. */
+    private final TreeMap<Span, Content> files = new TreeMap<>(ORDER);
+    /** As of the last sync. */
+    private final TreeMap<Span, Content> durable = new TreeMap<>(ORDER);
+
+    private final Chance chance;
+    private final Step step;
+    private final LongSupplier freeBytes;
+    private BiConsumer<Span, IOException> damageListener = (_, _) -> {};
+    /** Their files were deleted under the process that runs. */
+    private final List<Span> gone = new ArrayList<>();
+
+    private boolean hasFailedSync;
+    private int harms;
+
+    /** What happens to the files. */
+    public enum Harm {
+        DAMAGE_ONE,
+        DELETE_ONE,
+        DELETE_ALL
+    }
+
+    /** Fails if the disk does, or if the process has ended. */
+    interface Step {
+        void take() throws IOException;
+    }
+
+    private static final class Content {
+        final byte[] events;
+        boolean isDamaged;
+
+        Content(byte[] events) {
+            this.events = events;
+        }
+    }
+
+    SimEventFiles(Chance chance, Step step, LongSupplier freeBytes) {
+        this.chance = chance;
+        this.step = step;
+        this.freeBytes = freeBytes;
+    }
+
+    // What happens to a disk.
+
+    /** A life begins. */
+    void open() {
+        hasFailedSync = false;
+        gone.clear();
+    }
+
+    void losePower(PageCache fate) {
+        TreeMap<Span, Content> named = new TreeMap<>(durable);
+        named.putAll(files);
+        named.forEach((span, content) -> {
+            if (fate == PageCache.KEPT || files.get(span) == durable.get(span)) {
+                return;
+            }
+            if (fate == PageCache.LOST || chance.below(3) == 0) {
+                files.compute(span, (_, _) -> durable.get(span));
+            } else if (files.containsKey(span)) {
+                content.isDamaged |= chance.below(2) == 0;
+            }
+        });
+        makeDurable();
+    }
+
+    private void makeDurable() {
+        durable.clear();
+        durable.putAll(files);
+    }
+
+    void wipe() {
+        files.clear();
+        durable.clear();
+        gone.clear();
+    }
+
+    /** @return false when there is no file */
+    public boolean harm(Harm harm) {
+        List<Span> all = List.copyOf(files.keySet());
+        if (all.isEmpty()) {
+            return false;
+        }
+        harms++;
+        for (Span span : harm == Harm.DELETE_ALL ? all : List.of(all.get(chance.below(all.size())))) {
+            if (harm == Harm.DAMAGE_ONE) {
+                Objects.requireNonNull(files.get(span)).isDamaged = true;
+            } else {
+                gone.add(span);
+                files.remove(span);
+                durable.remove(span);
+            }
+        }
+        return true;
+    }
+
+    /** How often {@link #harm} has hit. */
+    public int harms() {
+        return harms;
+    }
+
+    /** The files that are intact, and that a power cut would leave so. */
+    public List<Span> safe() {
+        return files.entrySet().stream()
+                .filter(file -> !file.getValue().isDamaged && durable.get(file.getKey()) == file.getValue())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    boolean isStuck() {
+        return hasFailedSync;
+    }
+
+    void scrub(IntConsumer pace) {
+        for (Span span : list()) {
+            try {
+                pace.accept(intact(span).length);
+            } catch (DamagedSnapshotException damage) {
+                damageListener.accept(span, damage);
+            }
+        }
+    }
+
+    private byte[] intact(Span span) throws DamagedSnapshotException {
+        Content content = files.get(span);
+        if (content == null || content.isDamaged) {
+            throw new DamagedSnapshotException(span + (content == null ? " is gone" : " has a wrong checksum"));
+        }
+        return content.events;
+    }
+
+    // The port.
+
+    @Override
+    public List<Span> list() {
+        return Stream.concat(files.keySet().stream(), gone.stream()).toList();
+    }
+
+    @Override
+    public void write(Span span, byte[] events) throws IOException {
+        step.take();
+        if (freeBytes.getAsLong() <= span.length()) {
+            throw new IOException("No space left on device (injected)");
+        }
+        gone.remove(span);
+        files.put(span, new Content(Arrays.copyOf(events, span.length())));
+    }
+
+    @Override
+    public void sync() throws IOException {
+        if (hasFailedSync) {
+            throw new IOException("events do not become durable any more");
+        }
+        if (!files.equals(durable)) {
+            hasFailedSync = true;
+            step.take();
+            hasFailedSync = false;
+            makeDurable();
+        }
+    }
+
+    @Override
+    public byte[] read(Span span) throws IOException {
+        step.take();
+        return intact(span).clone();
+    }
+
+    @Override
+    public void delete(Span span) throws IOException {
+        step.take();
+        gone.remove(span);
+        files.remove(span);
+    }
+
+    @Override
+    public void onDamage(BiConsumer<Span, IOException> listener) {
+        damageListener = listener;
+    }
+}
