@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The test kit fails a method that must only read, and names it. */
 class ReadOnlyCheckTest {
-    private static final Protocol<Call, Call, Long> PROTOCOL = Protocol.binary(Call.class, Call.class, Long.class);
+    private static final Protocol<Call, Call, Long> PROTOCOL =
+            Protocol.binary(Call.class, Call.class, Long.class).withEvents(Long.class);
 
     record Call(String method, String action) {}
 
@@ -38,6 +39,7 @@ class ReadOnlyCheckTest {
         "write and throw,changed the state",
         "send,sent a message",
         "broadcast,sent a message",
+        "publish,published an event",
         "schedule,scheduled a timer",
         "cancel,cancelled a timer",
         "evict,ended a session"
@@ -145,6 +147,7 @@ class ReadOnlyCheckTest {
                 case "assign" -> state = new State(state.rows, state.list, 1);
                 case "send" -> send(effects().nextSession(0), 1L);
                 case "broadcast" -> sendToAllSessions(1L);
+                case "publish" -> publish(PROTOCOL.events(Long.class), "topic", 1L);
                 case "schedule" -> effects().schedule(1, 1);
                 case "cancel" -> effects().cancel(1);
                 case "evict" -> effects().endSession(1);

@@ -19,7 +19,11 @@ final class Releases implements AutoCloseable {
     private final Protocol<Long, String, Long> protocol;
 
     Releases(int nodes, Protocol<Long, String, Long> protocol, Supplier<StateMachine> first) {
-        this.simulation = new Simulation(1, SimulationOptions.of(nodes).stateMachine(first));
+        this(SimulationOptions.of(nodes).stateMachine(first), protocol);
+    }
+
+    Releases(SimulationOptions options, Protocol<Long, String, Long> protocol) {
+        this.simulation = new Simulation(1, options);
         this.client = simulation.remoteClient();
         this.protocol = protocol;
         settle();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.balsa.RaftClient;
 import io.balsa.RaftHost;
@@ -28,11 +29,15 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stored schemas with a real journal and the command line, for a node and a host in this process. */
 @Tag("thorough")
@@ -113,6 +118,64 @@ class TypedToolsTest {
         try (RaftHost host = host(PROTOCOL)) {
             assertThat(deposit(host.node("g").join())).isEqualTo(2);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tailPrintsTopics(boolean isOnHost) throws Exception {
+        try (AutoCloseable server = isOnHost ? host(TypedToolsTest::publisher) : node("data", publisher())) {
+            String tail = "tail --no-follow --address " + address + (isOnHost ? " --group g" : "");
+            if (server instanceof RaftHost host) {
+                host.createGroup("g", "bank", List.of(1)).join();
+            }
+            RaftNode node = server instanceof RaftHost host ? host.node("g").join() : (RaftNode) server;
+            deposit(node);
+            String credit = " event=published topic=\"a\" {\"Credit\":{\"account\":\"a\",\"amount\":100}}";
+
+            assertThat(lines(tail + " --topic a --cursor c"))
+                    .singleElement(STRING)
+                    .endsWith(credit);
+            assertThat(lines(tail + " --topic a --cursor c")).isEmpty();
+            assertThat(lines(tail + " --topic a --topic bytes --output json --checkpoints"))
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("\"checkpoint\":", "\"value\":{\"Credit\":"),
+                            line -> assertThat(line).endsWith("\"topic\":\"bytes\",\"data\":\"Cg==\"}"));
+            assertThat(lines(tail + " --topic a --events"))
+                    .filteredOn(line -> !line.contains("event=session-"))
+                    .satisfiesExactly(
+                            line -> assertThat(line).endsWith(credit),
+                            line -> assertThat(line).endsWith(PRINTED));
+            assertThat(lines(tail + " --topic " + "x".repeat(20_000)).getFirst())
+                    .contains("--topic: ");
+
+            assertThat(lines(tail + " --topic quiet --cursor quiet")).isEmpty();
+            deposit(node);
+            long applied = node.status().appliedIndex();
+            assertThat(lines(tail + " --topic quiet --cursor quiet")).isEmpty();
+            assertThat(node.cursors(TIMEOUT).join().get("quiet")).isGreaterThan(applied);
+        }
+    }
+
+    private static List<String> lines(String command) {
+        return run(command.split(" ")).lines().toList();
+    }
+
+    private static StateMachine publisher() {
+        Protocol<Request, String, Long> protocol = PROTOCOL.withEvents(Renamed.class);
+        return new TypedStateMachine<>(protocol, Long.class, 0L) {
+            @Override
+            protected Long apply(Request request, Command entry) {
+                Deposit deposit = (Deposit) request;
+                publish(protocol.events(Renamed.class), deposit.account, new Credit(deposit.account, deposit.amount));
+                effects().publish("bytes", new UnsafeBuffer(new byte[] {'\n'}), 0, 1);
+                return ++state;
+            }
+
+            @Override
+            protected Long query(String query) {
+                return state;
+            }
+        };
     }
 
     record Boxed(@Nullable Long credit) {}
@@ -230,10 +293,14 @@ class TypedToolsTest {
     }
 
     private RaftHost host(Protocol<?, String, Long> protocol) throws IOException {
+        return host(() -> counter(protocol));
+    }
+
+    private RaftHost host(Supplier<StateMachine> stateMachines) throws IOException {
         return RaftHost.builder(config("data"))
                 .journal(ChronicleJournal::open)
                 .transport(AeronTransport::open)
-                .stateMachines(_ -> counter(protocol))
+                .stateMachines(_ -> stateMachines.get())
                 .start();
     }
 
