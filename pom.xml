@@ -101,6 +101,8 @@
     <pcollections.version>5.0.0</pcollections.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <h2.version>2.6.260</h2.version>
     <micrometer.version>1.18.1</micrometer.version>
     <!-- What that version of Micrometer is built with. -->
     <prometheus.version>1.10.0</prometheus.version>

@@ -50,6 +50,14 @@ class ManualSourcesTest {
                 .hasSizeLessThanOrEqualTo(40);
     }
 
+    @Test
+    void theExporterTakesFewerThanFortyLines() throws IOException {
+        assertThat(shown("main/java/io/balsa/examples/orderbook/TradeExporter.java")
+                        .lines()
+                        .filter(line -> !line.isBlank() && !line.startsWith("import ")))
+                .hasSizeLessThan(40);
+    }
+
     private static String shown(String file) throws IOException {
         String source = Files.readString(ROOT.resolve("examples/services/src").resolve(file));
         return source.substring(source.indexOf("import "))

@@ -1,6 +1,8 @@
 package io.balsa.examples.orderbook;
 
 import io.balsa.api.Command;
+import io.balsa.api.Identity;
+import io.balsa.examples.orderbook.MarketEvent.Trade;
 import io.balsa.examples.orderbook.Reply.Cancelled;
 import io.balsa.examples.orderbook.Reply.Expired;
 import io.balsa.examples.orderbook.Reply.Invalid;
@@ -11,15 +13,21 @@ import io.balsa.examples.orderbook.Reply.Traded;
 import io.balsa.examples.orderbook.Request.Cancel;
 import io.balsa.examples.orderbook.Request.Place;
 import io.balsa.examples.orderbook.Request.Withdraw;
+import io.balsa.typed.EventType;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.StateType;
 import io.balsa.typed.TypedStateMachine;
 import java.time.Duration;
 
-/** The state machine: a {@link Book} with expiry, cancel on disconnect, and messages to the owners of orders. */
+/** The state machine: a {@link Book} with expiry, cancel on disconnect, messages to the owners of orders, and trades for everyone. */
 final class OrderBook extends TypedStateMachine<Request, OrderBook.Best, Reply, Book> {
-    static final Protocol<Request, Best, Reply> PROTOCOL = Protocol.binary(Request.class, Best.class, Reply.class);
+    static final Protocol<Request, Best, Reply> PROTOCOL =
+            Protocol.binary(Request.class, Best.class, Reply.class).withEvents(MarketEvent.class);
+    static final EventType<MarketEvent> EVENTS = PROTOCOL.events(MarketEvent.class);
     static final StateType<Book> STATE = StateType.of(EarlierBook.class).convertedTo(Book.class, EarlierBook::toBook);
+
+    /** The topic of all trades. */
+    static final String TRADES = "trades";
 
     /** The most orders per side that a query returns. */
     static final int MAX_DEPTH = 1000;
@@ -55,21 +63,23 @@ final class OrderBook extends TypedStateMachine<Request, OrderBook.Best, Reply, 
         // The log index is unique, increasing and the same on every replica. It is the id, the time priority and the
         // timer.
         long id = entry.index();
-        Placed placed = state.place(
-                new Order(
-                        id, place.side(), place.price(), place.quantity(), entry.session(), place.cancelOnDisconnect()),
-                this::onTrade);
+        Order order = new Order(
+                id, place.side(), place.price(), place.quantity(), entry.session(), place.cancelOnDisconnect());
+        Placed placed = state.place(order, (resting, quantity) -> onTrade(id, resting, quantity));
         if (placed.open() > 0 && place.timeToLive().isPresent()) {
             effects().schedule(id, entry.clusterTimeMs() + timeToLive.toMillis());
         }
         return placed;
     }
 
-    private void onTrade(Order resting, int quantity) {
+    private void onTrade(long incoming, Order resting, int quantity) {
         if (resting.quantity() == 0) {
             effects().cancel(resting.id());
         }
         send(resting.session(), new Traded(resting.id(), resting.price(), quantity, resting.quantity()));
+        long buyOrder = resting.side() == Side.BUY ? resting.id() : incoming;
+        long sellOrder = resting.side() == Side.SELL ? resting.id() : incoming;
+        publish(EVENTS, TRADES, new Trade(buyOrder, sellOrder, resting.price(), quantity));
     }
 
     private Reply cancel(long orderId) {
@@ -88,6 +98,11 @@ final class OrderBook extends TypedStateMachine<Request, OrderBook.Best, Reply, 
     @Override
     public void onSessionEnded(long session, SessionEnd reason, long index, long clusterTimeMs) {
         state.endingWith(session).forEach(this::cancel);
+    }
+
+    @Override
+    protected boolean allowsTopic(String topic, Identity reader) {
+        return topic.equals(TRADES);
     }
 
     @Override
