@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 
 /** Compiles texts against the classes of this build. */
-final class Javac {
+public final class Javac {
     static final Pattern TYPE =
-            Pattern.compile("(?m)^(?:public |final |abstract )*(?:class|record|interface|enum) (\\w+)");
+            Pattern.compile("(?m)^(?:public |final |abstract |sealed )*(?:class|record|interface|enum) (\\w+)");
 
     private Javac() {}
 
     /** Fails with the compiler's messages. @return the folder, which then has the classes */
-    static Path compile(Path folder, List<String> sources) throws IOException {
+    public static Path compile(Path folder, List<String> sources) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
                 "-proc:none", "-nowarn", "-d", folder.toString(), "-cp", System.getProperty("java.class.path")));
         for (String source : sources) {
