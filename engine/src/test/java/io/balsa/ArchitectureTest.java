@@ -56,7 +56,7 @@ class ArchitectureTest {
         internal.membership internal.wire internal.peer internal.statemachine internal.request
         internal.runtime, api codec config spi internal.core metrics node internal
         internal.replay, api codec config spi node internal.platform internal.eventloop internal.wire internal.client.feed \
-        internal.statemachine internal.host.journal internal.host.catalogue internal.restore internal.security
+        internal.statemachine internal.divergence internal.host.journal internal.host.catalogue internal.restore internal.security
         internal.host, api codec config spi internal.core metrics node internal
         """;
 
