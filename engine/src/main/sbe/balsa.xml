@@ -376,6 +376,7 @@
         <field name="seenIndex" id="7" type="int64" sinceVersion="16" description="Above 0: asks a leader for a SurvivingEntry. Of the newest result or message that the client got before a recovery"/>
         <field name="seenTerm" id="8" type="int64" sinceVersion="16"/>
         <field name="seenInTerm" id="9" type="int64" sinceVersion="17" description="Of the node that gave it, so the entry was committed in this term at the latest"/>
+        <field name="round" id="10" type="int64" sinceVersion="19" description="Rises when the node is to go back to the message after `heard`. While it is odd, the listener has no room, and the node sends no Messages"/>
     </sbe:message>
     <sbe:message name="SurvivingEntry" id="104" sinceVersion="16" description="The leader's last entry whose index and term are at most those in a ClientHello; 0 and 0 if its log no longer shows that (Rule 82)">
         <field name="nonce" id="1" type="int64" description="Of that hello"/>
@@ -414,9 +415,11 @@
 
     <sbe:message name="Messages" id="23" sinceVersion="3" description="What the state machine sent to a session: only to a client whose ClientHello names it">
         <field name="session" id="1" type="int64"/>
-        <field name="newest" id="2" type="int64" description="Number of the newest message to the session that the sender knows of; -1: the session ended; -2, from version 15: it was evicted"/>
+        <field name="newest" id="2" type="int64" description="Number of the last message to the session that this frame accounts for; -1: the session ended; -2, from version 15: it was evicted"/>
         <field name="appliedIndex" id="7" type="int64" sinceVersion="14" description="Every message after `newest` has a higher index; 0: not reported"/>
         <field name="lastTerm" id="50" type="int64" sinceVersion="18" description="Of the entry of the last message; 0: not known. Absent if the frame would be too long with it"/>
+        <field name="previous" id="51" type="int64" sinceVersion="19" description="Number of the last message that earlier frames account for. A client that lacks one of those asks again. Absent with lastTerm: then the one before the first message"/>
+        <field name="round" id="52" type="int64" sinceVersion="19" description="The highest in a ClientHello. Absent with lastTerm"/>
         <group name="message" id="3" dimensionType="groupSizeEncoding">
             <field name="number" id="4" type="int64" description="Within the session, from 1; those between two that arrive were missed"/>
             <field name="index" id="5" type="int64" description="Of the entry that was applied"/>

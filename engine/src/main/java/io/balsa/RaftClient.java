@@ -323,8 +323,8 @@ public final class RaftClient extends CallMethods implements ReplicatedStateMach
         }
 
         /**
-         * Size in bytes of the queue of messages for the listener: a power of two, 1 MiB unless set. A message is dropped if the queue is
-         * full, or if it is longer than an eighth of the queue.
+         * Size in bytes of the queue of messages for the listener: a power of two, 1 MiB unless set. While it is full, further messages
+         * wait on the nodes, within their {@code balsa.sessions.max-total-message-bytes}.
          */
         public Builder messageQueueBytes(int bytes) {
             messageQueueBytes = bytes;

@@ -43,7 +43,7 @@ public interface Effects {
 
     /**
      * Sends a message to the {@link MessageListener} of the node or client that owns a {@linkplain Command#session() session}. Delivery is
-     * in order and at most once. Messages are not stored for an absent listener, which is notified that it missed some.
+     * in order and at most once. Every member keeps the newest messages for a slow or absent listener, which is notified if it misses any.
      *
      * @param session the session of an applied command, usually one with which the client subscribed
      * @param message copied during the call

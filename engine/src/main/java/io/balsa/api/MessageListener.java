@@ -4,8 +4,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * Receives the messages that the state machine sends to the session of this node or client with {@link Effects#send}. Called for one
- * message at a time on a dedicated virtual thread, so it may block. Meanwhile up to
- * {@code balsa.sessions.message-queue-bytes} of messages are queued; further ones are dropped. With the builder's {@code orderedDelivery()}
+ * message at a time on a dedicated virtual thread, so it may block. Meanwhile the nodes keep its messages, within
+ * {@code balsa.sessions.max-total-message-bytes}. With the builder's {@code orderedDelivery()}
  * it is called on the event loop instead, and must not block.
  */
 public interface MessageListener {
@@ -38,8 +38,8 @@ public interface MessageListener {
     }
 
     /**
-     * Messages were lost after the last one received: the connection or its node failed, this node installed a snapshot, this listener was
-     * too slow, a message was too long, or the session ended.
+     * Messages were lost after the last one received: this listener fell too far behind, its node installed a snapshot, the cluster was
+     * recovered, a message was too long, or the session ended. Called once for each gap.
      * Read the state that you need again. If the state machine keeps a list of subscribed sessions,
      * subscribe again, because an ended session is replaced by a new one.
      */

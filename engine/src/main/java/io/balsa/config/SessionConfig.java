@@ -30,35 +30,51 @@ public record SessionConfig(
      * The limits of messages from the state machine to sessions.
      *
      * @param maxLength bytes of one message
-     * @param queueBytes bytes of messages queued for this node's listener, or for a slow client; a power of two
+     * @param queueBytes bytes of the queue between the event loop and a node's own listener; a power of two
+     * @param maxTotalBytes heap for the messages of a node or host; 0 for a sixteenth of the heap
      */
-    public record Messages(int maxLength, int queueBytes) {
+    public record Messages(int maxLength, int queueBytes, long maxTotalBytes) {
         /** The defaults of {@code reference.conf}. */
         public static final Messages DEFAULT = read(SectionReader.ofDefaults("engine", "balsa.sessions"));
 
-        /** A queue takes no message that is longer than this part of it. */
-        private static final int QUEUE_MESSAGES = 8;
-        /** What a queue adds to a message. */
-        private static final int OVERHEAD = 128;
+        /** No message is longer than this part of the budget. */
+        private static final int LEAST_MESSAGES = 8;
+        /** What the budget adds to a message. */
+        private static final int OVERHEAD = 256;
 
         /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
         public Messages {
-            long least = QUEUE_MESSAGES * ((long) maxLength + OVERHEAD);
             new Rules("balsa.sessions")
                     .require(maxLength > 0, "must be positive", "max-message-length")
                     .require(Integer.bitCount(queueBytes) == 1, "must be a power of two", "message-queue-bytes")
                     .require(
-                            queueBytes >= least,
-                            "must hold " + QUEUE_MESSAGES + " messages of max-message-length; use at least "
-                                    + Quantities.formatBytes(Quantities.powerOfTwoFrom(least)) + " or shorter messages",
-                            "message-queue-bytes",
+                            maxTotalBytes == 0 || maxTotalBytes >= leastTotalBytes(maxLength),
+                            "must hold " + LEAST_MESSAGES + " messages of max-message-length; use at least "
+                                    + Quantities.formatBytes(Quantities.powerOfTwoFrom(leastTotalBytes(maxLength)))
+                                    + " or shorter messages",
+                            "max-total-message-bytes",
                             "max-message-length")
                     .enforce();
         }
 
+        /**
+         * The least that {@link #maxTotalBytes} may be.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        public long leastTotalBytes() {
+            return leastTotalBytes(maxLength);
+        }
+
+        private static long leastTotalBytes(int maxLength) {
+            return LEAST_MESSAGES * ((long) maxLength + OVERHEAD);
+        }
+
         private static Messages read(SectionReader in) {
-            int maxLength = (int) in.bytes("max-message-length", 64, 64 * MIB);
-            return new Messages(maxLength, (int) in.powerOfTwoBytes("message-queue-bytes", 64 * KIB, GIB));
+            return new Messages(
+                    (int) in.bytes("max-message-length", 64, 64 * MIB),
+                    (int) in.powerOfTwoBytes("message-queue-bytes", 64 * KIB, GIB),
+                    in.bytes("max-total-message-bytes", 0, 1024L * GIB));
         }
     }
 

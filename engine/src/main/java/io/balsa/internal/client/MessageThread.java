@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Brings messages from the loop to an embedder's listener, in order, on a thread of its own that sleeps while there are none. What finds no room
- * in the ring between them is missed.
+ * in the ring between them waits in the node's store.
  */
 public final class MessageThread implements MessageTaker {
     private static final System.Logger LOG = new WarmUpAwareLogger("io.balsa.message.MessageThread");
@@ -39,6 +39,12 @@ public final class MessageThread implements MessageTaker {
     private final MessageHandler telling = this::tell;
     private volatile @Nullable Thread sleeper;
     private volatile boolean ended;
+
+    // The gaps that were queued, and those for which the listener was called.
+    private long queuedGaps;
+    private volatile long reportedGaps;
+    private int lastType;
+
     private Segment writing;
     private Segment reading;
 
@@ -54,7 +60,7 @@ public final class MessageThread implements MessageTaker {
     }
 
     /**
-     * @param queueBytes    of messages that wait; a power of two, and at least eight of the longest message
+     * @param queueBytes    of messages that wait; a power of two. A message of more than an eighth of that enlarges the queue
      * @param onOutOfMemory told when the listener finds no memory left
      */
     public MessageThread(MessageListener listener, int queueBytes, Consumer<OutOfMemoryError> onOutOfMemory) {
@@ -97,14 +103,24 @@ public final class MessageThread implements MessageTaker {
         ring.buffer().putLong(at, message.index());
         ring.buffer().putLong(at + Long.BYTES, message.number());
         ring.buffer().putBytes(at + HEADER_LENGTH, message.buffer(), message.offset(), message.length());
-        ring.commit(at);
-        wake();
+        commit(MESSAGE, at);
         return true;
     }
 
     @Override
     public boolean missed() {
-        return signal(MISSED);
+        // A listener that has not been called yet will read a state that covers these messages too.
+        if (lastType == MISSED && reportedGaps < queuedGaps) {
+            return true;
+        }
+        boolean isQueued = signal(MISSED);
+        queuedGaps += isQueued ? 1 : 0;
+        return isQueued;
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return writing.ring.size() <= writing.ring.capacity() / 2;
     }
 
     @Override
@@ -117,16 +133,21 @@ public final class MessageThread implements MessageTaker {
         if (at < 0) {
             return false;
         }
-        writing.ring.commit(at);
-        wake();
+        commit(type, at);
         return true;
+    }
+
+    private void commit(int type, int at) {
+        writing.ring.commit(at);
+        lastType = type;
+        wake();
     }
 
     /** @return the offset in the ring of {@link #writing}; negative if there is no room */
     private int claim(int type, int length) {
         RingBuffer ring = writing.ring;
         int at = length <= ring.maxMsgLength() ? ring.tryClaim(type, length) : RingBuffer.INSUFFICIENT_CAPACITY;
-        if (at >= 0 || ring.capacity() == queueBytes || length > queueBytes / MESSAGES_PER_RING) {
+        if (at >= 0 || (ring.capacity() >= queueBytes && length <= ring.maxMsgLength())) {
             return at;
         }
         Segment larger = new Segment(
@@ -173,9 +194,11 @@ public final class MessageThread implements MessageTaker {
         sleeper = null;
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes it.
     private void tell(int what, MutableDirectBuffer buffer, int offset, int length) {
         try {
             if (what == MISSED) {
+                reportedGaps++;
                 listener.onMissed();
             } else if (what == EVICTED) {
                 listener.onEvicted();

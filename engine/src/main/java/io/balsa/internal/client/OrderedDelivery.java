@@ -25,7 +25,7 @@ public final class OrderedDelivery implements MessageTaker {
 
     private static final int MAX_SPARE_BYTES = 4 << 20;
 
-    /** A result waits for messages until its deadline, and at least this long. */
+    /** A result waits for messages until its deadline, and at least this long after the last one. */
     private static final long MIN_WAIT_NS = 1_000_000_000;
 
     /** In the order in which the events of one index occur. */
@@ -101,6 +101,7 @@ public final class OrderedDelivery implements MessageTaker {
     private long sequence;
     private long messageBytes;
     private long spareBytes;
+    private boolean hasNewMessages;
 
     /** The highest index of any event. It is committed, so a call that is made now cannot precede it. */
     private long knownIndex;
@@ -200,15 +201,24 @@ public final class OrderedDelivery implements MessageTaker {
     @Override
     public boolean message(SessionMessage message) {
         completeUpTo(message.index() - 1);
-        if (message.index() <= deliveredIndex || messageBytes + OVERHEAD + message.length() > queueBytes) {
+        if (message.index() <= deliveredIndex) {
             return missed();
         }
+        if (messageBytes >= queueBytes) {
+            return false;
+        }
+        hasNewMessages = true;
         Event event = newEvent();
         event.fill(message.index(), Rank.MESSAGE, message.buffer(), message.offset(), message.length());
         event.id = message.number();
         knownIndex = Math.max(knownIndex, message.index());
         holdMessage(event);
         return true;
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return messageBytes <= queueBytes / 2;
     }
 
     @Override
@@ -266,10 +276,11 @@ public final class OrderedDelivery implements MessageTaker {
                 || !expectsMessages.getAsBoolean()) {
             return false;
         }
-        if (!event.hasWaited && event.deadlineNs - nowNs < MIN_WAIT_NS) {
+        if ((!event.hasWaited || hasNewMessages) && event.deadlineNs - nowNs < MIN_WAIT_NS) {
             event.deadlineNs = nowNs + MIN_WAIT_NS;
         }
         event.hasWaited = true;
+        hasNewMessages = false;
         if (nowNs - event.deadlineNs < 0) {
             return true;
         }

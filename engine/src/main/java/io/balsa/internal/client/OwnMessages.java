@@ -13,6 +13,7 @@ public final class OwnMessages {
     private boolean endsInGap;
     private boolean isGapOwed;
     private long former;
+    private long round;
 
     /** The session whose eviction is still to be told, before the gap; 0 for none. */
     private long evicted;
@@ -75,16 +76,54 @@ public final class OwnMessages {
         tellGap(taker);
     }
 
-    /** A message to a session, perhaps to this one, perhaps once more. */
-    public void onMessage(SessionMessage message) {
+    /** A message to a session, perhaps to this one, perhaps once more. @return false if it has found no room, and is still wanted */
+    public boolean onMessage(SessionMessage message) {
         if (taker == null || message.session() != session || message.number() <= heard) {
-            return;
+            return true;
         }
         isGapOwed |= message.number() > heard + 1;
-        heard = message.number();
-        endsInGap = false;
+        endsInGap |= message.number() > heard + 1;
+        heard = message.number() - 1;
         tellGap(taker);
-        isGapOwed = isGapOwed || !taker.message(message);
+        if (isGapOwed || !taker.message(message)) {
+            return false;
+        }
+        heard++;
+        endsInGap = false;
+        return true;
+    }
+
+    /** For a client's hello. It rises when the node is to go back to the message after {@link #heard}, and is odd during a pause. */
+    public long round() {
+        return round;
+    }
+
+    public boolean isPaused() {
+        return round % 2 != 0;
+    }
+
+    /** A message has found no room. */
+    public void pause() {
+        round |= 1;
+    }
+
+    /** Once a turn. */
+    public void resumeIfRoom() {
+        round += isPaused() && taker != null && taker.hasRoom() ? 1 : 0;
+    }
+
+    /**
+     * Whether to take a frame of a node that can repeat messages. If an earlier frame is missing, the node is asked to go back, but only once for
+     * all frames that it has sent in one round.
+     *
+     * @param previous the last number that earlier frames have accounted for
+     */
+    public boolean takesFrame(long of, long previous, long ofRound) {
+        if (of != session || (previous <= heard && !isPaused())) {
+            return true;
+        }
+        round += ofRound == round && !isPaused() ? 2 : 0;
+        return false;
     }
 
     /** So many messages were sent to a session by now. Those that were not heard will not come any more. */

@@ -4,7 +4,6 @@ import io.balsa.internal.client.RecordQueue;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.spi.Transport;
-import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -25,7 +24,7 @@ final class ReplyChannel {
     private int encoderBytes;
 
     /** While it is true, frames wait as if the transport had no room. */
-    BooleanSupplier isHeld = () -> false;
+    boolean isHeld;
 
     private long waitingSinceNs;
     private long lostBytes;
@@ -151,7 +150,7 @@ final class ReplyChannel {
     }
 
     private boolean offer(DirectBuffer frame, int offset, int length) {
-        if (isHeld.getAsBoolean()) {
+        if (isHeld) {
             return false;
         }
         return memberId == 0

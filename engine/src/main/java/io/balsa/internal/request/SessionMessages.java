@@ -1,6 +1,5 @@
 package io.balsa.internal.request;
 
-import io.balsa.codec.BooleanType;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.internal.client.OwnMessages;
 import io.balsa.internal.client.OwnSession;
@@ -18,16 +17,18 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings messages of the state machine to those whose session they are for: this process, or a client that is linked to this node and said so.
- * Messages to anybody else are dropped here, as every other node has them too. Loop thread.
+ * Stores the messages of the state machine, and brings them to those whose session they are for: this process, or a client that is linked to this
+ * node and said so. Each takes them at its own pace. Loop thread.
  */
 public final class SessionMessages implements Outbox, LoopPart {
     /** In place of both maps until a client listens, because most groups of a host have none. It stays empty. */
-    private static final Long2ObjectHashMap<MessageBatch> NONE = new Long2ObjectHashMap<>();
+    private static final Long2ObjectHashMap<RemoteSubscriber> NONE = new Long2ObjectHashMap<>();
 
-    private Long2ObjectHashMap<MessageBatch> bySession = NONE;
-    private Long2ObjectHashMap<MessageBatch> byLink = NONE;
-    private final List<MessageBatch> unsent = new ArrayList<>();
+    public final MessageBudget budget;
+
+    private Long2ObjectHashMap<RemoteSubscriber> bySession = NONE;
+    private Long2ObjectHashMap<RemoteSubscriber> byLink = NONE;
+    private final List<RemoteSubscriber> unsent = new ArrayList<>();
     private final OwnMessages ownMessages = new OwnMessages();
     private final LoopContext context;
     private final Service service;
@@ -35,22 +36,31 @@ public final class SessionMessages implements Outbox, LoopPart {
     private final LongSupplier appliedIndex;
     private final BooleanSupplier isInDisputeWithLeader;
     private boolean haveSessionsChanged;
-    private boolean mayHoldBuffers;
-    private boolean hasOrderedClients;
 
-    /** Null until a message is kept. */
-    private @Nullable MessageHistory history;
+    /** Whether this process may have messages to take, or its session may have ended. */
+    private boolean isOwnDue;
+
+    /** Null until there is a message or a listener. */
+    private @Nullable MessageStore store;
+
+    /** Null until a client listens. */
+    private @Nullable MessageFrames frames;
+
+    /** Null unless this process listens to a session. */
+    private @Nullable Subscriber self;
 
     public SessionMessages(
             LoopContext context,
             Service service,
             OwnSession own,
+            MessageBudget budget,
             LongSupplier appliedIndex,
             BooleanSupplier isInDisputeWithLeader) {
         this.isInDisputeWithLeader = isInDisputeWithLeader;
         this.context = context;
         this.service = service;
         this.own = own;
+        this.budget = budget;
         this.appliedIndex = appliedIndex;
         service.sendTo(this);
     }
@@ -60,49 +70,43 @@ public final class SessionMessages implements Outbox, LoopPart {
         return ownMessages;
     }
 
+    private MessageStore store() {
+        store = store == null
+                ? new MessageStore(budget, context.raft().envelope().groupId())
+                : store;
+        return store;
+    }
+
+    private MessageFrames frames() {
+        frames = frames == null ? new MessageFrames(context) : frames;
+        return frames;
+    }
+
     @Override
-    public void send(SessionMessage message) {
-        if (service.isHalted()) {
+    public void send(long session, SessionMessage message, long broadcast, boolean isToCaller) {
+        // First, so that the budget knows who waits for the message.
+        skip(message.session(), message.number());
+        if (isSilenced()) {
             return;
         }
-        if (isInDisputeWithLeader.getAsBoolean()) {
-            skip(message.session(), message.number());
-            return;
-        }
-        ownMessages.onMessage(message);
-        for (MessageBatch batch = bySession.get(message.session()); batch != null; batch = batch.other) {
-            catchUp(batch);
-            if (mayListen(batch) && batch.add(message, termOf(message))) {
-                list(batch);
-            }
+        store().add(session, message, OwnHistory.termOf(context.raft(), message.index()), broadcast);
+        if (isToCaller && self != null && self.session == message.session()) {
+            self.charge(message);
+        } else if (isToCaller && bySession.get(message.session()) instanceof RemoteSubscriber caller) {
+            caller.charge(message);
         }
     }
 
+    /** Listeners find the gap when they look for that number. */
     @Override
     public void skip(long session, long number) {
-        if (service.isHalted()) {
-            return;
+        if (self != null && self.session == session) {
+            self.publicId = service.receiverIdOf(session);
+            isOwnDue = true;
         }
-        ownMessages.onNewest(session, number);
-        if (isSilenced()) {
-            return;
+        for (RemoteSubscriber client = bySession.get(session); client != null; client = client.other) {
+            list(client);
         }
-        for (MessageBatch batch = bySession.get(session); batch != null; batch = batch.other) {
-            catchUp(batch);
-            if (mayListen(batch) && number > batch.heard()) {
-                batch.tell(number);
-                list(batch);
-            }
-        }
-    }
-
-    @Override
-    public void keep(long session, SessionMessage message) {
-        if (isSilenced()) {
-            return;
-        }
-        history = history == null ? new MessageHistory(service.messageQueueBytes()) : history;
-        history.add(session, message, termOf(message));
     }
 
     /** Rules 49 and 53. Clients get their messages from the leader, and this process learns of a gap. */
@@ -110,31 +114,22 @@ public final class SessionMessages implements Outbox, LoopPart {
         return service.isHalted() || isInDisputeWithLeader.getAsBoolean();
     }
 
-    private long termOf(SessionMessage message) {
-        return OwnHistory.termOf(context.raft(), message.index());
+    private @Nullable Principal principalOf(RemoteSubscriber client) {
+        return context.authorizer().principalOf(client.clientLink);
     }
 
-    /** Once for each link, when this node knows the session: later hellos lag behind what is on its way. */
-    private void catchUp(MessageBatch batch) {
-        long session = batch.isCaughtUp || !mayListen(batch) ? 0 : service.receiverIdOf(batch.session);
-        if (session == 0) {
-            return;
-        }
-        batch.isCaughtUp = true;
-        if (history != null && service.messagesEverTo(batch.session) > batch.heard()) {
-            history.replay(session, batch.session, batch::add);
-        }
+    private boolean mayHaveSession(RemoteSubscriber client) {
+        Principal principal = principalOf(client);
+        return principal == null || context.authorizer().mayHaveSession(principal);
     }
 
-    private @Nullable Principal principalOf(MessageBatch batch) {
-        return context.authorizer().principalOf(batch.clientLink);
-    }
-
-    /** Rule 40. Decided for each message, because a hello may name a session before this node knows its owner. */
-    private boolean mayListen(MessageBatch batch) {
-        Principal client = principalOf(batch);
-        return client == null
-                || (context.authorizer().mayHaveSession(client) && service.isOpenTo(batch.session, client.identity()));
+    /** Rule 40. Decided in each turn that sends, because a hello may name a session before this node knows its owner. */
+    private boolean mayListen(RemoteSubscriber client) {
+        Principal principal = principalOf(client);
+        boolean may =
+                principal == null || (mayHaveSession(client) && service.isOpenTo(client.session, principal.identity()));
+        client.publicId = may ? service.receiverIdOf(client.session) : 0;
+        return may;
     }
 
     @Override
@@ -145,141 +140,244 @@ public final class SessionMessages implements Outbox, LoopPart {
     /** The survivor's uncommitted entries may have sent other messages under numbers that a client has heard, so the gap must come first. */
     @Override
     public void onRecovered() {
-        history = null;
+        dropMessages();
         onSessionsChanged();
+    }
+
+    private void dropMessages() {
+        if (store != null) {
+            store.clear();
+        }
     }
 
     /** A client says hello. */
     public void onHello(long link, ClientHelloDecoder hello) {
         long session = hello.session();
-        MessageBatch batch = byLink.get(link);
-        if (batch != null && batch.session != session) {
+        RemoteSubscriber client = byLink.get(link);
+        if (client != null && client.session != session) {
+            reportLateEviction(client);
             remove(link);
-            batch = null;
+            client = null;
         }
         if (session > 0) {
-            MessageBatch present = batch == null ? add(link, session) : batch;
-            present.heard(hello.heard());
-            present.isOrdered = hello.orderedRaw() == BooleanType.TRUE.value();
-            hasOrderedClients |= present.isOrdered;
-            compare(present);
+            RemoteSubscriber present = client == null ? add(link, session) : client;
+            present.onHello(hello);
+            list(present);
         }
     }
 
-    private MessageBatch add(long link, long session) {
-        MessageBatch batch = new MessageBatch(session, link, context, service.messageQueueBytes());
-        batch.holdWhile(service::isUnverified);
+    /** A refused command has shown the client the end of its session, while the reason waited behind messages. */
+    private void reportLateEviction(RemoteSubscriber client) {
+        if (!isSilenced() && !service.isUnverified() && mayListen(client) && service.wasEvicted(client.session)) {
+            frames().report(client, service.messagesEverTo(client.session), SessionMessage.EVICTED, 0);
+        }
+    }
+
+    private RemoteSubscriber add(long link, long session) {
+        RemoteSubscriber client = new RemoteSubscriber(session, link, store());
+        budget.add(client);
         if (byLink.isEmpty()) {
             byLink = new Long2ObjectHashMap<>();
             bySession = new Long2ObjectHashMap<>();
         }
-        byLink.put(link, batch);
+        byLink.put(link, client);
         // A client's new link replaces its earlier one. It cannot take the place of another principal's.
-        unlist(session, earlier -> Objects.equals(principalOf(earlier), principalOf(batch)));
-        batch.other = bySession.put(session, batch);
-        return batch;
+        unlist(session, earlier -> Objects.equals(principalOf(earlier), principalOf(client)));
+        client.other = bySession.put(session, client);
+        return client;
     }
 
-    private void unlist(long session, Predicate<MessageBatch> isGone) {
-        MessageBatch batch = bySession.remove(session);
-        while (batch != null) {
-            MessageBatch next = batch.other;
-            batch.other = isGone.test(batch) ? null : bySession.put(session, batch);
-            batch = next;
+    /** Removes those subscribers of a session for which the test holds. */
+    private void unlist(long session, Predicate<RemoteSubscriber> isGone) {
+        RemoteSubscriber client = bySession.remove(session);
+        while (client != null) {
+            RemoteSubscriber next = client.other;
+            if (isGone.test(client)) {
+                byLink.remove(client.clientLink);
+                unsent.remove(client);
+                budget.remove(client);
+            } else {
+                client.other = bySession.put(session, client);
+            }
+            client = next;
         }
     }
 
     /** A client's link is no more. */
     public void remove(long link) {
-        MessageBatch batch = byLink.remove(link);
-        if (batch != null) {
-            unsent.remove(batch);
-            batch.close();
-            unlist(batch.session, batch::equals);
+        RemoteSubscriber client = byLink.get(link);
+        if (client != null) {
+            unlist(client.session, client::equals);
         }
     }
 
-    /** What the client does not know, and this node does. One that has not applied the beginning of a session knows nothing of it. */
-    private void compare(MessageBatch batch) {
-        Principal client = principalOf(batch);
-        if (isSilenced() || (client != null && !context.authorizer().mayHaveSession(client))) {
-            return;
-        }
-        catchUp(batch);
-        long sent = mayListen(batch) ? messagesTo(batch.session) : ENDED;
-        if (sent == ENDED || sent > batch.heard()) {
-            boolean isEviction = mayListen(batch) && service.wasEvicted(batch.session);
-            if (isEviction) {
-                batch.tellLast(service.messagesEverTo(batch.session));
-            }
-            batch.tell(isEviction ? SessionMessage.EVICTED : sent);
-            list(batch);
-        }
-        if (batch.isOrdered && sent != ENDED && !service.isDiscarded()) {
-            batch.completeUpTo(sent, appliedIndex.getAsLong());
-            list(batch);
-        }
-    }
-
-    /** Before the replies of this turn leave. A client with ordered delivery holds them until it knows that it has all earlier messages. */
+    /**
+     * Before the replies of this turn leave. A client with ordered delivery holds them until it knows that it has all earlier messages. Those of
+     * another client wait here while it {@linkplain Subscriber#holdsCalls is behind}.
+     */
     public void accompany(Answers answers) {
-        for (int i = 0; hasOrderedClients && i < answers.unsent.size(); i++) {
+        for (int i = 0; frames != null && i < answers.unsent.size(); i++) {
             ReplyChannel to = answers.unsent.get(i).channel;
-            MessageBatch batch = to.memberId == 0 ? byLink.get(to.clientLink) : null;
-            if (batch != null && batch.isOrdered) {
-                compare(batch);
+            RemoteSubscriber client = to.memberId == 0 ? byLink.get(to.clientLink) : null;
+            to.isHeld = client != null
+                    && !client.isOrdered
+                    && client.holdsCalls(context.clock().nowNs());
+            if (client != null && client.isOrdered) {
+                client.isReportDue = true;
+                list(client);
             }
         }
     }
 
-    private long messagesTo(long session) {
-        long sent = service.messagesTo(session);
-        return sent == ENDED && session > appliedIndex.getAsLong() ? 0 : sent;
+    /** Whether the calls of this process wait for its listener, as {@link Subscriber#holdsCalls}. */
+    public boolean holdsOwnCalls(long nowNs) {
+        return self != null && ownMessages.ordered() == null && self.holdsCalls(nowNs);
     }
 
-    private void list(MessageBatch batch) {
-        mayHoldBuffers = true;
-        if (!batch.isListed()) {
-            batch.listed(true);
-            unsent.add(batch);
+    /** One that has not applied the beginning of a session knows nothing of it. */
+    private boolean hasEnded(long session) {
+        return service.messagesTo(session) == ENDED && session <= appliedIndex.getAsLong();
+    }
+
+    private void list(RemoteSubscriber client) {
+        if (!client.isListed) {
+            mayListen(client);
+            client.isListed = true;
+            unsent.add(client);
         }
     }
 
-    /** Sends what this turn brought. */
-    public void flush() {
+    /** Sends what listeners have room for. @return 0 if that was nothing */
+    public int flush() {
         if (isSilenced()) {
             // Its messages and their numbers may be wrong. Clients learn what they missed after the repair.
-            history = null;
+            dropMessages();
             haveSessionsChanged = true;
         } else if (haveSessionsChanged) {
             haveSessionsChanged = false;
-            byLink.forEachLong((_, batch) -> compare(batch));
-            compareOwn();
+            byLink.forEachLong((_, client) -> list(client));
+            isOwnDue = true;
         }
-        if (ownMessages.ordered() != null && ownMessages.session() == own.id() && !service.isFenced()) {
-            compareOwn();
-            ownMessages.onComplete(own.id(), appliedIndex.getAsLong());
-        }
+        int work = isOwnDue || ownMessages.ordered() != null ? flushOwn() : 0;
+        return unsent.isEmpty() ? work : work + flushClients();
+    }
+
+    private int flushClients() {
+        long before = frames().framesSent;
         for (int i = unsent.size() - 1; i >= 0; i--) {
-            MessageBatch batch = unsent.get(i);
-            if (batch.flush()) {
-                batch.listed(false);
+            RemoteSubscriber client = unsent.get(i);
+            if (flush(client)) {
+                client.isListed = false;
                 // The last one takes its place: in which order clients are sent to does not matter.
-                MessageBatch last = unsent.removeLast();
-                if (last != batch) {
+                RemoteSubscriber last = unsent.removeLast();
+                if (last != client) {
                     unsent.set(i, last);
                 }
             }
+        }
+        return (int) (frames().framesSent - before);
+    }
+
+    /** @return whether nothing is left to send before its next message or hello */
+    private boolean flush(RemoteSubscriber client) {
+        boolean mayListen = mayListen(client);
+        if (isSilenced() || client.isPaused() || !mayHaveSession(client)) {
+            return true;
+        }
+        if (service.isUnverified()) {
+            return false;
+        }
+        boolean hasEnded = !mayListen || hasEnded(client.session);
+        long newest = mayListen ? service.messagesEverTo(client.session) : 0;
+        boolean isComplete = client.isOrdered && !hasEnded && !service.isDiscarded();
+        client.isReportDue &= !hasEnded;
+        if (!frames().send(client, newest, isComplete ? appliedIndex.getAsLong() : 0)) {
+            return false;
+        }
+        boolean isEviction = mayListen && service.wasEvicted(client.session);
+        return !hasEnded || frames().report(client, client.sent, isEviction ? SessionMessage.EVICTED : ENDED, 0);
+    }
+
+    private int flushOwn() {
+        isOwnDue = false;
+        if (service.isFenced()) {
+            return 0;
+        }
+        long before = ownMessages.heard();
+        reportEviction(ownMessages.former());
+        if (self != null && self.session == ownMessages.session() && !deliverTo(self)) {
+            isOwnDue = true;
+        } else if (!isSilenced() || ownMessages.ordered() != null) {
+            reportEviction(ownMessages.session());
+            if (own.isOpen() && hasEnded(own.id())) {
+                own.onEnded(own.id());
+            }
+            ownMessages.onComplete(own.id(), appliedIndex.getAsLong());
+        }
+        return ownMessages.heard() == before ? 0 : 1;
+    }
+
+    /** @return false if the listener's queue is full */
+    private boolean deliverTo(Subscriber listener) {
+        listener.publicId = service.receiverIdOf(listener.session);
+        long newest = service.messagesEverTo(listener.session);
+        while (listener.sent < newest) {
+            SessionMessage next = listener.after(listener.sent, newest);
+            long missed = next == null ? newest : next.number() - 1;
+            if (next == null || missed > listener.sent) {
+                ownMessages.onNewest(listener.session, missed);
+                listener.onGapSent(missed);
+            } else if (ownMessages.onMessage(next)) {
+                listener.onSent(missed + 1, Subscriber.costOf(next));
+            } else {
+                return false;
+            }
+            listener.heard = listener.sent;
+        }
+        return true;
+    }
+
+    private void reportEviction(long session) {
+        if (session != 0 && !isSilenced() && service.wasEvicted(session)) {
+            ownMessages.onEvicted(session);
+        }
+    }
+
+    /** Once a turn, before calls are taken. */
+    public void followSession() {
+        ownMessages.follow(own.id());
+        if (ownMessages.session() != (self == null ? 0 : self.session)) {
+            subscribe(ownMessages.session());
+            isOwnDue = true;
+        }
+    }
+
+    /** @param session of this process; 0 for none */
+    private void subscribe(long session) {
+        if (self != null) {
+            budget.remove(self);
+        }
+        self = session == 0 ? null : new Subscriber(session, store());
+        if (self != null) {
+            budget.add(self);
         }
     }
 
     /** Between turns: gives up memory that is not in use. */
     @Override
     public void releaseBuffers() {
-        if (mayHoldBuffers) {
-            mayHoldBuffers = !unsent.isEmpty();
-            byLink.forEachLong((_, batch) -> batch.releaseBuffers());
+        if (frames != null) {
+            frames.releaseBuffers();
         }
+    }
+
+    /** The loop has ended: returns its part of the budget. */
+    public void close() {
+        subscribe(0);
+        if (!byLink.isEmpty()) {
+            List.copyOf(byLink.keySet()).forEach(this::remove);
+        }
+        dropMessages();
     }
 
     /** Whether this process or one of its clients listens to a session. */
@@ -287,38 +385,9 @@ public final class SessionMessages implements Outbox, LoopPart {
         return ownMessages.session() != 0 || !byLink.isEmpty();
     }
 
-    /** Whether every message has left. */
+    /** Whether every message has left, or waits for a client's hello. */
     @Override
     public boolean isIdle() {
-        return unsent.isEmpty();
-    }
-
-    private void compareOwn() {
-        reportEviction(ownMessages.former());
-        reportEviction(ownMessages.session());
-        long sent = own.isOpen() ? messagesTo(own.id()) : 0;
-        if (sent == ENDED) {
-            own.onEnded(own.id());
-        } else {
-            ownMessages.onNewest(own.id(), sent);
-        }
-    }
-
-    private void reportEviction(long session) {
-        if (session != 0 && service.wasEvicted(session)) {
-            ownMessages.onNewest(session, service.messagesEverTo(session));
-            ownMessages.onEvicted(session);
-        }
-    }
-
-    /** Once a turn, before calls are taken. */
-    public void followSession() {
-        long before = ownMessages.session();
-        ownMessages.follow(own.id());
-        if (history != null && ownMessages.session() != before && own.isOpen() && !service.isHalted()) {
-            // What was sent when the session opened, before this process knew its id.
-            history.replay(own.id(), own.id(), (message, _) -> ownMessages.onMessage(message));
-            compareOwn();
-        }
+        return unsent.isEmpty() && !isOwnDue;
     }
 }

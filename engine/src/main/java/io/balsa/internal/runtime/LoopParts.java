@@ -29,6 +29,7 @@ import io.balsa.internal.request.ClusterVersion;
 import io.balsa.internal.request.Forwards;
 import io.balsa.internal.request.LoadLimit;
 import io.balsa.internal.request.LoopContext;
+import io.balsa.internal.request.MessageBudget;
 import io.balsa.internal.request.PendingEntries;
 import io.balsa.internal.request.ProbeAnswers;
 import io.balsa.internal.request.Proposals;
@@ -120,7 +121,7 @@ final class LoopParts {
         forwards = add(new Forwards(context, pendingCalls, sender, session, proposals, pending));
         intake = add(new CallIntake(pendingCalls, sender, queries));
         applier = addApplier(setup, machine);
-        messages = addMessages();
+        messages = addMessages(setup.messageBudget());
         snapshots = addSnapshots(setup, names);
         connectCore(events);
         feed = addFeed(machine);
@@ -145,9 +146,9 @@ final class LoopParts {
         return applier.appliedIndex();
     }
 
-    private SessionMessages addMessages() {
+    private SessionMessages addMessages(MessageBudget budget) {
         return add(new SessionMessages(
-                context, service, session, applier::appliedIndex, applier.divergence::isInDisputeWithLeader));
+                context, service, session, budget, applier::appliedIndex, applier.divergence::isInDisputeWithLeader));
     }
 
     private boolean opposesLeader() {

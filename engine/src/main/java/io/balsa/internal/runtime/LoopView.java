@@ -4,6 +4,7 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.core.RaftView;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.request.LoadLimit;
+import io.balsa.internal.request.MessageBudget;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.node.Counters;
 import java.util.List;
@@ -34,6 +35,9 @@ public interface LoopView {
 
     /** The admission, for its totals. Loop thread. */
     LoadLimit load();
+
+    /** That of the node or host, for its totals. Loop thread. */
+    MessageBudget messageBudget();
 
     /** Compares the state machine with those of the other members. Loop thread, or before the first turn. */
     DivergenceMonitor divergence();

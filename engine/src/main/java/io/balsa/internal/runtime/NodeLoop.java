@@ -19,6 +19,7 @@ import io.balsa.internal.peer.PortWatch;
 import io.balsa.internal.repair.Repairer;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.request.LoadLimit;
+import io.balsa.internal.request.MessageBudget;
 import io.balsa.internal.request.Requester;
 import io.balsa.internal.request.SessionExpiry;
 import io.balsa.internal.statemachine.Service;
@@ -194,7 +195,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         parts.session.poll(nowNs, leader == 0 ? 0 : parts.admission.versions().of(leader, raft));
         parts.messages.followSession();
         parts.proposals.proposeUpgrades();
-        work += parts.intake.take(nowNs);
+        work += parts.messages.holdsOwnCalls(nowNs) ? 0 : parts.intake.take(nowNs);
         work += parts.forwards.send();
         parts.queries.ask();
         parts.proposals.expiry.poll();
@@ -270,7 +271,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         parts.clients.sayWelcome(parts.applier.appliedIndex());
         parts.messages.accompany(parts.answers);
         parts.answers.flush();
-        parts.messages.flush();
+        upkeep += parts.messages.flush();
         pendingCalls.flush(clock.nowNs());
         parts.stages.afterAnswering(parts.applier.appliedIndex());
     }
@@ -320,7 +321,10 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     /** In place of {@link #deliverTo}: this loop delivers outcomes and messages, in log order. */
     public void deliverInOrder(@Nullable MessageListener listener) {
-        parts.session.deliverInOrder(parts.messages.own(), listener, parts.service.messageQueueBytes());
+        parts.session.deliverInOrder(
+                parts.messages.own(),
+                listener,
+                parts.service.sessionConfig().messages().queueBytes());
     }
 
     /** From now on this node measures its lag while it is a learner. Before the first turn. */
@@ -380,6 +384,11 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     @Override
     public LoadLimit load() {
         return parts.load;
+    }
+
+    @Override
+    public MessageBudget messageBudget() {
+        return parts.messages.budget;
     }
 
     @Override
@@ -517,6 +526,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         raft.close();
         parts.queries.discard();
         parts.answers.discard();
+        parts.messages.close();
         parts.service.resultMemory().close();
         parts.feed.close();
     }
@@ -527,6 +537,8 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
             parts.answers.unknown(parts.pending.removeFirst(requester), Reason.CLOSED);
         }
         parts.queries.close();
+        parts.messages.close();
+        parts.messages.accompany(parts.answers);
         parts.answers.flush();
         parts.clients.sayGoodbyeToAll();
         transport.flush();

@@ -22,6 +22,7 @@ import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
 import io.balsa.internal.request.LoadLimit;
+import io.balsa.internal.request.MessageBudget;
 import io.balsa.internal.snapshot.SnapshotRestore;
 import io.balsa.internal.snapshot.SnapshotSetup;
 import io.balsa.internal.statemachine.Service;
@@ -73,6 +74,7 @@ public final class ReplicaAssembly {
     private @Nullable EventMemory eventMemory;
     private long transferWindowBytes = SnapshotConfig.builder().build().transferWindowBytes();
     private ClientMemory.@Nullable Budget clientBudget;
+    private @Nullable MessageBudget messageBudget;
 
     /** @param initialMembers in force while the journal holds no configuration */
     public ReplicaAssembly(
@@ -156,6 +158,12 @@ public final class ReplicaAssembly {
         return new EventLog(eventMemory == null ? new EventMemory(limits) : eventMemory, snapshots);
     }
 
+    /** Stores messages within one budget with the other replicas on its thread. */
+    public ReplicaAssembly messageBudget(MessageBudget shared) {
+        messageBudget = shared;
+        return this;
+    }
+
     /** Shares the memory for incoming snapshots and repairs with the other replicas on its thread. */
     public ReplicaAssembly transferWindows(TransferWindows shared) {
         windows = shared;
@@ -169,6 +177,10 @@ public final class ReplicaAssembly {
 
     ClientMemory clientMemory() {
         return new ClientMemory(clientBudget == null ? new ClientMemory.Budget(limits) : clientBudget);
+    }
+
+    MessageBudget messageBudget() {
+        return messageBudget == null ? new MessageBudget(service.sessionConfig().messages()) : messageBudget;
     }
 
     Latencies latencies() {

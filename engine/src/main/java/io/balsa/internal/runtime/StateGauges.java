@@ -16,6 +16,8 @@ public final class StateGauges {
     private long timersBehindMs;
     private long resultBytes;
     private long droppedResults;
+    private long messageBytes;
+    private long messageGaps;
 
     /** Of cursors with the same name, the one that is furthest behind counts. */
     public void add(LoopView loop) {
@@ -26,6 +28,8 @@ public final class StateGauges {
         // Each group reports the totals of its host.
         resultBytes = Math.max(resultBytes, service.resultMemory().totalBytes());
         droppedResults = Math.max(droppedResults, service.resultMemory().droppedResults());
+        messageBytes = Math.max(messageBytes, loop.messageBudget().bytes());
+        messageGaps = Math.max(messageGaps, loop.messageBudget().gaps());
         service.feed().oldestUnreadMs().forEach((cursor, timeMs) -> oldestUnreadMs.merge(cursor, timeMs, Math::min));
     }
 
@@ -53,6 +57,7 @@ public final class StateGauges {
                 "Retained results that were dropped at balsa.sessions.max-total-result-bytes.",
                 Map.of(),
                 (double) droppedResults));
+        metrics.addAll(messageMetrics());
         metrics.add(count("balsa.timers.pending", "Timers that are scheduled and have not fired.", timers));
         String behind = "How far the leader holds back the cluster time, because timers need more time than they get.";
         metrics.add(new Metric(
@@ -65,6 +70,15 @@ public final class StateGauges {
                 Map.of("cursor", cursor),
                 Math.max(0, nowMs - timeMs) / 1e3)));
         return metrics;
+    }
+
+    private List<Metric> messageMetrics() {
+        String retained = "Heap of the messages that are kept for slow listeners and for a failover.";
+        String gaps = "Gaps in the messages that this process has sent to listeners.";
+        return List.of(
+                new Metric(Metric.Kind.GAUGE, "balsa.messages.retained", "bytes", retained, Map.of(), (double)
+                        messageBytes),
+                new Metric(Metric.Kind.COUNTER, "balsa.messages.gaps", "", gaps, Map.of(), (double) messageGaps));
     }
 
     private static Metric count(String name, String help, long value) {

@@ -420,17 +420,13 @@ public final class DrivenReplica implements Outbox {
         return bytes;
     }
 
-    /** All sessions here are kept alive, so {@link #keep} follows, with the id that the state machine knows. */
-    @Override
-    public void send(SessionMessage message) {}
-
     @Override
     public void skip(long session, long number) {
         Objects.requireNonNull(clients.get(applier.service.publicIdOf(session))).missed++;
     }
 
     @Override
-    public void keep(long session, SessionMessage message) {
+    public void send(long session, SessionMessage message, long broadcast, boolean isToCaller) {
         Objects.requireNonNull(clients.get(session))
                 .messages
                 .add(copy(message.buffer(), message.offset(), message.length()));

@@ -10,26 +10,24 @@ public interface Outbox {
     /** Forgets what is sent. */
     Outbox NOWHERE = new Outbox() {
         @Override
-        public void send(SessionMessage message) {}
+        public void send(long session, SessionMessage message, long broadcast, boolean isToCaller) {}
 
         @Override
         public void skip(long session, long number) {}
 
         @Override
-        public void keep(long session, SessionMessage message) {}
-
-        @Override
         public void onSessionsChanged() {}
     };
 
-    /** To whoever is here of that session. */
-    void send(SessionMessage message);
+    /**
+     * @param session its id for the state machine
+     * @param broadcast 0 unless all sessions get this message; then it counts the broadcasts of this process, from 1
+     * @param isToCaller whether a command of that session has sent it
+     */
+    void send(long session, SessionMessage message, long broadcast, boolean isToCaller);
 
     /** In place of {@link #send}: the message with that number is a gap. */
     void skip(long session, long number);
-
-    /** After {@link #send}: the client may ask for this message later. {@code session}: its id for the state machine. */
-    void keep(long session, SessionMessage message);
 
     /** Sessions ended, or are those of a snapshot: what was sent to them may have passed by. */
     void onSessionsChanged();

@@ -367,12 +367,10 @@ public final class Service {
     }
 
     void reportOpened(Session session) {
-        effects.isOpeningSession = true;
         report(() -> {
             feed.events().onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs);
             stateMachine.onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs);
         });
-        effects.isOpeningSession = false;
     }
 
     void reportEnded(Session session, SessionEnd reason) {
@@ -549,7 +547,7 @@ public final class Service {
     /** Gives one command to the state machine. */
     public void apply(Command command, ResultWriter result) {
         nowMs = Math.max(nowMs, command.clusterTimeMs());
-        effects.begin(command.index());
+        effects.begin(command.index(), command.session());
         try {
             stateMachine.apply(command, result);
         } finally {
@@ -598,10 +596,10 @@ public final class Service {
         return known == null ? 0 : known.messages();
     }
 
-    /** As {@link #publicIdOf}, but also for an evicted session, whose client is still owed its last messages. */
+    /** As {@link #publicIdOf}, but also for a session that has ended and is remembered, whose client is still owed its last messages. */
     public long receiverIdOf(long session) {
         Session known = sessions.find(session);
-        return known != null && known.wasEvicted ? known.publicId : publicIdOf(session);
+        return known == null ? 0 : known.publicId;
     }
 
     /** Whether the state machine has ended that session. An ended session is remembered for its timeout. */
@@ -620,11 +618,6 @@ public final class Service {
     public boolean hasReleased(long session, long number) {
         Session known = sessions.find(session);
         return known != null && known.held == null && known.results.isReleased(number);
-    }
-
-    /** Of messages that wait for one client. */
-    public int messageQueueBytes() {
-        return config.messages().queueBytes();
     }
 
     /** The limits that a leader writes into the entries about sessions. */

@@ -19,9 +19,6 @@ final class ServiceEffects implements Effects {
     Outbox outbox = Outbox.NOWHERE;
     Supplier<String> upgradeObstacle = () -> "";
 
-    /** The client cannot receive messages yet, so they are kept for it. */
-    boolean isOpeningSession;
-
     boolean isRaisingVersion;
     boolean isUnderTest;
 
@@ -29,6 +26,12 @@ final class ServiceEffects implements Effects {
     private final SessionConfig config;
     private final SessionMessage message = new SessionMessage();
     private boolean isApplying;
+
+    /** The session whose command is being applied; 0 for none. */
+    private long caller;
+
+    private long broadcasts;
+    private boolean isBroadcasting;
     private long longMessages;
     private long earlyCalls;
     private long lostTimers;
@@ -40,7 +43,13 @@ final class ServiceEffects implements Effects {
 
     /** The state machine is called for that index, and may have effects until {@link #end}. */
     void begin(long index) {
+        begin(index, 0);
+    }
+
+    /** For a command of that session. */
+    void begin(long index, long session) {
         message.at(index);
+        caller = session;
         isApplying = true;
     }
 
@@ -128,10 +137,8 @@ final class ServiceEffects implements Effects {
             outbox.skip(to.id, to.messages());
             return true;
         }
-        outbox.send(message.to(to.id, to.messages()).payload(buffer, offset, length));
-        if (to.isKeptAlive() || isOpeningSession) {
-            outbox.keep(session, message);
-        }
+        message.to(to.id, to.messages()).payload(buffer, offset, length);
+        outbox.send(session, message, isBroadcasting ? broadcasts : 0, session == caller);
         return true;
     }
 
@@ -139,7 +146,13 @@ final class ServiceEffects implements Effects {
     public int sendToAllSessions(DirectBuffer buffer, int offset, int length) {
         requireApplying();
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
-        return Effects.super.sendToAllSessions(buffer, offset, length);
+        broadcasts++;
+        isBroadcasting = true;
+        try {
+            return Effects.super.sendToAllSessions(buffer, offset, length);
+        } finally {
+            isBroadcasting = false;
+        }
     }
 
     @Override

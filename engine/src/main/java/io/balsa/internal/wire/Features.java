@@ -14,5 +14,8 @@ public final class Features {
     /** The feed's modes with topics. */
     public static final int TOPICS = 19;
 
+    /** A node sends a client's messages again when it asks for that, and pauses them. */
+    public static final int REPEATED_MESSAGES = 19;
+
     private Features() {}
 }

@@ -29,6 +29,11 @@ public final class Heard implements MessageTaker {
     }
 
     @Override
+    public boolean hasRoom() {
+        return hasRoom;
+    }
+
+    @Override
     public boolean missed() {
         if (hasRoom) {
             numbers.add(MISSED);

@@ -98,11 +98,13 @@ class MessageThreadTest {
             last++;
         }
         assertThat(last).isBetween(10L, 20L);
+        assertThat(thread.hasRoom()).isFalse();
         release.countDown();
         assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo(Listener.WAIT);
         for (long index = 1; index <= last; index++) {
             assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo(index);
         }
+        assertThat(thread.hasRoom()).isTrue();
         assertThat(thread.evicted(1)).isTrue();
         assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo(Heard.EVICTED);
         assertThat(thread.missed()).isTrue();
@@ -110,9 +112,26 @@ class MessageThreadTest {
     }
 
     @Test
-    void whatIsLongerThanAnEighthOfTheQueueFindsNoRoom() {
-        assertThat(send(1, QUEUE_BYTES / 8)).isFalse();
-        assertThat(send(1, QUEUE_BYTES / 8 - 16)).isTrue();
+    void aGapIsReportedOnceUnlessTheListenerHasActedOnItAlready() throws InterruptedException {
+        thread.missed();
+        thread.missed();
+        send(1, 1);
+        thread.missed();
+        thread.missed();
+        thread.start("test");
+        Awaitility.await().untilAsserted(() -> assertThat(heard).containsExactly(Heard.MISSED, 1L, Heard.MISSED));
+
+        heard.clear();
+        thread.missed();
+        assertThat(heard.poll(30, TimeUnit.SECONDS)).isEqualTo(Heard.MISSED);
+    }
+
+    @Test
+    void aLongMessageEnlargesTheQueue() {
+        assertThat(send(1, QUEUE_BYTES / 2)).isTrue();
+        assertThat(send(2, 1)).isTrue();
+        thread.start("test");
+        Awaitility.await().untilAsserted(() -> assertThat(heard).containsExactly(1L, 2L));
     }
 
     @Test

@@ -53,15 +53,25 @@ class OwnMessagesTest {
     }
 
     @Test
-    void whatFindsNoRoomIsToldAsMissedOnceThereIsRoom() {
+    void whatFindsNoRoomAndIsNotRepeatedIsToldAsMissed() {
         message(SESSION, 1);
         heard.hasRoom = false;
         message(SESSION, 2, 3);
         messages.follow(SESSION);
         heard.hasRoom = true;
-        messages.follow(SESSION);
         message(SESSION, 4);
         assertThat(heard.numbers).containsExactly(1L, MISSED, 4L);
+    }
+
+    @Test
+    void aLostFrameIsAskedForOnceInEachRound() {
+        message(SESSION, 1);
+        assertThat(messages.takesFrame(SESSION, 2, 0)).isFalse();
+        assertThat(messages.takesFrame(SESSION, 3, 0)).isFalse();
+        assertThat(messages.round()).isEqualTo(2);
+        assertThat(messages.takesFrame(SESSION, 2, 2)).isFalse();
+        assertThat(messages.round()).isEqualTo(4);
+        assertThat(messages.takesFrame(SESSION, 1, 0)).isTrue();
     }
 
     @Test

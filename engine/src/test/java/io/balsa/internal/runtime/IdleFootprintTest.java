@@ -13,6 +13,7 @@ import io.balsa.internal.eventloop.Alarm;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
+import io.balsa.internal.request.MessageBudget;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.statemachine.ResultMemory;
 import io.balsa.node.Counter;
@@ -47,6 +48,7 @@ class IdleFootprintTest {
                 || object instanceof ResultMemory.Total
                 || object instanceof Alarm
                 || object instanceof ClientMemory.Budget
+                || object instanceof MessageBudget
                 || object instanceof Latencies;
     }
 

@@ -15,6 +15,7 @@ import io.balsa.api.ResultWriter;
 import io.balsa.api.RoleName;
 import io.balsa.api.StateMachine;
 import io.balsa.config.DivergenceConfig;
+import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.CallStream;
 import io.balsa.internal.client.MessageTaker;
@@ -22,6 +23,7 @@ import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.eventloop.Alarm;
 import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.request.MessageBudget;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.testing.CountingJournal;
 import java.lang.management.ManagementFactory;
@@ -53,6 +55,7 @@ class LoopAllocationTest {
     private static final int READS_PER_STALL = 300;
     private static final int MAX_STALL_NS = 4_000_000;
     private static final double MAX_BYTES_PER_COMMAND = 0.5;
+    private static final SessionConfig.Messages FILLED_BY_WARMUP = new SessionConfig.Messages(1024, 1024, 1 << 20);
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[256]);
@@ -86,6 +89,7 @@ class LoopAllocationTest {
                             io.balsa.internal.statemachine.Service.of(new Service()),
                             new Clocks(this::nowNs, () -> EPOCH_MS + nowNs / 1_000_000, random::nextLong, alarm))
                     .bufferPool(pool)
+                    .messageBudget(new MessageBudget(FILLED_BY_WARMUP))
                     .assemble();
             loop.deliverTo(tally);
             loop.divergence().start(new DivergenceConfig(10_000_000, true, 2, 0));

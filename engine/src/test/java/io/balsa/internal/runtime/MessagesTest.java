@@ -146,7 +146,7 @@ class MessagesTest {
                 usual.maxOpen(),
                 usual.maxCommands(),
                 usual.maxResultBytes(),
-                new SessionConfig.Messages(Long.BYTES - 1, usual.messages().queueBytes()),
+                new SessionConfig.Messages(Long.BYTES - 1, usual.messages().queueBytes(), 0),
                 0);
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
@@ -164,9 +164,8 @@ class MessagesTest {
         assertThat(byFollower.numbers).containsExactly(MISSED);
     }
 
-    /** No later message shows the gap: the next node does. */
     @Test
-    void aClientThatWasAwayIsToldAtOnceThatItMissedTheLastMessages() {
+    void aClientThatWasAwayGetsTheLastMessagesFromTheNextNode() {
         long session = openSession();
         Node leader = cluster.leader();
         addAndHear(1, 1);
@@ -177,11 +176,8 @@ class MessagesTest {
         assertThat(cluster.outcome(other.submit(Adder.addAndTell(1, session, 2)))
                         .isApplied())
                 .isTrue();
-        until("word of the gap", () -> heard.numbers.size() == 2);
-        assertThat(heard.numbers).containsExactly(1L, MISSED);
-        addAndHear(1, 1);
-        until("another message", () -> heard.numbers.size() == 3);
-        assertThat(heard.numbers).containsExactly(1L, MISSED, 3L);
+        until("the last messages", () -> heard.numbers.size() == 3);
+        assertThat(heard.numbers).containsExactly(1L, 2L, 2L);
     }
 
     @Test
@@ -225,9 +221,9 @@ class MessagesTest {
         assertThat(heard.numbers).containsExactly(1L, MISSED, 2L);
     }
 
-    /** The client stands still, while so much is sent to it that neither its link nor the queue before it holds all. */
+    /** The client stands still, while so much is sent to it that its link holds only a small part. */
     @Test
-    void whatFindsNoRoomOnTheWayIsToldAsMissed() {
+    void whatFindsNoRoomOnTheWayArrivesLater() {
         long session = openSession();
         transport.limitTo(2);
         for (int i = 0; i < 20; i++) {
@@ -236,9 +232,8 @@ class MessagesTest {
                     .isTrue();
         }
         transport.limitTo(LONG_ENOUGH);
-        until("word of the gap", () -> heard.numbers.contains(MISSED));
         addAndHear(1, 1);
         until("the last message", () -> heard.numbers.getLast() == 21);
-        assertThat(heard.numbers).hasSizeBetween(10_000, 90_000).startsWith(1L, 1L);
+        assertThat(heard.numbers).hasSize(100_001).doesNotContain(MISSED);
     }
 }

@@ -98,6 +98,7 @@ class OrderedDeliveryTest {
         startClient(seed % 2 == 0 ? null : new SessionTerms(60_000, null, 0), 1 << 20);
         losesTemplate = _ -> random.nextInt(20) == 0;
         runWithFailover(pending.forms(), random);
+        assertThat(recorder.gaps).isZero();
     }
 
     @ParameterizedTest
@@ -152,12 +153,12 @@ class OrderedDeliveryTest {
     }
 
     @Test
-    void messagesBeyondTheQueueAreAGap() {
+    void messagesBeyondTheQueueArriveBeforeTheirResult() {
         startClient(null, 1024);
         call(pending.forms(), CallForms.SUBMIT, Adder.addAndTell(1, 0, 100));
         awaitOutcomes();
-        assertThat(recorder.places).isSorted().hasSizeBetween(10, 50);
-        assertThat(recorder.gaps).isOne();
+        assertThat(recorder.places).isSorted().hasSize(101);
+        assertThat(recorder.gaps).isZero();
     }
 
     @Test

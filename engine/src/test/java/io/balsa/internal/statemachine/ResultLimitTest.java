@@ -27,7 +27,7 @@ class ResultLimitTest {
         final long session;
 
         Replica(int limit) {
-            var messages = new SessionConfig.Messages(Math.min(limit, MIB), 16 * MIB);
+            var messages = new SessionConfig.Messages(Math.min(limit, MIB), 16 * MIB, 0);
             log = new LogFixture(
                     Service.of(echo, new SessionConfig(1_000_000_000, 8, 1024, MIB, messages, 8 * MIB)), limit);
             log.machine.keepDigest(true);
@@ -152,7 +152,7 @@ class ResultLimitTest {
         List<String> heard = new ArrayList<>();
         replica.log.service.sendTo(new Outbox() {
             @Override
-            public void send(SessionMessage message) {
+            public void send(long session, SessionMessage message, long broadcast, boolean isToCaller) {
                 heard.add(Long.toString(message.number()));
             }
 
@@ -160,9 +160,6 @@ class ResultLimitTest {
             public void skip(long session, long number) {
                 heard.add("gap " + number);
             }
-
-            @Override
-            public void keep(long session, SessionMessage message) {}
 
             @Override
             public void onSessionsChanged() {}

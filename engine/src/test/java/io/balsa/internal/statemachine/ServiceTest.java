@@ -175,7 +175,7 @@ class ServiceTest {
         private final List<String> messages = new ArrayList<>();
 
         @Override
-        public void send(SessionMessage message) {
+        public void send(long session, SessionMessage message, long broadcast, boolean isToCaller) {
             messages.add(message.number() + " to " + message.session() + " at " + message.index() + " of "
                     + message.length() + " bytes");
         }
@@ -184,9 +184,6 @@ class ServiceTest {
         public void skip(long session, long number) {
             messages.add("gap " + number + " to " + session);
         }
-
-        @Override
-        public void keep(long session, SessionMessage message) {}
 
         @Override
         public void onSessionsChanged() {}

@@ -95,11 +95,23 @@ final class EchoedEffects {
 
         @Override
         public boolean send(long session, DirectBuffer message, int offset, int length) {
-            simulation.hearing.beforeSend(node, session, message, offset, index);
-            boolean isSent = real.send(session, message, offset, length);
-            simulation.hearing.onSend(isSent);
+            return onSend(session, message, offset, length, real.send(session, message, offset, length));
+        }
+
+        /** One call of the engine, which stores the message once. The second instance sends it to each session. */
+        @Override
+        public int sendToAllSessions(DirectBuffer message, int offset, int length) {
+            int count = real.sendToAllSessions(message, offset, length);
+            for (long session = nextSession(0); session != 0; session = nextSession(session)) {
+                onSend(session, message, offset, length, true);
+            }
+            return count;
+        }
+
+        private boolean onSend(long session, DirectBuffer message, int offset, int length, boolean isSent) {
             ofFirst = fold(ofFirst, session, Transcript.hashOf(message, offset, length));
             if (isSent) {
+                simulation.hearing.onSend(node, session, message, offset, length, index);
                 transcript.onMessage(session, message, offset, length);
             }
             return told(isSent);

@@ -4,7 +4,10 @@ import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.SessionMessage;
 import io.balsa.simulator.machine.Chance;
 import java.nio.ByteOrder;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -21,7 +24,7 @@ public final class Hearer implements MessageTaker {
     /** In place of a session: a broadcast. The number is that of the pairs which follow. */
     public static final long BROADCAST = -1;
 
-    /** One of so many is refused. */
+    /** One of so many is refused, and fewer in a burst, which would otherwise take very many round trips. */
     private static final int ROOM = 12;
 
     private final Simulation simulation;
@@ -38,6 +41,14 @@ public final class Hearer implements MessageTaker {
     /** Of the last message, as the engine has numbered it. */
     private long resumePoint;
 
+    private long arrivingPoint;
+
+    /** The nodes that its process has used while it learned of the gap after the last message. */
+    private final Set<Integer> gapNodes = new TreeSet<>();
+
+    private long stalledUntilNs = Long.MIN_VALUE;
+    private long heardAtNs;
+    private int streak;
     private boolean hasMissed;
     private boolean isResuming;
 
@@ -95,7 +106,9 @@ public final class Hearer implements MessageTaker {
 
     @Override
     public boolean message(SessionMessage message) {
-        if (chance.below(ROOM) == 0) {
+        streak = heardAtNs == simulation.nowNs() ? streak + 1 : 1;
+        heardAtNs = simulation.nowNs();
+        if (!hasRoom() || chance.below(ROOM * streak) == 0) {
             return false;
         }
         int at = find(message.buffer(), message.offset(), message.session(), resumedSession);
@@ -106,19 +119,30 @@ public final class Hearer implements MessageTaker {
         long toNumber = numberOf(message.buffer(), at);
         simulation.note("%s hears message %d to session %d", process, toNumber, toSession);
         simulation.coverage().exercised(Coverage.Feature.MESSAGE);
-        simulation.hearing.onSend(true);
         arriving = new HeardMessage(
                 toSession, toNumber, message.index(), caller.sourcesSince(0).heard());
+        arrivingPoint = message.number();
         simulation.observers().onMessage(this, toSession, toNumber);
         last = arriving;
         resumePoint = message.number();
         hasMissed = false;
+        gapNodes.clear();
         isResuming = false;
         return true;
     }
 
     @Override
+    public boolean hasRoom() {
+        return simulation.nowNs() >= stalledUntilNs;
+    }
+
+    void stallUntil(long timeNs) {
+        stalledUntilNs = Math.max(stalledUntilNs, timeNs);
+    }
+
+    @Override
     public boolean missed() {
+        gapNodes.add(caller instanceof RemoteProcess remote ? remote.dialedNode() : caller.nodeId());
         if (chance.below(ROOM) == 0) {
             return false;
         }
@@ -157,6 +181,31 @@ public final class Hearer implements MessageTaker {
     /** Whether its last message is one that an earlier process has heard. */
     public boolean isResuming() {
         return isResuming;
+    }
+
+    /**
+     * During {@link NodeObserver#onMessage}: whether a recovery may lie between the last message and this one of the same session. Only then do
+     * the engine's numbers advance more than those of the state machine.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean hasCrossedRecovery() {
+        return arrivingPoint - resumePoint != arriving.number() - last.number()
+                || !arriving.histories().equals(last.histories());
+    }
+
+    /**
+     * The runs of nodes that can have reported that message as missed, since the last one that it heard.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public Stream<ComputedMessages> sourcesOfGap(long session, long number) {
+        return gapNodes.stream().flatMap(node -> simulation.hearing.runsOf(node, session, number));
+    }
+
+    /** @hidden Internal, not part of the API. */
+    public boolean isRemote() {
+        return caller instanceof RemoteProcess;
     }
 
     /** Whether it was told of a gap behind the last message. */

@@ -1,13 +1,15 @@
 package io.balsa.simulator;
 
 import io.balsa.simulator.machine.SimHistory;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the delivery of messages itself, with a state machine that numbers them, from {@link #begin} on. For the messages of any other state
@@ -20,11 +22,14 @@ public final class Hearing {
     /** The number of the last message that any node has sent. */
     private final Map<Recipient, Long> newest = new LinkedHashMap<>();
 
-    private @Nullable Runnable unreported;
+    private final Map<Message, Long> firstSentNs = new HashMap<>();
+    private final Map<Integer, List<ComputedMessages>> runs = new HashMap<>();
 
     private boolean hasBegun;
 
     private record Recipient(SimHistory history, long session) {}
+
+    private record Message(long session, long number) {}
 
     Hearing(Simulation simulation) {
         this.simulation = simulation;
@@ -44,24 +49,49 @@ public final class Hearing {
         return hasBegun;
     }
 
-    /** A state machine is about to send a message. A process in the same node hears it before that call returns. */
-    void beforeSend(Node sender, long session, DirectBuffer message, int offset, long index) {
+    /** A run of a node's process begins. */
+    void onStart(Node node) {
+        List<ComputedMessages> ofNode = runs.computeIfAbsent(node.id(), _ -> new ArrayList<>());
+        if (!ofNode.isEmpty()) {
+            ofNode.getLast().replacedAtNs = simulation.nowNs();
+        }
+        ofNode.add(new ComputedMessages(node.id(), node.options().sessions().messages()));
+    }
+
+    /** The engine has taken a message from a state machine. Nobody hears it before the end of the command. */
+    void onSend(Node sender, long session, DirectBuffer message, int offset, int length, long index) {
         if (hasBegun) {
             long number = Hearer.numberOf(message, Hearer.find(message, offset, session, session));
             Recipient recipient = new Recipient(simulation.network().histories().of(sender.id()), session);
-            unreported = () -> {
-                newest.merge(recipient, number, Math::max);
-                simulation.observers().onSend(sender, session, number, index);
-            };
+            newest.merge(recipient, number, Math::max);
+            firstSentNs.putIfAbsent(new Message(session, number), simulation.nowNs());
+            if (runs.get(sender.id()) instanceof List<ComputedMessages> ofNode) {
+                ofNode.getLast().add(session, number, length);
+            }
+            simulation.observers().onSend(sender, session, number, index);
         }
     }
 
-    /** As soon as it is known whether the engine has taken that message. */
-    void onSend(boolean isTaken) {
-        if (isTaken && unreported != null) {
-            unreported.run();
+    /** The runs of a node that can have reported that message as missed. The frame may arrive after a restart. */
+    Stream<ComputedMessages> runsOf(int node, long session, long number) {
+        long sentNs = firstSentNs.getOrDefault(new Message(session, number), Long.MIN_VALUE);
+        return runs.getOrDefault(node, List.of()).stream().filter(run -> run.replacedAtNs >= sentNs);
+    }
+
+    /**
+     * A listener takes no message for so long.
+     *
+     * @param of the node of its process, or negative for a remote client
+     * @return false if there is none
+     */
+    public boolean stall(int of, long ns) {
+        List<Hearer> found = hearers(node -> node.id() == of)
+                .filter(hearer -> hearer.isRemote() == (of < 0))
+                .toList();
+        if (!found.isEmpty()) {
+            found.get(Math.floorMod(of, found.size())).stallUntil(simulation.nowNs() + ns);
         }
-        unreported = null;
+        return !found.isEmpty();
     }
 
     /** Whether any node has sent a message. */

@@ -243,6 +243,7 @@ abstract class Host implements Caller {
             Hearer made = new Hearer(simulation, this, node.toString(), chance.branch(HEARING + lives));
             present.loop().deliverTo(made);
             hearer = made;
+            simulation.hearing.onStart(node);
         } else if (present != null && simulation.options().testsStateMachine()) {
             present.loop().deliverTo(inbox);
         }

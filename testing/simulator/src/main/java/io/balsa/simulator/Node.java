@@ -7,6 +7,7 @@ import io.balsa.api.PeerStatus;
 import io.balsa.api.RemovedException;
 import io.balsa.api.RoleName;
 import io.balsa.internal.core.Raft;
+import io.balsa.internal.request.MessageBudget;
 import io.balsa.internal.runtime.HostedLoop;
 import io.balsa.internal.runtime.NodeLoop;
 import io.balsa.internal.statemachine.ResultMemory;
@@ -533,6 +534,16 @@ public final class Node {
     public @Nullable ResultMemory resultMemory() {
         NodeLoop loop = loop();
         return loop == null ? null : loop.service().resultMemory();
+    }
+
+    /**
+     * That of its node or host; null before it ever started.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public @Nullable MessageBudget messageBudget() {
+        NodeLoop loop = loop();
+        return loop == null ? null : loop.messageBudget();
     }
 
     /**

@@ -35,6 +35,8 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
     private static final long WATCH_NS = 1_000_000_000;
     /** The longest sleep with calls in flight, by which a check for their loss may be late. */
     private static final long WAITING_NS = 20_000_000;
+    /** The longest sleep while the listener's queue is full. */
+    private static final long PAUSED_NS = 2_000_000;
 
     private final CurrentLink transport;
     /** Null for the client of a group, whose links belong to its shard. */
@@ -166,6 +168,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         if (!own.isClosing()) {
             messages.follow(own.id(), own.heardBefore());
         }
+        messages.resumeIfRoom();
         work += connection.drive(nowNs);
         // After a pause the leader must answer again before it is sent the request to close the session.
         if (!own.isCloseDue() || !connection.isAtLeader() || connection.takesRequests()) {
@@ -255,7 +258,8 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         long callsNs = Math.min(pendingCalls.idleNs(turnedAtNs), pendingCalls.isQuiet() ? Long.MAX_VALUE : WAITING_NS);
         long sessionNs = own.hasWork() ? WAITING_NS / 2 : own.untilKeepAliveNs();
         long linksNs = Math.min(connection.idleNs(), ownLinks == null ? Long.MAX_VALUE : ownLinks.idleNs());
-        return Math.max(0, Math.min(callsNs, Math.min(linksNs, sessionNs)));
+        long listenerNs = messages.isPaused() ? PAUSED_NS : Long.MAX_VALUE;
+        return Math.max(0, Math.min(Math.min(callsNs, listenerNs), Math.min(linksNs, sessionNs)));
     }
 
     private int refuseAll(long nowNs) {

@@ -24,6 +24,7 @@ final class Greeting {
     private final OwnMessages messages;
     final SeenLog seen;
     private long toldSession;
+    private long toldRound;
     private long firstNonce;
     private long nonce;
     private boolean isSubscribed;
@@ -39,9 +40,9 @@ final class Greeting {
         this.messages = messages;
     }
 
-    /** Whether the node does not know yet for which session this client wants messages. */
+    /** Whether the node does not know yet for which session this client wants messages, or that it is to pause or repeat them. */
     boolean hasNews() {
-        return session() != toldSession;
+        return session() != toldSession || messages.round() != toldRound;
     }
 
     /** A recovered cluster may have given the id to the session of another client. */
@@ -97,6 +98,7 @@ final class Greeting {
                 .seenTerm(asked == null ? 0 : asked.term())
                 .seenInTerm(asked == null ? 0 : seen.inTerm())
                 .heard(messages.heard())
+                .round(messages.round())
                 .subscribes(transport.monitorsLink() ? BooleanType.TRUE : BooleanType.FALSE)
                 .ordered(messages.ordered() == null ? BooleanType.FALSE : BooleanType.TRUE);
         if (!transport.send(frame, 0, Envelope.LENGTH + HELLO_BLOCK_LENGTH)) {
@@ -105,6 +107,7 @@ final class Greeting {
         nonce++;
         isSubscribed = transport.monitorsLink();
         toldSession = session();
+        toldRound = messages.round();
         return true;
     }
 

@@ -17,6 +17,7 @@ import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.client.StoppedReplicas;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReceivedFrame.Speaker;
 import io.balsa.spi.ClientTransport;
@@ -235,19 +236,35 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
     /** Messages of the state machine. @return false when a number is impossible; the rest of the frame is then ignored */
     private boolean onMessages(DirectBuffer frame) {
         messages.wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
-        connection.history.onFrame(received.blockLength() < MessagesDecoder.BLOCK_LENGTH ? 0 : messages.lastTerm());
+        boolean isShort = received.blockLength() <= MessagesDecoder.lastTermEncodingOffset();
+        connection.history.onFrame(isShort ? 0 : messages.lastTerm());
         long of = messages.session();
         long newest = messages.newest();
+        boolean canRepeat = received.version() >= Features.REPEATED_MESSAGES;
+        // A frame without the later fields has one message.
+        boolean isFull = received.blockLength() >= MessagesDecoder.BLOCK_LENGTH;
+        if (canRepeat
+                && !ownMessages.takesFrame(
+                        of, isFull ? messages.previous() : newest - 1, isFull ? messages.round() : -1)) {
+            return true;
+        }
         for (MessageDecoder next : messages.message()) {
             if (!Plausible.isCount(next.number())) {
                 return false;
             }
             message.to(of, next.number()).at(next.index());
-            connection.history.onMessage(next.index());
             int payload = messages.limit() + MessageDecoder.payloadHeaderLength();
-            ownMessages.onMessage(message.payload(frame, payload, next.payloadLength()));
+            if (!ownMessages.onMessage(message.payload(frame, payload, next.payloadLength())) && canRepeat) {
+                ownMessages.pause();
+                return true;
+            }
+            connection.history.onMessage(next.index());
             next.skipPayload();
         }
+        return onNewest(of, newest);
+    }
+
+    private boolean onNewest(long of, long newest) {
         if (newest == SessionMessage.EVICTED) {
             ownMessages.onEvicted(of);
         }

@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The embedder's listeners of one replica. By default each is called on a virtual thread of its own, so a slow one delays no other group. */
 public final class GroupListeners {
+    /** A host may have very many listeners, so what they have not taken waits within its budget instead. */
+    private static final int QUEUE_BYTES = 64 * 1024;
+
     private final String group;
-    private final int messageQueueBytes;
     private final @Nullable ListenerThread events;
     private final @Nullable MessageListener messageListener;
     private final boolean isOrdered;
@@ -28,7 +30,6 @@ public final class GroupListeners {
         this.isOrdered = isOrdered;
         this.group = group;
         this.messageListener = messageListener;
-        messageQueueBytes = config.sessions().messages().queueBytes();
         events = listener == null
                 ? null
                 : new ListenerThread(
@@ -59,7 +60,7 @@ public final class GroupListeners {
         if (isOrdered) {
             loop.deliverInOrder(messageListener);
         } else if (messageListener != null) {
-            messages = MessageThread.growing(messageListener, messageQueueBytes, onOutOfMemory);
+            messages = MessageThread.growing(messageListener, QUEUE_BYTES, onOutOfMemory);
             loop.deliverTo(messages);
             messages.start("balsa-messages-" + group);
         }

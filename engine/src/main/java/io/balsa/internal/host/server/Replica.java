@@ -242,6 +242,7 @@ public final class Replica extends RunQueue.Item {
                 .feedReaders(config.section(SecurityConfig.class).feedReaders())
                 .clientBudget(shard.clientBudget)
                 .eventMemory(shard.eventMemory)
+                .messageBudget(shard.messageBudget)
                 .transferWindows(shard.transferWindows)
                 .sharedLatencies(shard.latencies)
                 .divergenceChecks(config.section(DivergenceConfig.class), shard.hashBudget)

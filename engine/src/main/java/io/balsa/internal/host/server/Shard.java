@@ -21,6 +21,7 @@ import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
+import io.balsa.internal.request.MessageBudget;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.ShardWatchdog;
@@ -69,6 +70,7 @@ public final class Shard implements Loop {
 
     final BufferPool pool;
     final ClientMemory.Budget clientBudget;
+    final MessageBudget messageBudget;
     final ResultMemory.Total retainedResults = new ResultMemory.Total();
     final HashBudget hashBudget;
     final EventMemory eventMemory;
@@ -142,6 +144,7 @@ public final class Shard implements Loop {
         groupConfig = ofGroups(setup.config().raft());
         pool = new BufferPool(hostConfig.maxIdleBufferBytes());
         clientBudget = new ClientMemory.Budget(setup.config().limits());
+        messageBudget = new MessageBudget(setup.config().sessions().messages());
         transferWindows = new TransferWindows(setup.config().snapshots().transferWindowBytes());
         eventMemory = new EventMemory(setup.config().limits());
         hashBudget = new HashBudget(setup.config().section(DivergenceConfig.class));

@@ -6,6 +6,7 @@ import io.balsa.cli.doctor.ConfigChecks;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.Rules;
+import io.balsa.config.SessionConfig;
 import io.balsa.config.WarmUpConfig;
 import io.balsa.internal.platform.JvmFlags;
 import io.balsa.internal.security.Credentials;
@@ -27,6 +28,8 @@ public final class RunningNode implements AutoCloseable {
 
     /** Percent of the heap. Keys have 60, clients 25 and scripts 10. */
     private static final int FOR_RESULTS = 4;
+
+    private static final int FOR_MESSAGES = 1;
 
     /** Steps that closing a node may take, each at most {@code balsa.limits.close-timeout}, and some seconds for the rest. */
     private static final int CLOSE_STEPS = 4;
@@ -66,7 +69,7 @@ public final class RunningNode implements AutoCloseable {
             return start(config.with("balsa.warm-up.duration = 0s"));
         }
         // Ports share their credentials, and so change together, only if they open the same configuration.
-        BalsaConfig effective = withResultShare(config);
+        BalsaConfig effective = withMessageShare(withResultShare(config));
         Credentials credentials = Credentials.open(effective);
         try {
             return start(effective, credentials);
@@ -143,6 +146,13 @@ public final class RunningNode implements AutoCloseable {
                 ? config
                 : config.with(
                         "balsa.sessions.max-total-result-bytes = " + heapBytes(config.limits()) / 100 * FOR_RESULTS);
+    }
+
+    /** Nor does its default for messages. */
+    static BalsaConfig withMessageShare(BalsaConfig config) {
+        SessionConfig.Messages messages = config.sessions().messages();
+        long bytes = Math.max(heapBytes(config.limits()) / 100 * FOR_MESSAGES, messages.leastTotalBytes());
+        return messages.maxTotalBytes() > 0 ? config : config.with("balsa.sessions.max-total-message-bytes = " + bytes);
     }
 
     /** What the node's own queues may take is not the server's. */

@@ -49,6 +49,7 @@ public final class Checkers implements StepObserver, NodeObserver {
             RecoveryTruth::new,
             RepairKeepsPromises::new,
             MessagesInOrder::new,
+            MessagesKept::new,
             ResultsInLimit::new,
             ResultsBounded::new,
             CommandsInLimit::new,

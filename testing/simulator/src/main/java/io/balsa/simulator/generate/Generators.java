@@ -80,7 +80,8 @@ public final class Generators {
             of("dropped-results", 0.12, FeatureChoice::withDroppedResults),
             exclusive("absent-witness", 0.02, SpreadTrouble::withAbsentWitness),
             exclusive("costly-timers", 0.02, CostlyTimers::draw),
-            of("events", 0.12, EventTrouble::draw));
+            of("events", 0.12, EventTrouble::draw),
+            of("message-bursts", 0.3, MessageTrouble::draw));
 
     private static final int ONLY_SNAPSHOT_BYTES = 8_192;
 

@@ -28,21 +28,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class Letters implements StateMachine {
     private static final int SHARE = 4;
+    private static final int BURST_SHARE = 32;
     private static final int PERCENT = 100;
 
     private final Alarms alarms;
     private final boolean reportsSessions;
     private final boolean areLong;
     private final int evictedPercent;
+    private final int burst;
     private final TreeMap<Long, Long> sent = new TreeMap<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[LongOutput.MAX_LENGTH]);
     private @Nullable Effects effects;
 
     /**
      * {@code filling}: so many bytes more are in each snapshot. {@code reportsSessions}: session events send messages too. {@code areLong}: as
-     * {@link LongOutput} says. {@code evictedPercent}: as {@link Parameter#EVICTED_PERCENT}.
+     * {@link LongOutput} says. {@code evictedPercent}: as {@link Parameter#EVICTED_PERCENT}. {@code burst}: as {@link Parameter#MESSAGE_BURST}.
      */
-    Letters(int filling, boolean reportsSessions, boolean areLong, int evictedPercent) {
+    Letters(int filling, boolean reportsSessions, boolean areLong, int evictedPercent, int burst) {
+        this.burst = burst;
         this.evictedPercent = evictedPercent;
         this.areLong = areLong;
         this.reportsSessions = reportsSessions;
@@ -61,6 +64,10 @@ final class Letters implements StateMachine {
         send(command.session());
         if (Math.floorMod(Chance.mix(command.index()), SHARE) == 0) {
             sendToAnother(command.session());
+        }
+        long drawn = Chance.mix(31 * command.index()) >>> 1;
+        for (long left = drawn % BURST_SHARE == 0 ? drawn / BURST_SHARE % (burst + 1) : 0; left > 0; left--) {
+            send(command.session());
         }
         manageSessions(command.index());
     }

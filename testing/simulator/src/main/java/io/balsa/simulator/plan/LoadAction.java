@@ -1,6 +1,7 @@
 package io.balsa.simulator.plan;
 
 import io.balsa.simulator.NamedCursor;
+import io.balsa.simulator.Node;
 
 /** What clients do beside their steady load. */
 public sealed interface LoadAction extends Action {
@@ -15,6 +16,19 @@ public sealed interface LoadAction extends Action {
         @Override
         public boolean perform(Stage stage) {
             return stage.clients.test(this);
+        }
+    }
+
+    /**
+     * A listener takes no message for so long.
+     *
+     * @param of the node of its process; 0 for the leader, negative for a remote client
+     */
+    record StallListener(int of, long ms) implements LoadAction {
+        @Override
+        public boolean perform(Stage stage) {
+            Node leader = of == 0 ? stage.leader() : null;
+            return stage.simulation().hearing.stall(leader == null ? of : leader.id(), ms * Stage.MS);
         }
     }
 

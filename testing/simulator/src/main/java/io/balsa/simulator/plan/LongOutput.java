@@ -34,7 +34,10 @@ final class LongOutput {
                         usual.maxOpen(),
                         usual.maxCommands(),
                         usual.maxResultBytes(),
-                        new SessionConfig.Messages(limit, usual.messages().queueBytes()),
+                        new SessionConfig.Messages(
+                                limit,
+                                usual.messages().queueBytes(),
+                                usual.messages().maxTotalBytes()),
                         dropsResults ? RETAINED_STEP * share : 0));
     }
 

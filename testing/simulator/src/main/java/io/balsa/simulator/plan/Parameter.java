@@ -144,7 +144,11 @@ public enum Parameter {
     /** 1: windows, queues and the work of a turn have their default limits, whatever other parameters say, and buffers hold megabytes. */
     DEFAULT_LIMITS(0, 0, 1),
     /** The state machine publishes events to so many topics, from which the readers of {@link #FEED_EVENTS} choose. */
-    TOPICS(0, 0, 5);
+    TOPICS(0, 0, 5),
+    /** Some commands send up to so many more messages to their own session. Needs messages. */
+    MESSAGE_BURST(0, 0, 400),
+    /** {@code balsa.sessions.max-total-message-bytes}; 0 for the default. */
+    MESSAGE_BYTES(0, 1 << 16, 1 << 18);
 
     /** The value of {@link #PROVISIONING} that has a generator of its own. */
     public static final int EMPTY_MAJORITY = 5;
@@ -165,6 +169,8 @@ public enum Parameter {
         APART.add(DEFAULT_LIMITS);
         APART.add(LEASE_DRIFT_PPM);
         APART.add(MESSAGES);
+        APART.add(MESSAGE_BURST);
+        APART.add(MESSAGE_BYTES);
         APART.add(SESSION_MS);
         APART.add(CLOCK_SKEW_MS);
         APART.add(BOOTSTRAP_WAIT_TIMES);

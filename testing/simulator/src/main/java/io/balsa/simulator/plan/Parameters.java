@@ -220,11 +220,17 @@ public final class Parameters {
 
     private SessionConfig sessions() {
         SessionConfig usual = SessionConfig.DEFAULT;
+        int messageBytes = get(Parameter.MESSAGE_BYTES);
         return new SessionConfig(
                 get(Parameter.SESSION_MS) == 0 ? usual.timeoutNs() : ns(Parameter.SESSION_MS),
                 get(Parameter.MAX_SESSIONS) == 0 ? usual.maxOpen() : get(Parameter.MAX_SESSIONS),
                 get(Parameter.RESERVED_PERCENT) == 0 ? usual.maxCommands() : FEW_COMMANDS,
-                usual.maxResultBytes());
+                usual.maxResultBytes(),
+                messageBytes == 0
+                        ? usual.messages()
+                        : new SessionConfig.Messages(
+                                messageBytes / 16, usual.messages().queueBytes(), messageBytes),
+                usual.maxTotalResultBytes());
     }
 
     private StateMachine stateMachine() {
@@ -245,7 +251,8 @@ public final class Parameters {
                     filling,
                     get(Parameter.CLIENT_RESTARTS) != 0,
                     get(Parameter.LONG_OUTPUT) != 0,
-                    get(Parameter.EVICTED_PERCENT));
+                    get(Parameter.EVICTED_PERCENT),
+                    get(Parameter.MESSAGE_BURST));
         }
         return get(Parameter.SESSIONS) == 0 ? new Registers(filling) : new Alarms(filling);
     }

@@ -23,6 +23,16 @@ class HeapSharesTest {
     }
 
     @Test
+    void messagesFitThereToo() {
+        long heap = Runtime.getRuntime().maxMemory();
+        MemoryConfig server = new MemoryConfig(0, 0, 0).of(heap);
+
+        assertThat(RunningNode.withMessageShare(CONFIG).sessions().messages().maxTotalBytes())
+                .isPositive()
+                .isLessThan(heap - server.maxMemory() - server.maxMemoryClients() - heap / 10 - resultBytes(CONFIG));
+    }
+
+    @Test
     void aConfiguredLimitStays() {
         assertThat(resultBytes(CONFIG.with("balsa.sessions.max-total-result-bytes = 1GiB")))
                 .isEqualTo(1L << 30);

@@ -1,0 +1,138 @@
+package io.balsa.internal.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.config.SessionConfig;
+import io.balsa.internal.client.SessionMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MessageStoreTest {
+    private static final int LIMIT = 256 * 1024;
+    private static final int MAX_LENGTH = 8 * 1024;
+
+    private final MessageBudget budget = new MessageBudget(new SessionConfig.Messages(MAX_LENGTH, 1024, LIMIT));
+    private final MessageStore store = new MessageStore(budget, 1);
+    private final UnsafeBuffer payload = new UnsafeBuffer(new byte[MAX_LENGTH]);
+    private long index;
+    private long broadcasts;
+
+    /** A session with its listener. Each message holds its own index. */
+    private final class Session {
+        final Subscriber listener;
+        final List<Long> indexes = new ArrayList<>();
+
+        Session(long id, MessageStore in) {
+            listener = new Subscriber(id, in);
+            listener.publicId = id;
+        }
+
+        Session listening() {
+            budget.add(listener);
+            return this;
+        }
+
+        void send(int length) {
+            payload.putLong(0, ++index);
+            add(length, 0);
+        }
+
+        void add(int length, long broadcast) {
+            indexes.add(index);
+            var message = new SessionMessage().to(listener.session, indexes.size());
+            listener.store.add(listener.session, message.at(index).payload(payload, 0, length), 1, broadcast);
+            assertThat(budget.bytes()).isLessThanOrEqualTo(LIMIT);
+        }
+
+        /** @return how many it has missed */
+        long readAll() {
+            long missed = indexes.size() - listener.heard;
+            for (; listener.after(listener.heard, indexes.size()) instanceof SessionMessage next; missed--) {
+                assertThat(next.index()).isEqualTo(indexes.get((int) next.number() - 1));
+                assertThat(next.buffer().getLong(next.offset())).isEqualTo(next.index());
+                listener.heard = next.number();
+            }
+            listener.heard = indexes.size();
+            listener.sent = listener.heard;
+            return missed;
+        }
+    }
+
+    private void broadcast(List<Session> sessions, int length) {
+        payload.putLong(0, ++index);
+        broadcasts++;
+        sessions.forEach(session -> session.add(length, broadcasts));
+    }
+
+    @Test
+    void aBroadcastIsStoredOnce() {
+        List<Session> sessions = IntStream.rangeClosed(1, 100)
+                .mapToObj(id -> new Session(id, store))
+                .toList();
+        for (int i = 0; i < 1_000; i++) {
+            broadcast(sessions, 64);
+        }
+        assertThat(sessions).allMatch(session -> session.readAll() == 0);
+        assertThat(budget.bytes()).isLessThan(LIMIT * 2 / 3);
+    }
+
+    @Test
+    void theNewestMessagesStayForAListenerThatIsElsewhere() {
+        Session stalled = new Session(1, store).listening();
+        Session elsewhere = new Session(2, store);
+        for (int i = 0; i < 10_000; i++) {
+            stalled.send(100);
+            elsewhere.send(8);
+            if (i % 200 == 0) {
+                assertThat(elsewhere.readAll()).isZero();
+            }
+        }
+        assertThat(stalled.readAll()).isPositive();
+    }
+
+    @Test
+    void theGroupsOfAHostShareTheBudget() {
+        Session light = new Session(1, store).listening();
+        MessageStore other = new MessageStore(budget, 2);
+        Session heavy = new Session(1, other).listening();
+        IntStream.range(0, 500).forEach(_ -> light.send(64));
+        IntStream.range(0, 5_000).forEach(_ -> heavy.send(64));
+
+        assertThat(light.readAll()).isZero();
+        assertThat(heavy.readAll()).isPositive();
+        assertThat(budget.gaps()).isOne();
+
+        budget.remove(heavy.listener);
+        other.clear();
+        IntStream.range(0, 1_800).forEach(_ -> light.send(64));
+        assertThat(light.readAll()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aListenerThatKeepsReadingFindsEveryMessageAmongAnyOthers(int seed) {
+        Random random = new Random(seed);
+        List<Session> sessions = IntStream.rangeClosed(1, 8)
+                .mapToObj(id -> id <= 4 ? new Session(id, store).listening() : new Session(id, store))
+                .toList();
+        for (int i = 1; i <= 10_000; i++) {
+            int length = Long.BYTES + random.nextInt(random.nextInt(100) == 0 ? MAX_LENGTH - Long.BYTES : 100);
+            if (random.nextInt(3) == 0) {
+                broadcast(sessions, length);
+            } else {
+                sessions.get(random.nextInt(sessions.size())).send(length);
+            }
+            if (i % 100 == 0) {
+                assertThat(sessions.get(0).readAll()).isZero();
+                assertThat(sessions.get(1).readAll()).isZero();
+            }
+        }
+        assertThat(sessions.subList(2, 8)).allMatch(session -> session.readAll() > 0);
+    }
+}
