@@ -9,7 +9,7 @@ import io.balsa.simulator.SimEvent;
 import io.balsa.simulator.check.FeedRecord.Position;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,7 +26,7 @@ final class FeedInputs implements NodeObserver {
     private final Map<Integer, Input> nodes = new TreeMap<>();
 
     /** Only here does the result of a state machine without types count as a rejection (Rule 72). */
-    private final Set<Entry> guarded = new HashSet<>();
+    private final Set<Entry> guarded = new LinkedHashSet<>();
 
     private record Entry(long index, long term) {}
 

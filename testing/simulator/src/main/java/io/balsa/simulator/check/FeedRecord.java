@@ -5,7 +5,6 @@ import io.balsa.simulator.FeedSelection;
 import io.balsa.simulator.SimEvent;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,7 +34,7 @@ public final class FeedRecord {
             @Nullable Identity caller) {}
 
     /** Whether the state machine has rejected each command. Missing where the cluster's version does not mark that yet. */
-    final Map<Long, Boolean> rejected = new HashMap<>();
+    final Map<Long, Boolean> rejected = new TreeMap<>();
 
     /**
      * Before the command at an index, and after so many of its events, whether a reader asks for them or not.
