@@ -1,6 +1,7 @@
 package io.balsa.internal.feed;
 
 import io.balsa.api.Member;
+import io.balsa.api.Membership;
 import io.balsa.codec.FeedPageDecoder;
 import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.codec.FeedStatus;
@@ -8,11 +9,14 @@ import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.client.feed.PagesAhead;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.wire.Envelope;
+import io.balsa.spi.SnapshotHead;
 import java.util.ArrayDeque;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +88,11 @@ final class Relay {
         isAnySilent = false;
         firstIndex = Long.MAX_VALUE;
         unasked.clear();
-        for (Member member : raft.membership().all()) {
+        // A new member's log has no configuration until it is backfilled, which waits for the events.
+        Membership members = raft.backfillTarget() instanceof SnapshotHead target
+                ? MembershipCodec.decode(new UnsafeBuffer(target.configuration()), 0)
+                : raft.membership();
+        for (Member member : members.all()) {
             if (member.id() == raft.envelope().nodeId()) {
                 continue;
             }
