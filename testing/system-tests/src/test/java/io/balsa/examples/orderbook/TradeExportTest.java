@@ -150,7 +150,7 @@ class TradeExportTest {
         }
     }
 
-    /** The exporter stores the trades of that one command in several transactions, and is killed after the first. */
+    /** The exporter and the leader are killed as soon as the table has trades of that one command. */
     private void sweep() throws Exception {
         for (int offered = 1; offered <= SWEEP; offered++) {
             submit(Place.of(Side.SELL, 1_000 + offered % 100, 1));

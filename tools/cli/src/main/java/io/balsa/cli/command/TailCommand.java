@@ -390,7 +390,7 @@ final class TailCommand implements Callable<Integer> {
     /** A queue's cursor stays on its last command, which the next start compares. */
     private CompletableFuture<Void> commit(CommandFeed feed) throws IOException {
         if (cursor != null && (printsEvents || !topics.isEmpty())) {
-            // A poll may end among the events of an index, and a quiet topic must not hold the log.
+            // Not after the last line, because a quiet topic would then hold the log.
             TailOutput.sync(spec.commandLine().getOut());
             return feed.position() > endIndex ? feed.commit(endIndex) : feed.commit();
         }
