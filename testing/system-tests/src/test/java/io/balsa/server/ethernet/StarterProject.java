@@ -23,10 +23,11 @@ record StarterProject(Path directory) {
         find "$LIBRARIES/" -mindepth 1 -maxdepth 1 ! -name io -exec ln -s {} repository ';'
         find "$LIBRARIES/io/" -mindepth 1 -maxdepth 1 ! -name balsa -exec ln -s {} repository/io ';'
         install -D balsa/pom.xml repository/io/balsa/balsa/$VERSION/balsa-$VERSION.pom
-        for module in bom engine journal transport-aeron simulator typed admin; do
+        for path in addons/bom engine journal transport-aeron testing/simulator addons/typed addons/admin; do
+          module=${path##*/}
           artifact=repository/io/balsa/balsa-$module/$VERSION/balsa-$module-$VERSION
-          install -D balsa/$module/pom.xml $artifact.pom
-          [ $module = bom ] || cp balsa/$module/target/balsa-$module-$VERSION.jar $artifact.jar
+          install -D balsa/$path/pom.xml $artifact.pom
+          [ $module = bom ] || cp balsa/$path/target/balsa-$module-$VERSION.jar $artifact.jar
         done
         """;
 
