@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the commands that the state machine has applied, each once and in log order. Open one with {@link CommandFeeds#tail(long)},
+ * Reads the commands that the state machine has applied and the events that it has published, each once and in log order. Open one with {@link CommandFeeds#tail(long)},
  * or with {@link CommandFeeds#tail(String)} for a named cursor.
  *
  * <pre>{@code
@@ -208,8 +208,8 @@ public interface CommandFeed extends AutoCloseable {
         void onCommand(Command command);
 
         /**
-         * In place of {@link #onCommand}, for a command that a typed state machine has rejected, and that therefore changed nothing. It does not
-         * count as delivered. Commands that were applied before the cluster had been upgraded to 0.10.0 are not marked.
+         * In place of {@link #onCommand}, for a command that a typed state machine has rejected, and that therefore changed nothing. It counts
+         * as delivered. Commands that were applied before the cluster had been upgraded to 0.10.0 are not marked.
          */
         default void onRejected(Command command) {}
     }

@@ -280,23 +280,43 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
     }
 
     /**
-     * A handler for {@link CommandFeed#poll} that decodes each command. The feed also holds commands that the state machine did not
-     * {@linkplain TypedStateMachine#accepts accept}. Both callbacks receive the command's entry, which is valid only during the call.
+     * A handler for {@link CommandFeed#poll} that decodes each command that was applied, and leaves out those that the state machine has
+     * {@linkplain TypedStateMachine#reasonToReject rejected}. The callbacks receive the command's entry, which is valid only during the call.
      *
      * @param onUndecodable called for a command that is malformed, and was rejected, or that only a later release of the protocol knows.
      *     Throw from it to stop at that command
      */
     public CommandFeed.Handler feedHandler(
             BiConsumer<? super C, Command> onCommand, BiConsumer<RuntimeException, Command> onUndecodable) {
-        return entry -> {
-            C command;
-            try {
-                command = decodeCommand(entry.buffer(), entry.offset(), entry.length());
-            } catch (RuntimeException e) {
-                onUndecodable.accept(e, entry);
-                return;
+        return feedHandler(onCommand, (_, _) -> {}, onUndecodable);
+    }
+
+    /** As {@link #feedHandler(BiConsumer, BiConsumer)}, and passes the rejected commands to {@code onRejected}. */
+    public CommandFeed.Handler feedHandler(
+            BiConsumer<? super C, Command> onCommand,
+            BiConsumer<? super C, Command> onRejected,
+            BiConsumer<RuntimeException, Command> onUndecodable) {
+        return new CommandFeed.Handler() {
+            @Override
+            public void onCommand(Command entry) {
+                decodeFor(onCommand, entry);
             }
-            onCommand.accept(command, entry);
+
+            @Override
+            public void onRejected(Command entry) {
+                decodeFor(onRejected, entry);
+            }
+
+            private void decodeFor(BiConsumer<? super C, Command> callback, Command entry) {
+                C command;
+                try {
+                    command = decodeCommand(entry.buffer(), entry.offset(), entry.length());
+                } catch (RuntimeException e) {
+                    onUndecodable.accept(e, entry);
+                    return;
+                }
+                callback.accept(command, entry);
+            }
         };
     }
 

@@ -187,8 +187,7 @@ final class FeedReader implements CommandFeed, LogFeed {
                 // The first entry may be a batch that begins before the position.
                 handled.set(commands.index() + 1, commands.term(), commands.clusterTimeMs());
                 isOnCommand = true;
-                boolean isRejected = commands.isRejected();
-                if (isRejected) {
+                if (commands.isRejected()) {
                     handler.onRejected(commands);
                 } else {
                     handler.onCommand(commands);
@@ -196,7 +195,7 @@ final class FeedReader implements CommandFeed, LogFeed {
                 isOnCommand = false;
                 position.set(handled);
                 progress = position.index;
-                count += isRejected ? 0 : 1;
+                count++;
             }
         }
         return count;

@@ -173,10 +173,10 @@ class OrderBookClusterTest {
             takeSnapshots(node.status().appliedIndex());
         }
         await().until(() -> node.status().firstIndex() > open);
-        run(node, "cancel 1");
+        node.submitAndWait(new byte[1], TIMEOUT).asBytes();
 
         try (CommandFeed feed = node.tail(1)) {
-            readUntil(feed, "Cancel[");
+            readUntil(feed, "malformed");
         }
 
         assertThat(log).hasSize(3);
