@@ -9,6 +9,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.RaftListener;
 import io.balsa.api.RemovedException;
 import io.balsa.api.RoleName;
+import io.balsa.api.StateMachine;
 import io.balsa.config.AdmissionConfig;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.LoopConfig;
@@ -63,6 +64,8 @@ final class TurnedCluster {
     final Map<Integer, Node> nodes = new TreeMap<>();
     /** Wraps the transport of each node that starts from now on. */
     UnaryOperator<Transport> aroundTransports = UnaryOperator.identity();
+
+    UnaryOperator<StateMachine> aroundMachines = UnaryOperator.identity();
 
     /** Runs the work on snapshots of each node that starts from now on. */
     Executor background = Runnable::run;
@@ -130,7 +133,7 @@ final class TurnedCluster {
             journal.maxSyncDelayNs(maxSyncDelayNs);
             this.transport = aroundTransports.apply(network.transport(id));
             adder.highestVersion = highestVersion;
-            Service service = Service.of(hearsSessions ? sessions : adder, sessionConfig);
+            Service service = Service.of(aroundMachines.apply(hearsSessions ? sessions : adder), sessionConfig);
             ReplicaAssembly assembly = new ReplicaAssembly(
                     new NodeIdentity("test", 0, id),
                     initial,
