@@ -3,15 +3,12 @@ package io.balsa.internal.feed;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.platform.FailureLog;
-import io.balsa.internal.snapshot.SnapshotSetup;
-import io.balsa.internal.snapshot.SnapshotTaker;
 import io.balsa.internal.statemachine.FeedEvents;
-import io.balsa.internal.wire.FeedEvent;
-import io.balsa.internal.wire.FeedEvent.Kind;
-import io.balsa.internal.wire.StoredEvent;
+import io.balsa.internal.wire.NewEvent;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EventStore;
 import io.balsa.spi.EventStore.Span;
+import java.io.Flushable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -20,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,11 +53,11 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     private long losses;
     private Runnable onBackedUp = () -> {};
 
-    /** @param snapshots null for a journal without them */
-    public EventLog(EventMemory memory, @Nullable SnapshotSetup snapshots) {
+    /** @param store null for a journal that stores no events; {@code tasks} may be null then */
+    public EventLog(EventMemory memory, @Nullable EventStore store, @Nullable BackgroundTasks tasks) {
         this.memory = memory;
-        store = snapshots == null ? null : snapshots.store().events();
-        tasks = snapshots == null ? null : snapshots.tasks();
+        this.store = store;
+        this.tasks = tasks;
         if (store != null) {
             store.onDamage((span, failure) -> tasks().post(() -> onDamaged(span, failure)));
             List<Span> files = store.list();
@@ -146,8 +142,8 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     }
 
     @Override
-    public void add(
-            long index, Kind kind, long subject, long timeMs, byte[] head, DirectBuffer body, int at, int length) {
+    public void add(NewEvent event) {
+        long index = event.index;
         if (index < tailFrom && index == lastIndex) {
             // The earlier events of this index were discarded.
             return;
@@ -166,10 +162,8 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
             spare = EMPTY;
             memory.fillers++;
         }
-        int offset = tail.reserve(Math.addExact(StoredEvent.EVENT + FeedEvent.LENGTH + head.length, length));
-        StoredEvent.write(tail.bytes(), offset, index, ++lastNumber);
-        FeedEvent.write(tail.bytes(), offset + StoredEvent.EVENT, kind, subject, timeMs);
-        FeedEvent.writeContent(tail.bytes(), offset + StoredEvent.EVENT, head, body, at, length);
+        int offset = tail.reserve(event.length());
+        event.write(tail.bytes(), offset, ++lastNumber);
     }
 
     /** A sixteenth of the block is left for its last index, so that its array seldom doubles once more. */
@@ -262,7 +256,7 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
      * @param isQuietStored whether it says where the last event was. If not, a file has to say that none came later
      * @return what makes the events that it covers durable; null if there are none
      */
-    public SnapshotTaker.@Nullable Prerequisite onSnapshot(long index, boolean isQuietStored) {
+    public @Nullable Flushable onSnapshot(long index, boolean isQuietStored) {
         if (store == null || (tail == EMPTY && ranges.isEmpty())) {
             return null;
         }

@@ -106,7 +106,7 @@ final class FeedServer {
     private final FeedPageDecoder receivedPart = new FeedPageDecoder();
     private final FeedPageEncoder part = new FeedPageEncoder();
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(0);
-    private final PageWriter pages = new PageWriter();
+    private final PageWriter pages;
     private final Feed feed;
     private final LoopContext context;
     private final Raft raft;
@@ -135,6 +135,7 @@ final class FeedServer {
         this.feed = feed;
         this.context = feed.context;
         this.raft = context.raft();
+        this.pages = new PageWriter(raft, feed.service);
         this.rights = new ReaderRights(context, feed.machine);
     }
 
@@ -489,7 +490,7 @@ final class FeedServer {
     /** Puts the time of an applied entry into {@link Reader#timeMs}. @return false while the journal has to read it */
     private boolean findTime(Reader reader, long index) {
         if (reader.timedIndex != index) {
-            long timeMs = index < raft.firstIndex() ? 0 : pages.timeInMemory(raft, index);
+            long timeMs = index < raft.firstIndex() ? 0 : pages.timeInMemory(index);
             if (timeMs >= 0) {
                 reader.timedIndex = index;
                 reader.timeMs = timeMs;
@@ -514,7 +515,7 @@ final class FeedServer {
         }
         int bytes = fetch.mode == FeedMode.STORED_EVENTS
                 ? pages.fromEvents(fetch, reader.events, appliedIndex)
-                : pages.fromMemory(fetch, feed.service.feed(), reader.events, raft, appliedIndex, TURN_BYTES);
+                : pages.fromMemory(fetch, reader.events, appliedIndex, TURN_BYTES);
         long toIndex = Math.min(appliedIndex, raft.writtenIndex());
         if (bytes > 0) {
             budget -= bytes;
@@ -580,8 +581,7 @@ final class FeedServer {
         if (isThere && FeedModes.hasEvents(reader.fetch.mode) && !reader.events.seek(feed.events, reader.fetch.from)) {
             // Its events have gone to the disk meanwhile.
             reader.state = State.WAITING;
-        } else if (isThere
-                && pages.fromJournal(reader.fetch, feed.service.feed(), reader.events, frames, offset, length)) {
+        } else if (isThere && pages.fromJournal(reader.fetch, reader.events, frames, offset, length)) {
             answer(reader, FeedStatus.COMMANDS);
         } else {
             askOthers(reader);

@@ -6,6 +6,7 @@ import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.statemachine.FeedState;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.FeedModes;
 import io.balsa.internal.wire.Guards;
 import io.balsa.spi.Checksum;
@@ -22,7 +23,14 @@ final class PageWriter {
 
     private final EntryFrame entry = new EntryFrame();
     private final EntryFrame.Writer writer = new EntryFrame.Writer();
+    private final Raft raft;
+    private final Service service;
     private @Nullable DirectBuffer caller;
+
+    PageWriter(Raft raft, Service service) {
+        this.raft = raft;
+        this.service = service;
+    }
 
     /**
      * Fills a page from the log's tail, up to about {@code maxBytes} of log.
@@ -30,27 +38,26 @@ final class PageWriter {
      * @param appliedIndex the end of an entry
      * @return bytes of log and events that the page covers; 0 if its first entry is not in memory
      */
-    int fromMemory(FeedFetch page, FeedState state, EventView events, Raft raft, long appliedIndex, int maxBytes) {
+    int fromMemory(FeedFetch page, EventView events, long appliedIndex, int maxBytes) {
         int bytes = 0;
         caller = null;
         long last = FeedModes.hasEvents(page.mode) ? events.lastIndex() : Long.MAX_VALUE;
         while (page.next <= appliedIndex && bytes < maxBytes && page.next <= last && raft.entryAt(page.next, entry)) {
-            bytes += entry.frameLength() + add(page, state, events, maxBytes - bytes);
+            bytes += entry.frameLength() + add(page, events, maxBytes - bytes);
         }
         end(events);
         return bytes;
     }
 
     /** Fills a page from entries that the journal has read, which are applied. @return false if they do not begin where the page does */
-    boolean fromJournal(
-            FeedFetch page, FeedState state, EventView events, DirectBuffer frames, int offset, int length) {
+    boolean fromJournal(FeedFetch page, EventView events, DirectBuffer frames, int offset, int length) {
         caller = null;
         int room = Math.max(length, FeedServer.READ_BYTES);
         long last = FeedModes.hasEvents(page.mode) ? events.lastIndex() : Long.MAX_VALUE;
         for (int at = offset; at < offset + length && room > 0 && page.next <= last; at += entry.frameLength()) {
             entry.wrap(frames, at);
             if (entry.index() <= page.next && page.next <= entry.lastIndex()) {
-                room -= add(page, state, events, room);
+                room -= add(page, events, room);
             }
         }
         end(events);
@@ -61,7 +68,8 @@ final class PageWriter {
     int fromEvents(FeedFetch page, EventView events, long appliedIndex) {
         int at = page.reserve(EntryFrame.HEADER_LENGTH);
         page.next = events.copyTo(page, Math.min(appliedIndex, events.lastIndex()), Integer.MAX_VALUE) + 1;
-        endFrame(page, at, EntryType.NO_OP, page.from, 0, 0);
+        writer.origin(0, 0, 0);
+        endFrame(page, at, EntryType.NO_OP, page.from, 0);
         end(events);
         return page.length();
     }
@@ -72,7 +80,7 @@ final class PageWriter {
     }
 
     /** The cluster time of the entry at an index; negative if that is not in memory. */
-    long timeInMemory(Raft raft, long index) {
+    long timeInMemory(long index) {
         return raft.entryAt(index, entry) ? timeOf(entry.buffer(), entry.frameOffset()) : -1;
     }
 
@@ -84,7 +92,8 @@ final class PageWriter {
     }
 
     /** @return the bytes of events that it has passed */
-    private int add(FeedFetch page, FeedState state, EventView events, int maxEventBytes) {
+    private int add(FeedFetch page, EventView events, int maxEventBytes) {
+        FeedState state = service.feed();
         int eventOffset = events.offset();
         long last = FeedModes.hasEvents(page.mode) ? addEvents(page, events, maxEventBytes) : entry.lastIndex();
         if (page.mode == FeedMode.LOG) {
@@ -152,12 +161,13 @@ final class PageWriter {
         if (page.length() == at + EntryFrame.HEADER_LENGTH) {
             page.truncate(at);
         } else {
-            endFrame(page, at, type, entry.index(), entry.term(), entry.clusterTimeMs());
+            writer.origin(0, 0, entry.clusterTimeMs());
+            endFrame(page, at, type, entry.index(), entry.term());
         }
     }
 
     /** Makes the rest of the page the payload of a frame, whose header has room at that offset. */
-    private void endFrame(FeedFetch page, int at, EntryType type, long index, long term, long stamp) {
+    private void endFrame(FeedFetch page, int at, EntryType type, long index, long term) {
         int length = page.length() - at - EntryFrame.HEADER_LENGTH;
         int frameLength = EntryFrame.frameLength(length);
         int padding = at + frameLength - page.length();
@@ -165,7 +175,7 @@ final class PageWriter {
         page.page().setMemory(paddingAt, padding, (byte) 0);
         // Beginning a frame clears its last word.
         long lastWord = page.page().getLong(at + frameLength - Long.BYTES);
-        writer.origin(0, 0, stamp).begin(page.page(), at, type, index, term, length);
+        writer.begin(page.page(), at, type, index, term, length);
         if (length > 0) {
             page.page().putLong(at + frameLength - Long.BYTES, lastWord);
         }

@@ -43,6 +43,7 @@ import io.balsa.metrics.FlightEvents;
 import io.balsa.node.Counter;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import java.io.Flushable;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
@@ -318,12 +319,7 @@ final class NodeSnapshots
         long nowNs = context.clock().nowNs();
         int work = tasks.poll();
         backfills.poll(nowNs);
-        long appliedBytes = applier.takeAppliedBytes();
-        long storedBytes = appliedBytes + applier.events.takeCompletedBytes();
-        taker.onApplied(storedBytes);
-        compactIfFull(nowNs);
-        cursors.onApplied(applier.wholeIndex(), storedBytes);
-        holds.onApplied(applier.wholeIndex(), appliedBytes);
+        countApplied(nowNs);
         if (cursors.needsSnapshot(newestIndex())) {
             taker.want();
         }
@@ -355,6 +351,15 @@ final class NodeSnapshots
                 whileFull != null && taker.isSupported() ? applier.appliedIndex() + 1 : taker.neededFrom(),
                 nowNs);
         return work;
+    }
+
+    private void countApplied(long nowNs) {
+        long appliedBytes = applier.takeAppliedBytes();
+        long storedBytes = appliedBytes + applier.events.takeCompletedBytes();
+        taker.onApplied(storedBytes);
+        compactIfFull(nowNs);
+        cursors.onApplied(applier.wholeIndex(), storedBytes);
+        holds.onApplied(applier.wholeIndex(), appliedBytes);
     }
 
     private boolean mustWait() {
@@ -501,7 +506,7 @@ final class NodeSnapshots
 
     /** On a full disk, events that no cursor holds must not prevent the snapshots that free it. */
     @Override
-    public SnapshotTaker.@Nullable Prerequisite onSnapshot() {
+    public @Nullable Flushable onSnapshot() {
         FeedEvents state = service.feed().events();
         boolean isQuietStored = state.isRequested() || service.clusterVersion() >= RuleVersions.STORED_EVENTS;
         var events = applier.events.onSnapshot(applier.appliedIndex(), isQuietStored);

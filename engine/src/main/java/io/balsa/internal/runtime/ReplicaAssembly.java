@@ -155,7 +155,10 @@ public final class ReplicaAssembly {
     }
 
     EventLog newEventLog() {
-        return new EventLog(eventMemory == null ? new EventMemory(limits) : eventMemory, snapshots);
+        EventMemory memory = eventMemory == null ? new EventMemory(limits) : eventMemory;
+        return snapshots == null
+                ? new EventLog(memory, null, null)
+                : new EventLog(memory, snapshots.store().events(), snapshots.tasks());
     }
 
     /** Stores messages within one budget with the other replicas on its thread. */

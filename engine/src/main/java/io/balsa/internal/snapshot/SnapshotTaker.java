@@ -11,6 +11,7 @@ import io.balsa.metrics.FlightEvents;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import java.io.Flushable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class SnapshotTaker {
     private @Nullable SnapshotOutput output;
 
     /** Of the snapshot that is being written. Set before its task begins. */
-    private @Nullable Prerequisite prerequisite;
+    private @Nullable Flushable prerequisite;
 
     private @Nullable Runnable afterPause;
 
@@ -86,19 +87,17 @@ public final class SnapshotTaker {
             return false;
         }
 
-        /** A snapshot of the present state begins. @return null if nothing else has to be durable before it */
-        default @Nullable Prerequisite onSnapshot() {
+        /**
+         * A snapshot of the present state begins.
+         *
+         * @return makes durable what a replay will no longer compute, on a thread that may wait; null if there is nothing
+         */
+        default @Nullable Flushable onSnapshot() {
             return null;
         }
 
         /** The time of this turn. */
         long nowNs();
-    }
-
-    /** What a replay would no longer compute once a snapshot exists. */
-    public interface Prerequisite {
-        /** A thread that may wait. A failure fails the snapshot. */
-        void makeDurable() throws IOException;
     }
 
     /** Loop thread. */
@@ -390,7 +389,7 @@ public final class SnapshotTaker {
             boolean isVerified =
                     verifier != null && verify(in -> verifier.verify(draft.pace.pacing(in)), file.readBack());
             if (prerequisite != null) {
-                prerequisite.makeDurable();
+                prerequisite.flush();
             }
             // Once this one is listed, the log is purged up to the one before, which must still be there.
             usable.probe();

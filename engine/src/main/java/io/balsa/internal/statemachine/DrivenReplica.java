@@ -299,10 +299,10 @@ public final class DrivenReplica implements Outbox {
 
     private void beginTerm() {
         applier.service.sendTo(this);
-        applier.service.feed().events().recordTo((index, kind, _, timeMs, topic, body, at, length) -> {
-            if (kind == FeedEvent.Kind.PUBLISHED) {
-                events.add(
-                        WholeEvent.copyOf(new String(topic, StandardCharsets.UTF_8), index, timeMs, body, at, length));
+        applier.service.feed().events().recordTo(event -> {
+            if (event.kind == FeedEvent.Kind.PUBLISHED) {
+                String topic = new String(event.head, StandardCharsets.UTF_8);
+                events.add(WholeEvent.copyOf(topic, event.index, event.timeMs, event.body, 0, event.body.capacity()));
             }
         });
         term++;

@@ -9,6 +9,7 @@ import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.FeedEvent;
 import io.balsa.internal.wire.FeedEvent.Kind;
+import io.balsa.internal.wire.NewEvent;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
@@ -23,11 +24,14 @@ public final class FeedEvents {
     /** Bytes that {@link #write} takes. */
     static final int LENGTH = Long.BYTES + Integer.BYTES;
 
-    private static final DirectBuffer NO_BODY = BufferPool.emptyBuffer();
+    private static final DirectBuffer NONE = BufferPool.emptyBuffer();
     private static final int CACHED_TOPICS = 256;
 
     /** Null outside a node. */
     private @Nullable Sink sink;
+
+    /** Null until the first event. */
+    private @Nullable NewEvent event;
 
     /** 0 until {@link #onRestored}, unless a snapshot said it. */
     private long quietFrom;
@@ -35,7 +39,7 @@ public final class FeedEvents {
     private boolean isRequested;
 
     /** The events in a snapshot of 0.3.0 to 0.9.0, each after its index, until {@link #recordTo} has passed them on. */
-    private DirectBuffer inSnapshot = NO_BODY;
+    private DirectBuffer inSnapshot = NONE;
 
     /** By their hash codes, so that publishing allocates nothing. Null until the first is published. */
     private @Nullable Topic @Nullable [] topics;
@@ -44,8 +48,8 @@ public final class FeedEvents {
 
     /** Takes events in their order. */
     public interface Sink {
-        /** The event's owner or topic is {@code head}. */
-        void add(long index, Kind kind, long subject, long timeMs, byte[] head, DirectBuffer body, int at, int length);
+        /** @param event valid only during the call */
+        void add(NewEvent event);
     }
 
     /** No event has occurred at this index or after it, up to the index of this state, apart from those that {@link #recordTo} passes on. */
@@ -71,7 +75,7 @@ public final class FeedEvents {
     public void recordTo(Sink store) {
         sink = store;
         DirectBuffer events = inSnapshot;
-        inSnapshot = NO_BODY;
+        inSnapshot = NONE;
         for (int at = Long.BYTES; at < events.capacity(); at = after(events, at) + Long.BYTES) {
             add(
                     events.getLong(at - Long.BYTES, ByteOrder.LITTLE_ENDIAN),
@@ -106,16 +110,20 @@ public final class FeedEvents {
     private void add(long index, Kind kind, long subject, long timeMs, byte[] owner) {
         quietFrom = index + 1;
         if (sink != null) {
-            sink.add(index, kind, subject, timeMs, owner, NO_BODY, 0, 0);
+            sink.add(event().at(index, timeMs).input(kind, subject, owner));
         }
     }
 
-    void onPublished(String topic, DirectBuffer event, int offset, int length, long index, long timeMs) {
+    void onPublished(String topic, DirectBuffer content, long index, long timeMs) {
         quietFrom = index + 1;
         if (sink != null) {
-            byte[] name = bytesOf(topic);
-            sink.add(index, Kind.PUBLISHED, name.length, timeMs, name, event, offset, length);
+            sink.add(event().at(index, timeMs).published(bytesOf(topic), content));
         }
+    }
+
+    private NewEvent event() {
+        event = event == null ? new NewEvent() : event;
+        return event;
     }
 
     private byte[] bytesOf(String name) {
@@ -143,6 +151,6 @@ public final class FeedEvents {
         for (int left = count; left > 0; left--) {
             from.position(FeedEvent.after(bytes, from.position() + Long.BYTES, from.limit()));
         }
-        inSnapshot = count <= 0 ? NO_BODY : new UnsafeBuffer(bytes, start, from.position() - start);
+        inSnapshot = count <= 0 ? NONE : new UnsafeBuffer(bytes, start, from.position() - start);
     }
 }

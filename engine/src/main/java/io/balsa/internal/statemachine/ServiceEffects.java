@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that a state machine makes to the engine: timers, messages, events, sessions and its schema. Loop thread. */
@@ -25,6 +26,9 @@ final class ServiceEffects implements Effects {
     private final Service service;
     private final SessionConfig config;
     private final SessionMessage message = new SessionMessage();
+    /** Null until the first event. */
+    private @Nullable UnsafeBuffer published;
+
     private boolean isApplying;
 
     /** The session whose command is being applied; 0 for none. */
@@ -163,7 +167,9 @@ final class ServiceEffects implements Effects {
         if (service.digest != null) {
             service.digest.addEvent(topic, event, offset, length);
         }
-        service.feed().events().onPublished(topic, event, offset, length, applyingIndex(), service.nowMs());
+        published = published == null ? new UnsafeBuffer() : published;
+        published.wrap(event, offset, length);
+        service.feed().events().onPublished(topic, published, applyingIndex(), service.nowMs());
     }
 
     @Override

@@ -49,18 +49,17 @@ public final class FeedEvent {
     private FeedEvent() {}
 
     /** {@link #writeContent} completes it. */
-    public static void write(MutableDirectBuffer into, int at, Kind kind, long subject, long timeMs) {
+    static void write(MutableDirectBuffer into, int at, Kind kind, long subject, long timeMs) {
         into.putInt(at, kind.ordinal(), LITTLE_ENDIAN);
         into.putLong(at + SUBJECT, subject, LITTLE_ENDIAN);
         into.putLong(at + TIME, timeMs, LITTLE_ENDIAN);
     }
 
     /** @param head the owner or the topic */
-    public static void writeContent(
-            MutableDirectBuffer into, int at, byte[] head, DirectBuffer body, int offset, int length) {
-        into.putInt(at + CONTENT_LENGTH, head.length + length, LITTLE_ENDIAN);
+    static void writeContent(MutableDirectBuffer into, int at, byte[] head, DirectBuffer body) {
+        into.putInt(at + CONTENT_LENGTH, head.length + body.capacity(), LITTLE_ENDIAN);
         into.putBytes(at + LENGTH, head);
-        into.putBytes(at + LENGTH + head.length, body, offset, length);
+        into.putBytes(at + LENGTH + head.length, body, 0, body.capacity());
     }
 
     /** @return the offset after the event; negative unless a whole one of a known kind lies before {@code end} */

@@ -15,8 +15,7 @@ public final class StoredEvent {
 
     private StoredEvent() {}
 
-    /** @param number among all events of that index, from 1 */
-    public static void write(MutableDirectBuffer into, int at, long index, int number) {
+    static void write(MutableDirectBuffer into, int at, long index, int number) {
         into.putLong(at, index, LITTLE_ENDIAN);
         into.putInt(at + NUMBER, number, LITTLE_ENDIAN);
     }
