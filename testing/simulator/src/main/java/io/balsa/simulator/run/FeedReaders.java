@@ -259,7 +259,7 @@ final class FeedReaders {
         void open(List<Node> nodes, Function<FeedCalls, CommandFeed> opener) {
             open = !remote.isEmpty() && chance.below(2) == 0
                     ? SimFeed.open(remote.get(chance.below(remote.size())), opener)
-                    : SimFeed.open(nodes.get(chance.below(nodes.size())), opener);
+                    : openOn(nodes.get(chance.below(nodes.size())), opener);
             stored = null;
             openings = null;
             openedNs = simulation.nowNs();
@@ -270,6 +270,11 @@ final class FeedReaders {
                     open.feed().topics(selection.topics().toArray(String[]::new));
                 }
             }
+        }
+
+        /** The process of an earlier release has no API for topics. Its imitation would relay requests without them. */
+        private @Nullable SimFeed openOn(Node node, Function<FeedCalls, CommandFeed> opener) {
+            return node.isImitating() && !selection.topics().isEmpty() ? null : SimFeed.open(node, opener);
         }
 
         /** @param reachable members that a gap is checked against */
