@@ -30,7 +30,7 @@ public interface CommandFeed extends AutoCloseable {
     long END = -1;
 
     /**
-     * Passes the next commands to the handler, on the calling thread. A call delivers at most about 1 MiB. It keeps waiting through elections
+     * Passes the next commands to the handler, on the calling thread. A call delivers about 1 MiB at most, or else the events of one index. It keeps waiting through elections
      * and lost connections, up to the {@link #leaderTimeout}. If the handler throws, the next call delivers that command again.
      *
      * @param timeout how long to wait if there is no command yet; with zero it never blocks. An interrupt ends the wait, and leaves the

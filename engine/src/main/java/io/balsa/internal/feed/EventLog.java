@@ -10,10 +10,12 @@ import io.balsa.spi.EventStore;
 import io.balsa.spi.EventStore.Span;
 import java.io.Flushable;
 import java.io.IOException;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -30,9 +32,9 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     private static final int FIRST_CAPACITY = 256;
 
     /** By their first index. They do not overlap, and end before the tail. */
-    private final TreeMap<Long, EventRange> ranges = new TreeMap<>();
+    private NavigableMap<Long, EventRange> ranges = Collections.emptyNavigableMap();
     /** Those that have a block, in the order of their writes. */
-    private final ArrayDeque<EventRange> inMemory = new ArrayDeque<>(0);
+    private List<EventRange> inMemory = List.of();
 
     private final EventMemory memory;
     private final @Nullable EventStore store;
@@ -48,7 +50,6 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     private long wholeFrom;
 
     private long lastIndex;
-    private int lastNumber;
     private long completedBytes;
     private long losses;
     private Runnable onBackedUp = () -> {};
@@ -72,7 +73,16 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     /** A file that reaches into the next one was written before a restart from an older snapshot. */
     private void addFile(Span span) {
         cutBefore(span.firstIndex());
-        ranges.put(span.firstIndex(), new EventRange(span, null));
+        put(new EventRange(span, null));
+    }
+
+    /** The collections are made on demand, because a host has very many loops. */
+    private void put(EventRange range) {
+        if (ranges.isEmpty()) {
+            ranges = new TreeMap<>();
+            inMemory = new ArrayList<>();
+        }
+        ranges.put(range.firstIndex(), range);
     }
 
     private BackgroundTasks tasks() {
@@ -155,7 +165,6 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         if (index != lastIndex) {
             completeIfFull();
             lastIndex = index;
-            lastNumber = 0;
         }
         if (tail == EMPTY) {
             tail = spare == EMPTY ? new EventBlock(new byte[FIRST_CAPACITY]) : spare;
@@ -163,7 +172,7 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
             memory.fillers++;
         }
         int offset = tail.reserve(event.length());
-        event.write(tail.bytes(), offset, ++lastNumber);
+        event.write(tail.bytes(), offset);
     }
 
     /** A sixteenth of the block is left for its last index, so that its array seldom doubles once more. */
@@ -195,7 +204,7 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     /** Adds a range where there is none. */
     void keep(Span span, EventBlock block) {
         EventRange range = new EventRange(span, block);
-        ranges.put(span.firstIndex(), range);
+        put(range);
         inMemory.add(range);
         memory.waiting += span.length();
         wholeFrom = span.firstIndex() < wholeFrom ? 0 : wholeFrom;
@@ -203,7 +212,7 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
             writer().write(range, block);
         }
         while (store == null && !inMemory.isEmpty() && memory.isExceeded(false)) {
-            drop(inMemory.element());
+            drop(inMemory.getFirst());
         }
     }
 
@@ -230,9 +239,9 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         if (tail != EMPTY && lastIndex <= wholeIndex) {
             completeIfFull();
         }
-        while (!inMemory.isEmpty() && inMemory.element().isWritten) {
-            EventBlock block = Objects.requireNonNull(inMemory.element().block);
-            release(inMemory.element());
+        while (!inMemory.isEmpty() && inMemory.getFirst().isWritten) {
+            EventBlock block = Objects.requireNonNull(inMemory.getFirst().block);
+            release(inMemory.getFirst());
             if (block != EMPTY && block.array().length <= memory.blockLength()) {
                 block.clear();
                 spare = block;
@@ -381,8 +390,8 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     public void close() {
         releaseTail();
         while (!inMemory.isEmpty()) {
-            inMemory.element().isDropped = true;
-            release(inMemory.element());
+            inMemory.getFirst().isDropped = true;
+            release(inMemory.getFirst());
         }
     }
 }

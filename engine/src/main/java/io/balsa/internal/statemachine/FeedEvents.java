@@ -36,6 +36,8 @@ public final class FeedEvents {
     /** 0 until {@link #onRestored}, unless a snapshot said it. */
     private long quietFrom;
 
+    private long countedIndex;
+    private int number;
     private boolean isRequested;
 
     /** The events in a snapshot of 0.3.0 to 0.9.0, each after its index, until {@link #recordTo} has passed them on. */
@@ -109,16 +111,24 @@ public final class FeedEvents {
 
     private void add(long index, Kind kind, long subject, long timeMs, byte[] owner) {
         quietFrom = index + 1;
+        count(index);
         if (sink != null) {
-            sink.add(event().at(index, timeMs).input(kind, subject, owner));
+            sink.add(event().at(index, number, timeMs).input(kind, subject, owner));
         }
     }
 
     void onPublished(String topic, DirectBuffer content, long index, long timeMs) {
         quietFrom = index + 1;
+        count(index);
         if (sink != null) {
-            sink.add(event().at(index, timeMs).published(bytesOf(topic), content));
+            sink.add(event().at(index, number, timeMs).published(bytesOf(topic), content));
         }
+    }
+
+    /** Gives the next event of that index its number. */
+    void count(long index) {
+        number = index == countedIndex ? number + 1 : 1;
+        countedIndex = index;
     }
 
     private NewEvent event() {

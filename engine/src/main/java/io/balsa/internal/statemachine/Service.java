@@ -368,7 +368,9 @@ public final class Service {
 
     void reportOpened(Session session) {
         report(() -> {
-            feed.events().onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs);
+            if (recordsSessionEvent()) {
+                feed.events().onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs);
+            }
             stateMachine.onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs);
         });
     }
@@ -376,9 +378,20 @@ public final class Service {
     void reportEnded(Session session, SessionEnd reason) {
         effects.outbox.onSessionsChanged();
         report(() -> {
-            feed.events().onSessionEnded(session.publicId, reason, reachedIndex, nowMs);
+            if (recordsSessionEvent()) {
+                feed.events().onSessionEnded(session.publicId, reason, reachedIndex, nowMs);
+            }
             stateMachine.onSessionEnded(session.publicId, reason, reachedIndex, nowMs);
         });
+    }
+
+    /** One that neither the state machine nor a reader wants is only counted, so that every release numbers the others alike. */
+    private boolean recordsSessionEvent() {
+        boolean isWanted = wantsSessionEvents || feed.events().isRequested();
+        if (!isWanted) {
+            feed.events().count(reachedIndex);
+        }
+        return isWanted;
     }
 
     private void report(Runnable event) {

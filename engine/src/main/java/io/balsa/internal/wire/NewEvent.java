@@ -10,6 +10,9 @@ public final class NewEvent {
     private static final DirectBuffer NOTHING = new UnsafeBuffer();
 
     public long index;
+    /** Among all events of its index, from 1. */
+    public int number;
+
     public long timeMs;
     public Kind kind = Kind.TIMER;
     public long subject;
@@ -20,7 +23,8 @@ public final class NewEvent {
     /** All of it is the content of a published event. */
     public DirectBuffer body = NOTHING;
 
-    public NewEvent at(long eventIndex, long clusterTimeMs) {
+    public NewEvent at(long eventIndex, int eventNumber, long clusterTimeMs) {
+        number = eventNumber;
         index = eventIndex;
         timeMs = clusterTimeMs;
         return this;
@@ -44,8 +48,7 @@ public final class NewEvent {
         return Math.addExact(StoredEvent.EVENT + FeedEvent.LENGTH + head.length, body.capacity());
     }
 
-    /** @param number among all events of its index, from 1 */
-    public void write(MutableDirectBuffer into, int at, int number) {
+    public void write(MutableDirectBuffer into, int at) {
         StoredEvent.write(into, at, index, number);
         FeedEvent.write(into, at + StoredEvent.EVENT, kind, subject, timeMs);
         FeedEvent.writeContent(into, at + StoredEvent.EVENT, head, body);

@@ -197,7 +197,8 @@ class ClientMemoryTest {
         }
         three.network.link(leader.id, relay.id).limitTo(0);
         Link link = relay.loop.parts.context.links().to(leader.id);
-        UnsafeBuffer frame = new UnsafeBuffer(new byte[Envelope.LENGTH + FeedRequestEncoder.BLOCK_LENGTH]);
+        UnsafeBuffer frame = new UnsafeBuffer(
+                new byte[Envelope.LENGTH + FeedRequestEncoder.BLOCK_LENGTH + FeedRequestEncoder.topicsHeaderLength()]);
         link.envelope(frame, FeedRequestEncoder.TEMPLATE_ID, FeedRequestEncoder.BLOCK_LENGTH);
         FeedFetch fetch = new FeedFetch(() -> {});
         fetch.from = 1;

@@ -10,6 +10,7 @@ import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.eventloop.Alarm;
+import io.balsa.internal.feed.EventMemory;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.ClientMemory;
 import io.balsa.internal.request.Latencies;
@@ -49,6 +50,7 @@ class IdleFootprintTest {
                 || object instanceof Alarm
                 || object instanceof ClientMemory.Budget
                 || object instanceof MessageBudget
+                || object instanceof EventMemory
                 || object instanceof Latencies;
     }
 

@@ -13,6 +13,7 @@ import io.balsa.spi.EventStore.Span;
 import io.balsa.testing.MemoryEventStore;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,17 @@ class StoredEventsTest {
 
         assertThat(before).hasSize(1);
         assertThat(readAll()).isEqualTo(cluster.published);
+    }
+
+    @Test
+    void aServiceWithoutEventsAndTimersHasNoFile() {
+        nodes.aroundMachines = UnaryOperator.identity();
+        nodes.keepNotes();
+        cluster.compact();
+
+        assertThat(nodes.leader().loop.service().sessions()).isPositive();
+        assertThat(nodes.leader().loop.snapshotIndex()).isPositive();
+        assertThat(files(nodes.leader().id).list()).isEmpty();
     }
 
     @Test
