@@ -463,7 +463,7 @@
 
     <sbe:message name="FeedEvent" id="124" description="An event in pages of the feed, in files of events, and in snapshots up to 0.9.0: no messageHeader. Its content follows: the owner of an opened session as the payload of an entry CALLER, or the topic in UTF-8 and the bytes of a published event">
         <field name="kind" id="1" type="int32" description="0 timer, 1 reset of the time, 2 reset that keeps deadlines; a session was 3 opened, 4 closed, 5 expired, 6 evicted; 7 published"/>
-        <field name="contentLength" id="2" type="int32"/>
+        <field name="ownerLength" id="2" type="int32" description="Of the content"/>
         <field name="subject" id="3" type="int64" description="The timer, the session, the time before a reset, or the length of the topic"/>
         <field name="clusterTimeMs" id="4" type="int64"/>
     </sbe:message>

@@ -11,7 +11,11 @@ import java.util.function.BiConsumer;
  * @hidden Internal, not part of the API.
  */
 public interface EventStore {
-    /** Names a file, which holds all events from the first index to the last, in so many bytes. */
+    /**
+     * Names a file, which holds all events from the first index to the last, in so many bytes.
+     *
+     * @hidden Internal, not part of the API.
+     */
     record Span(long firstIndex, long lastIndex, int length) {}
 
     /** The files, in any order. It leaves out those that a crash has visibly cut. */

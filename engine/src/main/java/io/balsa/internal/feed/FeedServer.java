@@ -31,7 +31,7 @@ final class FeedServer {
     /** Bytes that a turn copies from the tail or sends. Also the length of a page from the tail, and of one for a member. */
     private static final int TURN_BYTES = 256 * 1024;
 
-    static final int READ_BYTES = 512 * 1024;
+    private static final int READ_BYTES = 512 * 1024;
     private static final int SHORTEST_PART = 1024;
     private static final int PART_OVERHEAD =
             Envelope.LENGTH + FeedPageEncoder.BLOCK_LENGTH + FeedPageEncoder.bytesHeaderLength();

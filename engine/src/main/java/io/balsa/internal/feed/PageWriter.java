@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class PageWriter {
     private static final DirectBuffer NOTHING = BufferPool.emptyBuffer();
 
+    /** Of events that a page from the journal may pass, however short its entries are. */
+    private static final int COLD_EVENT_BYTES = 512 * 1024;
+
     private final EntryFrame entry = new EntryFrame();
     private final EntryFrame.Writer writer = new EntryFrame.Writer();
     private final Raft raft;
@@ -52,7 +55,7 @@ final class PageWriter {
     /** Fills a page from entries that the journal has read, which are applied. @return false if they do not begin where the page does */
     boolean fromJournal(FeedFetch page, EventView events, DirectBuffer frames, int offset, int length) {
         caller = null;
-        int room = Math.max(length, FeedServer.READ_BYTES);
+        int room = Math.max(length, COLD_EVENT_BYTES);
         long last = FeedModes.hasEvents(page.mode) ? events.lastIndex() : Long.MAX_VALUE;
         for (int at = offset; at < offset + length && room > 0 && page.next <= last; at += entry.frameLength()) {
             entry.wrap(frames, at);

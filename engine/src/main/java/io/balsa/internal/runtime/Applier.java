@@ -23,6 +23,7 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings committed entries to the state machine, in order and each once, from memory or, after a restart, from the journal;
@@ -83,18 +84,20 @@ final class Applier implements LoopPart, CommittedEntries {
     private Runnable sendReplies = () -> {};
     private boolean isReading;
 
+    /** @param restored what the state machine reflects already; null for nothing */
     Applier(
             LoopContext context,
-            ReplicaAssembly setup,
+            Journal journal,
+            EventLog events,
             GuardedStateMachine machine,
             PendingEntries pending,
             Answers answers,
             DivergenceMonitor divergence,
-            LoadLimit load) {
-        SnapshotHead restored = setup.restored();
+            LoadLimit load,
+            @Nullable SnapshotHead restored) {
         this.context = context;
-        this.journal = setup.journal;
-        this.events = setup.newEventLog();
+        this.journal = journal;
+        this.events = events;
         this.machine = machine;
         this.service = machine.service();
         this.pending = pending;

@@ -10,6 +10,7 @@ import io.balsa.internal.core.Surroundings;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.eventloop.LoopClock;
 import io.balsa.internal.eventloop.LoopPart;
+import io.balsa.internal.feed.EventLog;
 import io.balsa.internal.feed.Feed;
 import io.balsa.internal.membership.NameSource;
 import io.balsa.internal.peer.CatchUp;
@@ -137,9 +138,9 @@ final class LoopParts {
     private Applier addApplier(ReplicaAssembly setup, GuardedStateMachine machine) {
         var divergence = add(new DivergenceMonitor(context, machine, journal, setup.listener, version.members));
         proposals.shareReplayRecord(divergence.replay::copyOfRecord);
-        Applier made = add(new Applier(context, setup, machine, pending, answers, divergence, load));
-        add(made.events);
-        return made;
+        EventLog events = add(setup.newEventLog());
+        return add(
+                new Applier(context, journal, events, machine, pending, answers, divergence, load, setup.restored()));
     }
 
     private long appliedIndex() {

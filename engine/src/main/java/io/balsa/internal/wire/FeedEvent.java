@@ -17,7 +17,7 @@ public final class FeedEvent {
 
     public static final byte[] NO_OWNER = {};
 
-    private static final int CONTENT_LENGTH = FeedEventDecoder.contentLengthEncodingOffset();
+    private static final int CONTENT_LENGTH = FeedEventDecoder.ownerLengthEncodingOffset();
     private static final int SUBJECT = FeedEventDecoder.subjectEncodingOffset();
     private static final int TIME = FeedEventDecoder.clusterTimeMsEncodingOffset();
     private static final Kind[] KINDS = Kind.values();

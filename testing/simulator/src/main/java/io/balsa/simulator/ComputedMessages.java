@@ -1,7 +1,7 @@
 package io.balsa.simulator;
 
 import io.balsa.config.SessionConfig;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -14,7 +14,7 @@ import java.util.TreeMap;
 public final class ComputedMessages {
     private final int nodeId;
     private final SessionConfig.Messages limits;
-    private final Map<Long, NavigableMap<Long, Integer>> lengths = new HashMap<>();
+    private final Map<Long, NavigableMap<Long, Integer>> lengths = new LinkedHashMap<>();
     private long count;
     private long bytes;
 

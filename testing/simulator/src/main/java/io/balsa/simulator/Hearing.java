@@ -2,7 +2,6 @@ package io.balsa.simulator;
 
 import io.balsa.simulator.machine.SimHistory;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +21,8 @@ public final class Hearing {
     /** The number of the last message that any node has sent. */
     private final Map<Recipient, Long> newest = new LinkedHashMap<>();
 
-    private final Map<Message, Long> firstSentNs = new HashMap<>();
-    private final Map<Integer, List<ComputedMessages>> runs = new HashMap<>();
+    private final Map<Message, Long> firstSentNs = new LinkedHashMap<>();
+    private final Map<Integer, List<ComputedMessages>> runs = new LinkedHashMap<>();
 
     private boolean hasBegun;
 
