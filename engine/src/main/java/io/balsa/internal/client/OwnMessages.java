@@ -56,6 +56,11 @@ public final class OwnMessages {
         return endsInGap;
     }
 
+    /** Whether the listener's queue has had no room for the notice of a gap, which a later {@link #follow} repeats. */
+    public boolean isGapOwed() {
+        return isGapOwed;
+    }
+
     /** Once a turn. @param own the session of this process; 0 while it has none */
     public void follow(long own) {
         follow(own, 0);

@@ -49,6 +49,10 @@ final class MessageStore {
         int length = broadcast == 0 ? message.length() : 0;
         Block block = mailbox == null ? null : mailbox.last();
         if (block == null || !(block.hasRoomFor(length) || continuesRun(block, message, broadcast))) {
+            if (broadcast != 0 && !broadcasts.isEmpty()) {
+                // Its listeners may be among the sessions that are still to come, so it must not be the oldest block.
+                budget.onWritten(broadcasts.last());
+            }
             block = budget.take(length, mailbox == null ? 0 : mailbox.bytesFrom(0));
             // Only now, because making room may have removed the mailbox.
             open(session).append(block, lastBroadcast + 1);

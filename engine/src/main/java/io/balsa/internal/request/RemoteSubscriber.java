@@ -3,6 +3,7 @@ package io.balsa.internal.request;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.internal.wire.Features;
+import io.balsa.spi.Plausible;
 import org.jspecify.annotations.Nullable;
 
 /** A linked client that has named a session in its hello. Loop thread. */
@@ -32,7 +33,7 @@ final class RemoteSubscriber extends Subscriber {
 
     void onHello(ClientHelloDecoder hello) {
         long asked = hello.actingVersion() < Features.REPEATED_MESSAGES ? 0 : hello.round();
-        heard = Math.max(heard, hello.heard());
+        heard = Plausible.isCount(hello.heard()) ? Math.max(heard, hello.heard()) : heard;
         sent = asked > round ? heard : Math.max(sent, heard);
         round = Math.max(round, asked);
         isOrdered = hello.orderedRaw() == BooleanType.TRUE.value();

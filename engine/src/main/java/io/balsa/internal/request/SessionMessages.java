@@ -388,6 +388,6 @@ public final class SessionMessages implements Outbox, LoopPart {
     /** Whether every message has left, or waits for a client's hello. */
     @Override
     public boolean isIdle() {
-        return unsent.isEmpty() && !isOwnDue;
+        return unsent.isEmpty() && !isOwnDue && !ownMessages.isGapOwed();
     }
 }

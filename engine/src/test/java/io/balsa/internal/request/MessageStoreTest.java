@@ -2,12 +2,15 @@ package io.balsa.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.codec.ClientHelloDecoder;
+import io.balsa.codec.ClientHelloEncoder;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.SessionMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +65,31 @@ class MessageStoreTest {
             listener.sent = listener.heard;
             return missed;
         }
+    }
+
+    @Test
+    void aBroadcastToMoreSessionsThanFitStillReachesTheLastOne() {
+        List<Session> sessions = LongStream.rangeClosed(1, 2_000)
+                .mapToObj(id -> new Session(id, store))
+                .toList();
+        Session last = sessions.getLast().listening();
+
+        broadcast(sessions, Long.BYTES);
+
+        assertThat(last.readAll()).isZero();
+    }
+
+    @Test
+    void aHelloThatHasHeardTooMuchHoldsNoMessages() {
+        RemoteSubscriber client = new RemoteSubscriber(1, 7, store);
+        client.publicId = 1;
+        UnsafeBuffer hello = new UnsafeBuffer(new byte[ClientHelloEncoder.BLOCK_LENGTH]);
+        new ClientHelloEncoder().wrap(hello, 0).session(1).heard(Long.MAX_VALUE);
+
+        client.onHello(new ClientHelloDecoder().wrap(hello, 0, hello.capacity(), ClientHelloDecoder.SCHEMA_VERSION));
+
+        // Otherwise the number after it overflows, and the budget waits for ever for that backlog to shrink.
+        assertThat(client.sent + 1).isPositive();
     }
 
     private void broadcast(List<Session> sessions, int length) {
