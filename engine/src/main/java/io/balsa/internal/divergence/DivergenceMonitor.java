@@ -727,6 +727,11 @@ public final class DivergenceMonitor implements LoopPart {
         return parts != null && parts.fence.awaitsState();
     }
 
+    /** The first index whose outputs may differ from those of the other members. */
+    public long suspectFrom() {
+        return range == null ? 1 : range.from();
+    }
+
     /** Whether it needs no turn until a report arrives or an entry is applied. */
     @Override
     public boolean isIdle() {

@@ -136,19 +136,29 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     }
 
     /**
-     * The state has diverged, so its events may be wrong too.
+     * The state has diverged, so its events from that index on may be wrong too. There is no tail afterwards.
      *
-     * @return whether none is left, also after a power cut
+     * @param index at most one beyond the last entry that is applied whole
+     * @return whether none of them is left, also after a power cut
      */
-    public boolean discard() {
-        releaseTail();
+    public boolean discardFrom(long index) {
+        if (tail != EMPTY) {
+            complete(index - 1, tail.find(index));
+        }
         tailFrom = Long.MAX_VALUE;
-        boolean hasFiles = store != null && !ranges.isEmpty();
-        cutBefore(0);
-        if (hasFiles) {
-            writer().syncLater();
+        wholeFrom = 0;
+        while (!ranges.isEmpty() && ranges.lastEntry().getValue().span.lastIndex() >= index) {
+            drop(ranges.lastEntry().getValue());
+            if (store != null) {
+                writer().syncLater();
+            }
         }
         return writer == null || writer.isDone();
+    }
+
+    /** False from {@link #discardFrom} until the next event or state. */
+    public boolean hasTail() {
+        return tailFrom != Long.MAX_VALUE;
     }
 
     @Override

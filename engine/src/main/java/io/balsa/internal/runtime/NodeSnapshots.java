@@ -346,6 +346,7 @@ final class NodeSnapshots
         publishCounts();
         purge(nowNs);
         purgeEvents();
+        resumeEvents();
         disk.update(
                 service.feed(),
                 whileFull != null && taker.isSupported() ? applier.appliedIndex() + 1 : taker.neededFrom(),
@@ -504,6 +505,20 @@ final class NodeSnapshots
         }
     }
 
+    private boolean discardEvents() {
+        return applier.events.discardFrom(Math.min(applier.divergence.suspectFrom(), applier.wholeIndex() + 1));
+    }
+
+    /** After a repair that was called off, this state goes on. */
+    private void resumeEvents() {
+        if (!applier.events.hasTail()
+                && !service.isFenced()
+                && !applier.divergence.awaitsState()
+                && service.isBetweenEntries()) {
+            applier.events.onRestored(service.feed().events(), applier.wholeIndex());
+        }
+    }
+
     /** On a full disk, events that no cursor holds must not prevent the snapshots that free it. */
     @Override
     public @Nullable Flushable onSnapshot() {
@@ -585,7 +600,7 @@ final class NodeSnapshots
     }
 
     private void fetch(int member, SnapshotOfferDecoder offer) {
-        if (applier.divergence.awaitsState() && !applier.events.discard()) {
+        if (applier.divergence.awaitsState() && !discardEvents()) {
             // After a crash they would pass for the events of the new state. The offer is repeated.
             return;
         }
@@ -704,7 +719,7 @@ final class NodeSnapshots
         Raft raft = context.raft();
         if (applier.divergence.awaitsState()) {
             // The fetch may have begun before the verdict.
-            applier.events.discard();
+            discardEvents();
         }
         state.run();
         if (!raft.reaches(head)

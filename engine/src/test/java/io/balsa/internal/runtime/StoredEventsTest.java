@@ -188,19 +188,24 @@ class StoredEventsTest {
     }
 
     @Test
-    void aReplicaThatPublishesOtherEventsIsRepairedAndKeepsNoneOfThem() {
+    void aReplicaThatPublishesOtherEventsIsRepairedAndKeepsOnlyTheComparedOnes() {
         DivergenceConfig checks = new DivergenceConfig(1_000_000_000, true, 2, 3_600_000_000_000L);
         nodes.nodes.values().forEach(node -> node.loop.divergence().start(checks));
         cluster.hold();
         cluster.compact();
         Node wrong = nodes.follower();
+        Span compared = files(wrong.id).list().getFirst();
         PublishingCluster.publisher(wrong).error = 1000;
         cluster.publish(50);
         nodes.turns(2);
         PublishingCluster.publisher(wrong).error = 0;
         cluster.publish(1, 1);
 
-        nodes.until("its repair", () -> wrong.count(Counter.SNAPSHOTS_INSTALLED) == 1);
+        nodes.until("its repair", () -> {
+            // The repair may be called off, and then these may be the only ones.
+            assertThat(files(wrong.id).list()).contains(compared);
+            return wrong.count(Counter.SNAPSHOTS_INSTALLED) == 1;
+        });
         nodes.turns(500);
         leaveOnly(wrong.id);
 
