@@ -193,6 +193,10 @@ class StoredEventsTest {
         nodes.nodes.values().forEach(node -> node.loop.divergence().start(checks));
         cluster.hold();
         cluster.compact();
+        for (int check = 0; check < 2; check++) {
+            nodes.turns(1_100);
+            cluster.publish(1);
+        }
         Node wrong = nodes.follower();
         Span compared = files(wrong.id).list().getFirst();
         PublishingCluster.publisher(wrong).error = 1000;
