@@ -32,7 +32,9 @@ final class RemoteSubscriber extends Subscriber {
     }
 
     void onHello(ClientHelloDecoder hello) {
-        long asked = hello.actingVersion() < Features.REPEATED_MESSAGES ? 0 : hello.round();
+        boolean hasRound = hello.actingVersion() >= Features.REPEATED_MESSAGES
+                && hello.encodedLength() >= ClientHelloDecoder.BLOCK_LENGTH;
+        long asked = hasRound ? hello.round() : 0;
         heard = Plausible.isCount(hello.heard()) ? Math.max(heard, hello.heard()) : heard;
         sent = asked > round ? heard : Math.max(sent, heard);
         round = Math.max(round, asked);

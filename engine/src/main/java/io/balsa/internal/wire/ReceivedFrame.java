@@ -251,7 +251,7 @@ public final class ReceivedFrame {
     private static int ofClient(int templateId) {
         return switch (templateId) {
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.roundTripUsEncodingOffset();
-            case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.BLOCK_LENGTH;
+            case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.roundEncodingOffset();
             case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
             case TakeSnapshotDecoder.TEMPLATE_ID -> TakeSnapshotDecoder.BLOCK_LENGTH;

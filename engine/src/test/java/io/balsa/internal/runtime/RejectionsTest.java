@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandStream;
 import io.balsa.api.Outcome;
@@ -85,15 +86,27 @@ class RejectionsTest extends OrderFixture {
     void theFeedLeavesOutTheSkippedCommands() {
         assertOnlyThePrefixIsApplied(() -> {});
         List<Long> read = new ArrayList<>();
+        List<Long> rejected = new ArrayList<>();
+        CommandFeed.Handler handler = new CommandFeed.Handler() {
+            @Override
+            public void onCommand(Command command) {
+                read.add(command.buffer().getLong(command.offset(), LITTLE_ENDIAN));
+            }
+
+            @Override
+            public void onRejected(Command command) {
+                rejected.add(command.buffer().getLong(command.offset(), LITTLE_ENDIAN));
+            }
+        };
         try (CommandFeed feed = leader.calls.feeds().tail(1)) {
             cluster.until("the last command", () -> {
-                feed.poll(
-                        command -> read.add(command.buffer().getLong(command.offset(), LITTLE_ENDIAN)), Duration.ZERO);
+                feed.poll(handler, Duration.ZERO);
                 return read.contains(4L);
             });
         }
 
-        assertThat(read).filteredOn(number -> number != 0).containsExactly(1L, 2L, Adder.REJECTED, 3L, 4L);
+        assertThat(read).filteredOn(number -> number != 0).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(rejected).containsExactly(Adder.REJECTED);
     }
 
     /** Earlier releases wrote such entries for typed streams too. */
