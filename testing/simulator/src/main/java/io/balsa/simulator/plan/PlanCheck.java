@@ -16,7 +16,7 @@ final class PlanCheck {
     private static final String PERCENT = "percent";
     private static final Set<String> NODES = Set.of("node", "by", "crash");
     /** Where 0 stands for everybody, or for anybody. */
-    private static final Set<String> ENDS = Set.of("from", "to", "successor");
+    private static final Set<String> ENDS = Set.of("from", "to", "successor", "of");
 
     private static final Set<String> POSITIVE = Set.of("bytesPerSecond", "everyMs", "perSecond", "callers");
     private static final Set<String> WORK = Set.of("costUs", "resultBytes");
