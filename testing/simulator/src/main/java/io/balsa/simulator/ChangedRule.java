@@ -85,7 +85,8 @@ public final class ChangedRule {
 
     void onStarted(Recovered recovered, SimStore store, SimHistory present) {
         boolean hasSameLog = recovered.lastIndex() >= previousEnd && !store.isDamaged() && present.equals(history);
-        changedIndex = hasSameLog ? changedIndex : 0;
+        // The power may have failed after a start that did not succeed, and taken the record of the previous run.
+        changedIndex = hasSameLog && boot == store.bootId() ? changedIndex : 0;
         recoveredIndex = recovered.lastIndex();
         boot = store.bootId();
         history = present;
