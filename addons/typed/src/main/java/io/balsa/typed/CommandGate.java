@@ -146,7 +146,7 @@ final class CommandGate<C> {
                 "the command at index " + index
                         + " precedes the first stored schema, cannot be decoded, and is rejected. If its type has"
                         + " changed since it was applied, stop all nodes before they take a snapshot, and restore that"
-                        + " type (see docs/develop/schemas.md): "
+                        + " type (see docs/develop/releasing.md#changing-types): "
                         + cause.getMessage());
     }
 

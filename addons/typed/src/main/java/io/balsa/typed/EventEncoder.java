@@ -52,7 +52,7 @@ final class EventEncoder<E> {
             if (bytes == null) {
                 LOG.warn(
                         "an event is not published, because its type is newer than the schema in force at that"
-                                + " index (see docs/develop/schemas.md)",
+                                + " index (see docs/develop/releasing.md#changing-types)",
                         EARLY.incrementAndGet());
             }
             return bytes;

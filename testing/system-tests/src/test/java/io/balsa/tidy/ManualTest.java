@@ -46,7 +46,6 @@ class ManualTest {
         develop/calls.md#slow-queries
         develop/embedding.md#starting-your-own-project
         develop/releasing.md
-        develop/schemas.md
         develop/sessions.md
         develop/typed-state.md
         divergence.md

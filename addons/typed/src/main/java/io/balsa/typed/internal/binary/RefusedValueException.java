@@ -20,7 +20,7 @@ final class RefusedValueException extends IllegalArgumentException {
         return isOfConstructor
                 ? new RefusedValueException(
                         "the constructor of " + type.getSimpleName() + " refuses a value of the state (" + failure
-                                + "). It must accept all that is stored: see docs/develop/schemas.md",
+                                + "). It must accept all that is stored: see docs/develop/releasing.md#changing-types",
                         failure)
                 : failure;
     }
