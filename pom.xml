@@ -67,7 +67,7 @@
     <test.logs>target/surefire-reports</test.logs>
     <!-- The classes that a plain mvn verify leaves out. -Pci and -Pthorough run them, and so does -Dtest. -->
     <balsa.test.slow>${maven.multiModuleProjectDirectory}/.ci/slow-tests.txt</balsa.test.slow>
-    <!-- The second tier, which only -Pthorough runs: see docs/testing/testing.md. -->
+    <!-- The second tier, which only -Pthorough runs: see architecture/testing/testing.md. -->
     <balsa.test.excluded>thorough</balsa.test.excluded>
     <!-- Tests and the nodes that they start live for seconds: the first compiler and the simplest collector cost least. -->
     <balsa.test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</balsa.test.jvm>
@@ -818,7 +818,7 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pspec verify -pl :balsa-simulator -am: model-checks docs/spec and holds traces against it. Nothing else is tested then. -->
+      <!-- mvn -Pspec verify -pl :balsa-simulator -am: model-checks architecture/spec and holds traces against it. Nothing else is tested then. -->
       <id>spec</id>
       <properties>
         <balsa.test.heap>512m</balsa.test.heap>

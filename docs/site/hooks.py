@@ -14,9 +14,11 @@ log = logging.getLogger("mkdocs.hooks.balsa")
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
 INDEX = DOCS / "README.md"
+ARCHITECTURE = ROOT / "architecture"
 JAVADOC = ROOT / "target/reports/apidocs"
 MERMAID = ROOT / "target/site-scripts/node_modules/@mermaid-js/tiny/dist/mermaid.tiny.js"
 
+SERVED_AS_THEY_ARE = {".md", ".png", ".svg"}
 # The pages whose name on the site is not their path under docs/.
 MOVED_PAGES = {
     ROOT / "README.md": "index.md",
@@ -24,8 +26,7 @@ MOVED_PAGES = {
     ROOT / "ARCHITECTURE.md": "architecture.md",
     ROOT / "CHANGELOG.md": "changelog.md",
     ROOT / "CONTRIBUTING.md": "contributing.md",
-}
-SERVED_AS_THEY_ARE = {".md", ".png", ".svg"}
+} | {path: path.relative_to(ROOT).as_posix() for path in ARCHITECTURE.rglob("*") if path.suffix in SERVED_AS_THEY_ARE}
 LANGUAGES = {".xml": "xml", ".yml": "yaml", ".json": "json", ".java": "java"}
 # Weights in search results, by the title of a page or of its section.
 BOOSTS = {"Troubleshooting": 3, "Internals": 0.3}
@@ -45,10 +46,11 @@ def on_config(config):
 
 
 def navigation():
-    """The sections and lists of docs/README.md."""
+    """The sections and lists of docs/README.md and architecture/README.md."""
     sections = {"Start": [{"Overview": "index.md"}, {"All pages": "contents.md"}]}
     section = group = None
-    for line in read(INDEX).splitlines():
+    indexes = (INDEX, ARCHITECTURE / "README.md")
+    for index, line in ((index, line) for index in indexes for line in read(index).splitlines()):
         item = INDEX_ITEM.fullmatch(line)
         if line.startswith("## "):
             section = sections.setdefault(line[3:], [])
@@ -56,7 +58,7 @@ def navigation():
             group = []
             section.append({item["group"]: group})
         elif item:
-            page = uri((DOCS / item["path"]).resolve())
+            page = uri((index.parent / item["path"]).resolve())
             (group if item["indent"] else section).append({item["title"]: page})
     sections["Javadoc"] = "javadoc/index.html"
     return [{title: entries} for title, entries in sections.items()]

@@ -7,11 +7,9 @@ site_dir: ../../target/site
 # docs/recovery.md#lost-data becomes recovery.html#lost-data.
 use_directory_urls: false
 exclude_docs: |
-  *.cfg
-  *.tla
   *.txt
   /site/
-watch: [../../README.md, ../../ARCHITECTURE.md, ../../CHANGELOG.md, ../../CONTRIBUTING.md]
+watch: [../../architecture, ../../README.md, ../../ARCHITECTURE.md, ../../CHANGELOG.md, ../../CONTRIBUTING.md]
 hooks: [hooks.py]
 
 strict: true

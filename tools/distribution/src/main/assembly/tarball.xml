@@ -59,6 +59,8 @@
       <includes>
         <include>README.md</include>
         <include>ARCHITECTURE.md</include>
+        <include>architecture/**/*.md</include>
+        <include>architecture/**/*.png</include>
         <include>CHANGELOG.md</include>
         <include>CONTRIBUTING.md</include>
         <include>examples/starter/pom.xml</include>

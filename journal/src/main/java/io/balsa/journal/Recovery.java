@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replays a store into a {@link LogState} and an {@link EntryIndex} up to where the stream ends, and decides what that end is: a clean one,
- * a torn tail, which is dropped, or damage, which is refused. See docs/internals/crash-safety.md. One thread, once.
+ * a torn tail, which is dropped, or damage, which is refused. See architecture/internals/crash-safety.md. One thread, once.
  */
 final class Recovery implements StreamWalk.Visitor {
     private final RecordStore store;

@@ -3,7 +3,7 @@ package io.balsa.journal;
 /**
  * The 48 random bits that tell the records of one data directory from bytes that a client wrote. They give the records their magic, and
  * they are mixed into the checksums. The first record of each segment holds the salt and is not salted itself: it has a fixed offset, which
- * no client's bytes reach. The salt never leaves the segments. See docs/internals/journal-format.md.
+ * no client's bytes reach. The salt never leaves the segments. See architecture/internals/journal-format.md.
  *
  * @param bits 0 for none
  */

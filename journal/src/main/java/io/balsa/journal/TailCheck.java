@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
 /**
  * Decides whether a record that cannot be read may be the torn end of the stream. Two questions, both must speak for it: no
  * later record says that this position had been durable, and what is missing of the record is missing by whole sectors, which
- * read as what was there before: zeros, or what a file held that is written again. See docs/internals/crash-safety.md. One thread.
+ * read as what was there before: zeros, or what a file held that is written again. See architecture/internals/crash-safety.md. One thread.
  */
 final class TailCheck {
     /** Least unit that a disk writes as a whole, bytes. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compiles and runs the tailer that docs/internals/journal-format.md shows. */
+/** Compiles and runs the tailer that architecture/internals/journal-format.md shows. */
 class TailerExampleTest {
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern ENTRY = Pattern.compile("entry (\\d+) ");
@@ -41,7 +41,7 @@ class TailerExampleTest {
     @BeforeAll
     static void compile() throws IOException {
         Matcher example = EXAMPLE.matcher(
-                Files.readString(Path.of(System.getProperty("repository.root"), "docs/internals/journal-format.md")));
+                Files.readString(Path.of(System.getProperty("repository.root"), "architecture/internals/journal-format.md")));
         assertThat(example.find()).isTrue();
         Path source = Files.writeString(classes.resolve("JournalTailer.java"), example.group(1));
         String path = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));

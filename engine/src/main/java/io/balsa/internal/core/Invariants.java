@@ -4,7 +4,7 @@ import io.balsa.api.RoleName;
 
 /**
  * What a node can check of itself after every turn, in production too. The numbers are those of the invariants that
- * {@code docs/internals/invariants.md} lists.
+ * {@code architecture/internals/invariants.md} lists.
  */
 final class Invariants {
     private final RaftState state;

@@ -1,6 +1,6 @@
 /**
  * Tests of the core: one for each sentence of the Raft paper (extended version, Figure 2 and §5 to §6.4 of paper and
- * dissertation) and for each rule of {@code docs/internals/protocol.md} that concerns the parts built, on a single core with scripted peers
+ * dissertation) and for each rule of {@code architecture/internals/protocol.md} that concerns the parts built, on a single core with scripted peers
  * ({@code Scripted}); unit tests of its small parts; and whole clusters of cores under faults, driven by one seed
  * ({@code FaultyCluster}). Paragraphs with "dissertation" before them are of Ongaro's dissertation, the others of the paper.
  *

@@ -4,7 +4,7 @@ import net.openhft.chronicle.queue.RollCycle;
 import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
 
 /**
- * The roll cycle of the journal's files, which a Chronicle Queue tailer needs to read them; see docs/internals/journal-format.md.
+ * The roll cycle of the journal's files, which a Chronicle Queue tailer needs to read them; see architecture/internals/journal-format.md.
  *
  * <p>There is one cycle for each segment. Chronicle rolls when its clock enters another cycle; the clock is ours and stands still until a
  * segment is full. Spacing is so wide that Chronicle writes its index once, before the first record: after it every record

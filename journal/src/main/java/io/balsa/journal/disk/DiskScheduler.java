@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 /**
  * Schedules the background work on the disk of one data directory, because a commit waits for whatever is queued there. Each user runs its own
  * work, in pieces. While the journal is syncing, pieces are small, run one at a time, and leave gaps. Otherwise, and when space is short or the
- * journal closes, they run at once. See docs/internals/journal.md#background-work-on-the-disk. Any thread.
+ * journal closes, they run at once. See architecture/internals/journal.md#background-work-on-the-disk. Any thread.
  */
 public final class DiskScheduler {
     /** For a directory without a running journal. It neither delays nor measures anything. */

@@ -13,7 +13,7 @@ import tools.jackson.core.JsonGenerator;
 
 /**
  * Writes down what the core of every node does, a line of JSON for each turn in which it did anything, so that it can be
- * held against the specification; {@code docs/spec/traces.md} describes the lines. A wiped or damaged disk is beyond the
+ * held against the specification; {@code architecture/spec/traces.md} describes the lines. A wiped or damaged disk is beyond the
  * specification.
  *
  * @hidden Internal, not part of the API.

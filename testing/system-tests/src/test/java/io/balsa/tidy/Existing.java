@@ -26,8 +26,9 @@ final class Existing {
 
     Existing() {
         Path docs = Repository.ROOT.resolve("docs");
+        Path architecture = Repository.ROOT.resolve("architecture");
         files = Stream.concat(
-                        Stream.of(docs, Repository.ROOT.resolve("examples/starter")),
+                        Stream.of(docs, architecture, Repository.ROOT.resolve("examples/starter")),
                         Repository.modules().stream()
                                 .flatMap(module -> Stream.of("src", "conf").map(module::resolve)))
                 .flatMap(folder -> Repository.filesUnder(folder, "").stream())
@@ -35,7 +36,7 @@ final class Existing {
         released = Set.copyOf(
                 Repository.read(docs.resolve("released-names.txt")).lines().toList());
         Repository.javaSources().forEach(source -> addAll(WRITTEN_FILE, source, writtenFiles));
-        Repository.filesUnder(docs, ".tla").forEach(spec -> addAll(TLA_DEFINITION, spec, definitions));
+        Repository.filesUnder(architecture, ".tla").forEach(spec -> addAll(TLA_DEFINITION, spec, definitions));
         addAll(SCHEMA_DEFINITION, Repository.ROOT.resolve("engine/src/main/sbe/balsa.xml"), definitions);
     }
 

@@ -20,9 +20,9 @@ class ManualTest {
     private static final Existing EXISTING = new Existing();
 
     private static final Pattern FILE = Pattern.compile(
-            "(docs|engine|journal|transport-aeron|simulator|typed|admin|cli|system-tests|visualizer|redis|server|examples|benchmarks)/[\\w./-]+"
+            "(docs|architecture|engine|journal|transport-aeron|simulator|typed|admin|cli|system-tests|visualizer|redis|server|examples|benchmarks)/[\\w./-]+"
                 + "|[a-z][\\w./-]*\\.(md|conf|xml|args|java|tla)");
-    private static final Pattern PAGE_PATH = Pattern.compile("docs/[\\w/-]+\\.md(#[\\w-]+)?");
+    private static final Pattern PAGE_PATH = Pattern.compile("(docs|architecture)/[\\w/-]+\\.md(#[\\w-]+)?");
     private static final Pattern CODE = Pattern.compile("([a-z]\\w*\\.)*[A-Z][A-Z0-9]*[a-z]\\w*([.#]\\w+)*");
     private static final Pattern PACKAGE = Pattern.compile("(io\\.balsa|internal(?=\\.))(\\.[a-z]\\w*)*");
     private static final Pattern KEY =
@@ -70,8 +70,11 @@ class ManualTest {
         """;
 
     @Test
-    void everyPageAndHeadingThatTheLastReleaseNamesExists() {
-        assertThat(RELEASED.lines()).allMatch(place -> leadsSomewhere(new Page(INDEX, ""), place));
+    void everyPageAndHeadingThatTheLastReleaseNamesExistsOrIsInTheChangelog() {
+        String changelog = Repository.read(Repository.ROOT.resolve("CHANGELOG.md"));
+        assertThat(RELEASED.lines())
+                .allMatch(place ->
+                        leadsSomewhere(new Page(INDEX, ""), place) || changelog.contains("`docs/" + place + "`"));
     }
 
     @Test
@@ -165,16 +168,22 @@ class ManualTest {
     }
 
     @Test
-    void theIndexListsEveryPageOnce() {
-        // The reading orders before the first section repeat pages, and link to the README.
-        String text = Repository.read(INDEX);
-        Page index = new Page(INDEX, text.substring(text.indexOf("\n## ")));
-        assertThat(index.links().map(link -> INDEX.resolveSibling(link).normalize()))
-                .as("pages in docs/README.md, from which the site takes its navigation")
+    void theIndexesListEveryPageOnce() {
+        List<Path> indexes = List.of(INDEX, Repository.ROOT.resolve("architecture/README.md"));
+        assertThat(indexes.stream().flatMap(ManualTest::listedIn).filter(file -> !indexes.contains(file)))
+                .as("pages in the two indexes, from which the site takes its navigation")
                 .containsExactlyInAnyOrderElementsOf(PAGES.stream()
                         .map(Page::file)
-                        .filter(file -> !file.equals(INDEX) && !file.equals(Repository.ROOT.resolve("README.md")))
+                        .filter(file -> !indexes.contains(file) && !file.equals(Repository.ROOT.resolve("README.md")))
                         .toList());
+    }
+
+    private static Stream<Path> listedIn(Path index) {
+        // The reading orders before the first section repeat pages, and link to the README.
+        String text = Repository.read(index);
+        return new Page(index, text.substring(text.indexOf("\n## ")))
+                .links()
+                .map(link -> index.resolveSibling(link).normalize());
     }
 
     private static Page page(String text) {

@@ -7,7 +7,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A page of the manual: the README, the other Markdown files beside it, and those under docs/. */
+/** A page of the manual: the README, the other Markdown files beside it, and those under docs/ and architecture/. */
 record Page(Path file, String text) {
     private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
     private static final Pattern REMOVED = Pattern.compile("(?ms)^### (Removed|Moved)$.*?(?=^##)");
@@ -19,10 +19,11 @@ record Page(Path file, String text) {
     private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\|([^|\n]*)");
 
     static List<Page> all() {
-        Path docs = Repository.ROOT.resolve("docs");
+        Stream<Path> below = Stream.of("docs", "architecture")
+                .flatMap(folder -> Repository.filesUnder(Repository.ROOT.resolve(folder), ".md").stream());
         Stream<Path> beside = Stream.of("README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md")
                 .map(Repository.ROOT::resolve);
-        return Stream.concat(beside, Repository.filesUnder(docs, ".md").stream())
+        return Stream.concat(beside, below)
                 .map(file -> new Page(file, Repository.read(file)))
                 .toList();
     }

@@ -20,7 +20,7 @@ import java.util.Queue;
 import org.agrona.concurrent.status.Position;
 
 /**
- * Every private member of Aeron that Balsa uses. No other class reflects on Aeron, and {@code docs/internals/transport.md} lists the members, so
+ * Every private member of Aeron that Balsa uses. No other class reflects on Aeron, and {@code architecture/internals/transport.md} lists the members, so
  * that an upgrade of Aeron has one place to check.
  */
 final class DriverInternals {

@@ -39,7 +39,7 @@ class DriverInternalsTest {
                 .map(name -> "`" + name.group(1) + "`")
                 .toList();
         assertThat(members).contains("`logFactory`", "`senderLimit`", "`trackRebuild`");
-        assertThat(Files.readString(ROOT.resolve("docs/internals/transport.md")))
+        assertThat(Files.readString(ROOT.resolve("architecture/internals/transport.md")))
                 .contains(members);
     }
 }

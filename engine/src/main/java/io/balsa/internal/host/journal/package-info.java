@@ -1,4 +1,4 @@
-/** One journal and one sync for all groups of a host, on top of an ordinary journal. Described in {@code docs/internals/host-journal.md}. */
+/** One journal and one sync for all groups of a host, on top of an ordinary journal. Described in {@code architecture/internals/host-journal.md}. */
 @NullMarked
 package io.balsa.internal.host.journal;
 

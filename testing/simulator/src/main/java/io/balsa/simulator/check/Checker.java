@@ -13,7 +13,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One invariant of {@code docs/internals/invariants.md}, or a part of one; its comment begins with the number. Told of everything as it happens;
+ * One invariant of {@code architecture/internals/invariants.md}, or a part of one; its comment begins with the number. Told of everything as it happens;
  * looks only at what changed. What is told from within a turn comes before the view of the cluster takes it over, what is told after a
  * turn comes after that.
  *

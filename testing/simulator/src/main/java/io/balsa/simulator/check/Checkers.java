@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the invariants of {@code docs/internals/invariants.md} in a simulation, one per checker. A broken one throws a {@link Violation} from the call
+ * Checks the invariants of {@code architecture/internals/invariants.md} in a simulation, one per checker. A broken one throws a {@link Violation} from the call
  * that advanced time.
  */
 public final class Checkers implements StepObserver, NodeObserver {

@@ -85,10 +85,10 @@ final class CheckerTable {
         out.println(
                 isLong
                         ? "FAILED: in " + seeds + " seeds, these checkers judged nothing: " + String.join(", ", idle)
-                                + ". Make them count, or make the seeds reach them; see docs/testing/simulator.md"
+                                + ". Make them count, or make the seeds reach them; see architecture/testing/simulator.md"
                         : idle.size()
                                 + " checkers judged nothing, which fails only a long run; see"
-                                + " docs/testing/simulator.md");
+                                + " architecture/testing/simulator.md");
         return !isLong;
     }
 

@@ -93,7 +93,7 @@ public final class Simulate {
     @Option(
             names = "--trace",
             paramLabel = "FILE",
-            description = "writes what the protocol did, for docs/spec, a line of JSON for each turn")
+            description = "writes what the protocol did, for architecture/spec, a line of JSON for each turn")
     private @Nullable String traceFile;
 
     @Option(names = "--hosts", arity = "0", description = "simulates hosts with many groups in place of single nodes")

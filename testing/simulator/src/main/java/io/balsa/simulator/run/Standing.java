@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What must come about while something stays wrong that leaves a majority whole whose members all see each other: links of others
- * are cut, in any directions, or a disk stands still (Rules 15 and 16 of {@code docs/internals/protocol.md}). Who leads such a majority
+ * are cut, in any directions, or a disk stands still (Rules 15 and 16 of {@code architecture/internals/protocol.md}). Who leads such a majority
  * already stays; else it elects one. It commits, has a leader that nobody disturbs, and whoever sees that leader writes and reads
  * through it, and whoever does not is told so in time.
  */

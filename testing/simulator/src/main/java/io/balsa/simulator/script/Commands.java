@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the commands of a {@link Scenario} do; {@link Usage} has what they take, and {@code docs/testing/simulator-debugging.md#the-scenario-language} explains both. Time
+ * What the commands of a {@link Scenario} do; {@link Usage} has what they take, and {@code architecture/testing/simulator-debugging.md#the-scenario-language} explains both. Time
  * passes in {@code run}, {@code campaign} and {@code settle}, 50 ms in {@code cluster} and 2 ms in {@code deliver}.
  */
 final class Commands implements AutoCloseable {

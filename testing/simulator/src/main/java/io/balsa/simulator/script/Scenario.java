@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * A text that alternates between commands and, under a line {@code ----}, what they print, up to an empty line; after the tests
  * of etcd's raft library. Playing it gives the text as it should be: a test compares the two, and an author who looked at the
- * difference keeps the new one. A line that begins with {@code #} is for readers. {@code docs/testing/simulator-debugging.md#the-scenario-language} lists the commands.
+ * difference keeps the new one. A line that begins with {@code #} is for readers. {@code architecture/testing/simulator-debugging.md#the-scenario-language} lists the commands.
  */
 public final class Scenario {
     private static final String RULE = "----";

@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** What members say to each other as JSON, in the words of the specification ({@code docs/spec}). Reused; one thread. */
+/** What members say to each other as JSON, in the words of the specification ({@code architecture/spec}). Reused; one thread. */
 public final class MessageJson {
     private final SentFrame frame = new SentFrame();
 

@@ -26,7 +26,7 @@ public final class MutantTable {
     private static final String HEAD = """
         # Mutants
 
-        Deliberate mistakes in the engine and the journal, and who in the simulator notices each; see `docs/testing/mutants.md`.
+        Deliberate mistakes in the engine and the journal, and who in the simulator notices each; see `architecture/testing/mutants.md`.
 
         - *Runs*: drawn from seeds, of nodes or of hosts, or a plan that the mutant's file gives.
         - *Noticed by*: which of the checkers that its file names noticed it. Names with capitals are checkers; other words say what did not come about in time.

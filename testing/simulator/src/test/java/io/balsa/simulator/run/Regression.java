@@ -14,7 +14,7 @@ record Regression(Plan plan, @Nullable String situation) {
         Matcher matcher = LINE.matcher(line);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("'" + line + "' is no plan. What a seed draws changes, so write"
-                    + " 'reaches SITUATION: PLAN' with the shrunk plan; see docs/testing/simulator-debugging.md");
+                    + " 'reaches SITUATION: PLAN' with the shrunk plan; see architecture/testing/simulator-debugging.md");
         }
         return new Regression(Plan.parse(matcher.group(2)), matcher.group(1));
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each scenario prints what its file says. With {@code -Dbalsa.rewrite=true} the files are made to say what is printed. */
 class ScenariosTest {
     private static final Path DIRECTORY = Path.of("src/test/resources/scenarios");
-    private static final Path DOCUMENT = Path.of("../../docs/testing/simulator-debugging.md");
+    private static final Path DOCUMENT = Path.of("../../architecture/testing/simulator-debugging.md");
     private static final Map<String, String> SAMPLES = Map.ofEntries(
             Map.entry("NAME", "old"),
             Map.entry("N", "64"),

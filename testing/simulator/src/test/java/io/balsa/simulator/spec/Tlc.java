@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /** Runs TLC, each time in a process of its own: it keeps everything in statics. */
 final class Tlc {
     /** Where the specification is. */
-    static final Path SPEC = Path.of(System.getProperty("repository.root"), "docs", "spec");
+    static final Path SPEC = Path.of(System.getProperty("repository.root"), "architecture", "spec");
 
     private static final int WORKERS = Integer.getInteger("spec.workers", 2);
     private static final long PATIENCE_MINUTES = 60;

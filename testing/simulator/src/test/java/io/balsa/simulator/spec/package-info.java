@@ -1,5 +1,5 @@
 /**
- * Holds the specification of {@code docs/spec} against itself, and what nodes do against the specification. Needs TLC, and
+ * Holds the specification of {@code architecture/spec} against itself, and what nodes do against the specification. Needs TLC, and
  * minutes: {@code mvn -Pspec}.
  */
 @NullMarked

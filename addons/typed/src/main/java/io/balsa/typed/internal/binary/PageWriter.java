@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
-/** Writes one large table as its description and its leaves. See {@code docs/internals/table-format.md}. */
+/** Writes one large table as its description and its leaves. See {@code architecture/internals/table-format.md}. */
 final class PageWriter {
     /** Of the leaves, the values in them and their hashes. */
     static final int LAYOUT = 2;

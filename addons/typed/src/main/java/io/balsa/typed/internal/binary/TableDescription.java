@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Describes how leaves hold the keys and rows of a declared table, by stored names and types. Tables with equal descriptions can exchange
- * their leaves. See {@code docs/internals/table-format.md}. Immutable once it is constructed.
+ * their leaves. See {@code architecture/internals/table-format.md}. Immutable once it is constructed.
  */
 final class TableDescription {
     private static final int OPAQUE = 0;

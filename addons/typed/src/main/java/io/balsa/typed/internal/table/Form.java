@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How the values of one class are held as bytes in a page. Snapshots store them, so a change needs a new layout in
- * {@code docs/internals/table-format.md}. For the classes of keys, they sort like the values, and none is a prefix of another.
+ * {@code architecture/internals/table-format.md}. For the classes of keys, they sort like the values, and none is a prefix of another.
  */
 interface Form {
     /** Stops the writer if the value has no such bytes. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * An entry is the rest of a key and its row. It begins at its distance before the padding, and entries have no gaps between them. A packed
  * leaf has numeric keys and rows of one class and length. Rows that are objects lie in an array of the parent, at their positions.
  *
- * <p>Snapshots {@linkplain #store store} the slots and entries, so a change of them needs a new layout in {@code docs/internals/table-format.md}.
+ * <p>Snapshots {@linkplain #store store} the slots and entries, so a change of them needs a new layout in {@code architecture/internals/table-format.md}.
  */
 final class Leaf {
     /** With the longest keys and rows, the distances still fit two bytes. */

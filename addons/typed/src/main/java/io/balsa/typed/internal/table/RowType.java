@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes keys and values by their runtime classes, because a table does not know its declared types. Values that a codec stores alike have
- * the same hash. A change of this function needs a new {@link #VERSION}, and a new layout in {@code docs/internals/table-format.md}.
+ * the same hash. A change of this function needs a new {@link #VERSION}, and a new layout in {@code architecture/internals/table-format.md}.
  */
 public final class RowType {
     public static final long ABSENT = 0xA0761D6478BD642FL;

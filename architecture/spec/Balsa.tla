@@ -593,7 +593,7 @@ MatchTruth ==
     \A n \in Node : node[n].role = "leader" =>
         \A p \in Peers(n) : node[p].term <= node[n].term => HasDurably(p, node[n].log, node[n].match[p])
 
-\* Invariants.check, and the order of the log pointers in docs/internals/protocol-core.md.
+\* Invariants.check, and the order of the log pointers in architecture/internals/protocol-core.md.
 Pointers ==
     \A n \in Node :
         LET s == node[n]
