@@ -1,4 +1,4 @@
-# Three nodes of the image that the Containerfile builds, for Kubernetes 1.28 or later. docs/kubernetes.md explains the settings.
+# Three nodes of the image that the Containerfile builds, for Kubernetes 1.28 or later. docs/installing.md explains the settings.
 # Create the Secret balsa-tls first, as that page shows.
 # After a change of the pod template, replace the pods with "sh rollout.sh balsa".
 apiVersion: v1
@@ -17,7 +17,7 @@ data:
       journal.directory = "/var/lib/balsa/data"
       admin { address = "0.0.0.0", port = 9187 }
 
-      # The Redis port. A client needs a certificate, or a user with a password: see docs/redis/redis-users.md.
+      # The Redis port. A client needs a certificate, or a user with a password: see docs/redis/redis.md.
       server { address = "0.0.0.0", port = 6379 }
 
       security {

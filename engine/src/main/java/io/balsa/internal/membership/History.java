@@ -130,7 +130,7 @@ public final class History {
                     + " is the address of member " + self.id() + " of the original cluster. To run the drill, start it"
                     + " with the drill's file, or make it with --force if it has a separate network. To run the"
                     + " original member, put its previous data back, such as the before-recovery copy; see"
-                    + " docs/drills.md");
+                    + " docs/recovery.md#drills");
         }
     }
 

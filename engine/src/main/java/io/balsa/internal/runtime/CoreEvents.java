@@ -136,7 +136,7 @@ final class CoreEvents implements RaftObserver, Admission.Events {
 
     @Override
     public void onWarning(String what) {
-        log(System.Logger.Level.WARNING, what + " (see docs/changing-settings.md)");
+        log(System.Logger.Level.WARNING, what + " (see docs/configuration.md#changing-a-setting)");
     }
 
     private void log(System.Logger.Level level, String what) {

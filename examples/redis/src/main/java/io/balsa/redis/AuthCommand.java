@@ -131,7 +131,7 @@ final class AuthCommand {
                         + " use another user or a client certificate";
             case PROTECTED_MODE ->
                 "it is on another machine, and has neither a password nor a certificate; give it one (see"
-                        + " docs/redis/redis-users.md), or let everyone in with balsa.server.protected-mode = off";
+                        + " docs/redis/redis.md), or let everyone in with balsa.server.protected-mode = off";
             case WRONG_PASSWORD -> "wrong password for user " + name;
         };
     }

@@ -26,7 +26,7 @@ record Denial(String reply, String atExec, String inScript) {
         + " password or a certificate. Send AUTH if you have a password. To set one, connect on the node's own machine"
         + " or in its container, and send ACL SETUSER default >PASSWORD. To let everyone who reaches this port read"
         + " and write all data, add balsa.server.protected-mode = off to the node's file, and restart it. See"
-        + " docs/redis/redis-users.md");
+        + " docs/redis/redis.md");
 
     /** The connection is closed after it. */
     static final Denial REVOKED = of("NOAUTH the user of this connection was deleted or disabled");

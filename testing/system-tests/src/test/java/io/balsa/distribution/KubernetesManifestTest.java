@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The manifest agrees with itself, with the image and with the node's configuration, and has the settings that docs/kubernetes.md requires. */
+/** The manifest agrees with itself, with the image and with the node's configuration, and has the settings that docs/installing.md requires. */
 class KubernetesManifestTest {
     static final Path TARBALL = Path.of(System.getProperty("repository.root"), "tools/distribution/src/main/tarball");
 

@@ -49,11 +49,9 @@ class ManualTest {
         develop/sessions.md
         develop/typed-state.md
         divergence.md
-        drills.md
         full-disk.md
         hosts/operating-hosts.md
         installing.md
-        kubernetes.md
         metrics.md
         operating.md
         performance.md
@@ -62,7 +60,6 @@ class ManualTest {
         replay.md
         security.md
         sizing.md#capacity-and-overload
-        standby.md#settings-for-a-distance
         start-time.md#warm-up
         testing/simulator.md
         troubleshooting.md#slow-commits

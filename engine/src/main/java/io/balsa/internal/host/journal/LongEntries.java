@@ -68,7 +68,7 @@ final class LongEntries implements LogPass.Visitor {
                                 + " bytes, and does not fit into a record; raise balsa.journal.max-record-length by at"
                                 + " least "
                                 + (entry.length() - limit)
-                                + " bytes until that group's log is compacted (see docs/changing-settings.md)");
+                                + " bytes until that group's log is compacted (see docs/configuration.md)");
             }
         }
     }

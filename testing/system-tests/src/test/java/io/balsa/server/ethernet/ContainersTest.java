@@ -87,7 +87,7 @@ class ContainersTest {
         machines.on(CLIENT, hosts + image + """
             cp /opt/balsa-*/share/kubernetes/balsa.yaml .; ln -s /opt/balsa-*/bin/balsa
             kubectl() { local name=$4; shift 4; install -D -t $MACHINES/$name "${@#--from-file=}"; }
-            """ + block("kubernetes", "create secret") + "cp node.conf $MACHINES");
+            """ + block("installing", "create secret") + "cp node.conf $MACHINES");
         List<String> secret =
                 machines.on(CLIENT, "ls $MACHINES/balsa-tls").lines().toList();
         for (int id = 1; id <= 3; id++) {
@@ -103,7 +103,7 @@ class ContainersTest {
         }
         List.of(1, 2, 3).forEach(machines::awaitReady);
 
-        String status = block("kubernetes", "kubectl exec").replace("kubectl exec balsa-1 --", "");
+        String status = block("installing", "kubectl exec").replace("kubectl exec balsa-1 --", "");
         assertThat(machines.on(1, "until " + status + " do sleep 2; done"))
                 .contains("all members are healthy", "require");
         assertOnlyCertificatesAndProbesGetIn();

@@ -204,11 +204,11 @@ class DeploymentTest {
         type("echo 'balsa.security.feed-readers = [backup]' >> deploy/node.conf");
         deploy();
         onNode(1, block("backup", "balsa backup").replace("data/node-1", "data"));
-        String follow = block("continuous-backup", "--cacert").replace("./balsa backup", "exec balsa backup");
+        String follow = block("backup", "--cacert").replace("./balsa backup", "exec balsa backup");
         try (Program backup = machines.start(WORKSTATION, "cd counter\n" + forTheWorkstation(follow))) {
             backup.awaitOutput("complete as of");
         }
-        operate(block("continuous-backup", "--verify"));
+        operate(block("backup", "--verify"));
         drillFromTheContinuousBackup();
         drillFromACopyOfNodeThree();
 
@@ -225,7 +225,8 @@ class DeploymentTest {
     private void drillFromTheContinuousBackup() throws IOException {
         type("(cat deploy/machine.conf; sed '/^include/d; s/certs/drill-certs/' deploy/node.conf; echo '"
                 + alone(1, "10.0.0.100:9001") + "') > drill1.conf");
-        operate(block("drills", "balsa cert") + block("drills", "orders.backup").replace("orders.", "balsa-"));
+        operate(block("recovery", "balsa cert")
+                + block("recovery", "orders.backup").replace("orders.", "balsa-"));
         String plainJar = "cd counter; exec java $BALSA_JAVA_OPTS -jar target/my-service.jar drill1.conf";
         try (Program drill = machines.start(WORKSTATION, plainJar)) {
             drill.awaitOutput("is LEADER");
@@ -240,7 +241,7 @@ class DeploymentTest {
         machines.awaitReady(3);
         machines.on(3, "systemctl stop balsa; ip address add 10.0.0.33/16 dev eth0");
         onNode(3, "cp -a data copy; echo '" + settings + "' >> /etc/balsa/node.conf");
-        onNode(3, block("drills", "balsa recover").replace("drill4", "node1") + "systemctl start balsa");
+        onNode(3, block("recovery", "--drill --yes").replace("drill4", "node1") + "systemctl start balsa");
         assertThat(add(33, 2)).contains("the counter is 7\n");
     }
 

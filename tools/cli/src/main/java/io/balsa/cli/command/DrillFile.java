@@ -129,7 +129,8 @@ final class DrillFile {
             if (ask(ports, address) instanceof NodeInfo info && info.number("node_id") == self.id()) {
                 throw new Failure("nothing was changed: the file has member " + self.id() + " at " + self.address()
                         + ", but it runs at " + address + ", so this may be the file of a drill. To call the cluster"
-                        + " that runs, correct the file, or add --address " + address + "; see docs/drills.md");
+                        + " that runs, correct the file, or add --address " + address
+                        + "; see docs/recovery.md#drills");
             }
         }
     }
@@ -164,6 +165,6 @@ final class DrillFile {
         }
         boolean isSilent = answers.stream().anyMatch(answer -> answer.info() == null);
         return text + (isSilent ? "Start the drill" : "Give only the drill's addresses")
-                + ". To call the original, use the file of one of its members; see docs/drills.md";
+                + ". To call the original, use the file of one of its members; see docs/recovery.md#drills";
     }
 }

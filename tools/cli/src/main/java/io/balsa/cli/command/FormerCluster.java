@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * @param warnings gets a sentence if the recovery will not stop them, or if the file of a drill lists them
  */
 record FormerCluster(BalsaConfig config, SurvivingLog log, Survivors survivors, Consumer<String> warnings) {
-    private static final String DRILLS = "see docs/drills.md";
+    private static final String DRILLS = "see docs/recovery.md#drills";
 
     /** @throws UserError if clients of the original could reach the drill */
     Intent ofDrill(boolean isForced) {
