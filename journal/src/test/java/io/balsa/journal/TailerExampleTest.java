@@ -40,8 +40,8 @@ class TailerExampleTest {
 
     @BeforeAll
     static void compile() throws IOException {
-        Matcher example = EXAMPLE.matcher(
-                Files.readString(Path.of(System.getProperty("repository.root"), "architecture/internals/journal-format.md")));
+        Matcher example = EXAMPLE.matcher(Files.readString(
+                Path.of(System.getProperty("repository.root"), "architecture/internals/journal-format.md")));
         assertThat(example.find()).isTrue();
         Path source = Files.writeString(classes.resolve("JournalTailer.java"), example.group(1));
         String path = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));

@@ -85,7 +85,8 @@ final class CheckerTable {
         out.println(
                 isLong
                         ? "FAILED: in " + seeds + " seeds, these checkers judged nothing: " + String.join(", ", idle)
-                                + ". Make them count, or make the seeds reach them; see architecture/testing/simulator.md"
+                                + ". Make them count, or make the seeds reach them; see"
+                                + " architecture/testing/simulator.md"
                         : idle.size()
                                 + " checkers judged nothing, which fails only a long run; see"
                                 + " architecture/testing/simulator.md");

@@ -13,8 +13,9 @@ record Regression(Plan plan, @Nullable String situation) {
     static Regression parse(String line) {
         Matcher matcher = LINE.matcher(line);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("'" + line + "' is no plan. What a seed draws changes, so write"
-                    + " 'reaches SITUATION: PLAN' with the shrunk plan; see architecture/testing/simulator-debugging.md");
+            throw new IllegalArgumentException(
+                    "'" + line + "' is no plan. What a seed draws changes, so write 'reaches SITUATION: PLAN' with the"
+                            + " shrunk plan; see architecture/testing/simulator-debugging.md");
         }
         return new Regression(Plan.parse(matcher.group(2)), matcher.group(1));
     }
