@@ -16,9 +16,19 @@ public final class Timing {
 
     private final AtomicHistogram counts = new AtomicHistogram(LEAST_NS, MOST_NS, DIGITS);
 
-    /** Counts one time; what is longer than ten minutes counts as ten. */
+    /** An empty histogram with the range and the precision of a timing, for one thread. */
+    public static Histogram newHistogram() {
+        return new Histogram(LEAST_NS, MOST_NS, DIGITS);
+    }
+
+    /** What is longer than ten minutes counts as ten. */
+    public static long clamp(long elapsedNs) {
+        return Math.clamp(elapsedNs, 0, MOST_NS);
+    }
+
+    /** Counts one time. */
     public void record(long elapsedNs) {
-        counts.recordValue(Math.clamp(elapsedNs, 0, MOST_NS));
+        counts.recordValue(clamp(elapsedNs));
     }
 
     /** What was counted so far. */

@@ -19,6 +19,9 @@ public final class Latencies {
     private boolean hasSample;
     private long sampledAtNs;
 
+    /** Until {@link Stage#ANSWERED}. Loop thread. */
+    final RecentLatency recent = new RecentLatency();
+
     /** Null if they are not reported, as in the simulator, whose runs must not depend on the real JVM. Loop thread. */
     @Nullable
     SlowCommits slowCommits;

@@ -5,6 +5,7 @@ import io.balsa.internal.core.Raft;
 import io.balsa.internal.core.Replication;
 import io.balsa.metrics.Stage;
 import java.util.Arrays;
+import java.util.Map;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -52,6 +53,11 @@ public final class StageTimes {
     /** Any thread. */
     public Latencies latencies() {
         return latencies;
+    }
+
+    /** Adds the recent commit latency to a status. On a host, it is that of all groups. */
+    public void putInto(Map<String, Object> values) {
+        latencies.recent.putInto(values, clock.nanoTime());
     }
 
     /** Whether the command that is appended next is to be timed. */
@@ -192,7 +198,11 @@ public final class StageTimes {
 
     private void record(Stage stage, long nowNs) {
         int slot = slot(passed[stage.ordinal()]++);
-        latencies.of(stage).record(nowNs - samples[slot + 1]);
+        long tookNs = nowNs - samples[slot + 1];
+        latencies.of(stage).record(tookNs);
+        if (stage == Stage.ANSWERED) {
+            latencies.recent.record(nowNs, tookNs);
+        }
     }
 
     private static int slot(long number) {

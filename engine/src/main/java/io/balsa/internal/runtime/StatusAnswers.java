@@ -134,6 +134,7 @@ final class StatusAnswers {
         code.putInto(values);
         StatusValues.addStorage(values, context.counters());
         addLoad(values, status.nodeId());
+        loop.parts.stages.putInto(values);
         for (Counter counter : Counter.values()) {
             values.putIfAbsent(StatusValues.word(counter), context.counters().get(counter));
         }

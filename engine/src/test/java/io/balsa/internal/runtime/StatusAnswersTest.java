@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,35 @@ class StatusAnswersTest {
         cluster.until("the last call", leader.loop::isQuiet);
         cluster.turns(2_100);
         assertThat(ask(leader, null)).contains("utilization_percent:0", "refusals_per_second:0");
+    }
+
+    @Test
+    void theCommitLatencyIsThatOfTheLastTenToTwentySeconds() {
+        cluster = new TurnedCluster(1);
+        Node leader = cluster.leader();
+        cluster.openSession(leader);
+        commit(leader, 1, 90);
+        cluster.turns(20_000);
+        assertThat(ask(leader, null)).noneMatch(line -> line.startsWith("commit_latency"));
+
+        commit(leader, 120, 2);
+        commit(leader, 2, 8);
+        commit(leader, 1, 40);
+        cluster.turns(9_000);
+
+        Map<String, String> values = StatusFrames.parse(String.join("\r\n", ask(leader, null)));
+        assertThat(values).containsEntry("commit_latency_samples", "123");
+        assertThat(Stream.of("p50", "p99", "max")
+                        .map(name -> Long.parseLong(values.getOrDefault("commit_latency_" + name + "_us", "")) / 1000))
+                .containsExactly(2L, 8L, 40L);
+    }
+
+    /** Commands that take so long to apply, one after the other. */
+    private void commit(Node leader, int commands, long applyMs) {
+        leader.adder.labour = () -> cluster.clock.advanceNs(applyMs * 1_000_000);
+        for (int i = 0; i < commands; i++) {
+            var _ = cluster.outcome(leader.add(1));
+        }
     }
 
     @Test

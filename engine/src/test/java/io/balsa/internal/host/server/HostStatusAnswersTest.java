@@ -90,6 +90,28 @@ class HostStatusAnswersTest {
                 .noneMatch(line -> line.startsWith("most_refused_group"));
     }
 
+    @Test
+    void theCommitLatencyCoversEveryGroup() {
+        TurnedHosts hosts = new TurnedHosts(1, "");
+        Host host = hosts.host(1);
+        for (String name : List.of("g1", "g2")) {
+            hosts.await(host.catalogue().create(name, "count", 1_000_000, 1, host.shard.hosts.ids()));
+        }
+        hosts.pass(20_100);
+        assertThat(statusOf(hosts, 1)).noneMatch(line -> line.startsWith("commit_latency"));
+
+        host.beforeApply = () -> hosts.pause(30);
+        for (Replica replica : List.copyOf(host.shard.replicas())) {
+            if (!replica.isCatalogue()) {
+                hosts.await(host.submit(replica.spec.id(), TurnedHosts.ADD));
+            }
+        }
+
+        assertThat(statusOf(hosts, 1))
+                .contains("commit_latency_samples:2")
+                .anyMatch(line -> line.matches("commit_latency_p50_us:3\\d{4}"));
+    }
+
     private static void overload(TurnedHosts hosts, Host host, int groupId) {
         CallForms calls = hosts.await(host.shard.handle(groupId)).calls();
         hosts.await(host.submit(groupId, TurnedHosts.ADD));

@@ -1,6 +1,7 @@
 package io.balsa.cli.survey;
 
 import io.balsa.internal.host.HostValues;
+import io.balsa.internal.request.RecentLatency;
 import io.balsa.internal.runtime.RecentLoad;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * @param mostRefusedGroup empty on a node, and on a host that refuses nothing
  * @param timerPercent the part of the utilization that is the timers'; 0 for a member of 0.9.0
  * @param timersBehindMs how far timers hold back the cluster time; on a host, that of the group that is furthest behind
+ * @param commitLatency of the commands that it has answered as leader; on a host, those of all groups
  */
 public record LoadReport(
         int id,
@@ -23,12 +25,33 @@ public record LoadReport(
         long refusalsPerSecond,
         String mostRefusedGroup,
         long timerPercent,
-        long timersBehindMs) {
+        long timersBehindMs,
+        Latency commitLatency) {
     /** A round of timers may hold the time back for less. */
     private static final long BEHIND_MS = 1_000;
 
     /** A member that refuses calls at a lower utilization is probably held back by something else. */
     private static final int SATURATED_PERCENT = 70;
+
+    /**
+     * From a command's arrival at the leader until its answer, in the last 10 to 20 seconds. Without samples, the times are -1.
+     *
+     * @param samples the commands that were timed, at most one a millisecond; 0 for a member of 0.9.0
+     */
+    public record Latency(long samples, long p50Us, long p99Us, long maxUs) {
+        static final Latency NONE = new Latency(0, -1, -1, -1);
+
+        private static Latency of(NodeInfo member) {
+            long samples = member.number(RecentLatency.SAMPLES);
+            return samples == 0
+                    ? NONE
+                    : new Latency(
+                            samples,
+                            member.number(RecentLatency.P50),
+                            member.number(RecentLatency.P99),
+                            member.number(RecentLatency.MAX));
+        }
+    }
 
     /** By id. */
     static List<LoadReport> of(Stream<NodeInfo> members) {
@@ -50,11 +73,12 @@ public record LoadReport(
                 member.number(RecentLoad.REFUSALS),
                 member.text(HostValues.MOST_REFUSED),
                 member.number(RecentLoad.TIMER_UTILIZATION),
-                member.number(RecentLoad.TIMERS_BEHIND));
+                member.number(RecentLoad.TIMERS_BEHIND),
+                Latency.of(member));
     }
 
     /**
-     * A line with the utilizations, and one for each member that refuses calls or whose timers are behind. Empty without members.
+     * A line with the utilizations, and one for each member that has committed commands, refuses calls, or whose timers are behind. Empty without members.
      *
      * @param noun {@code node} or {@code host}
      */
@@ -66,14 +90,29 @@ public record LoadReport(
         if (utilizations.isEmpty()) {
             return List.of();
         }
+        Stream<String> latencies = members.stream()
+                .filter(member -> member.commitLatency.samples > 0)
+                .map(member -> member.latency(noun));
         Stream<String> refusals =
                 members.stream().filter(member -> member.refusalsPerSecond > 0).map(member -> member.refusals(noun));
         Stream<String> timers = members.stream()
                 .filter(member -> member.timersBehindMs >= BEHIND_MS)
                 .map(member -> member.timers(noun));
-        return Stream.of(Stream.of("state machine utilization: " + utilizations), refusals, timers)
+        return Stream.of(Stream.of("state machine utilization: " + utilizations), latencies, refusals, timers)
                 .flatMap(lines -> lines)
                 .toList();
+    }
+
+    private String latency(String noun) {
+        return String.format(
+                Locale.ROOT,
+                "commit latency on %s %d: p50 %.3f ms, p99 %.3f ms, max %.3f ms (%s in the last 10 to 20 s)",
+                noun,
+                id,
+                commitLatency.p50Us / 1e3,
+                commitLatency.p99Us / 1e3,
+                commitLatency.maxUs / 1e3,
+                HostsStatus.count(commitLatency.samples, "sample"));
     }
 
     private String timers(String noun) {

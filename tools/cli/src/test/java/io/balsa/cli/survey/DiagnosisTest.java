@@ -62,7 +62,9 @@ class DiagnosisTest {
 
         assertThat(report.isWell()).isTrue();
         assertThat(report.load())
-                .containsExactly(new LoadReport(1, 99, 5000, "", 0, 0), new LoadReport(2, 0, 0, "", 0, 0));
+                .containsExactly(
+                        new LoadReport(1, 99, 5000, "", 0, 0, LoadReport.Latency.NONE),
+                        new LoadReport(2, 0, 0, "", 0, 0, LoadReport.Latency.NONE));
     }
 
     @Test
