@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Turns {@code reference.conf} files into Markdown. A comment describes the section, or all the keys, directly below it. */
+/** Turns {@code reference.conf} files into Markdown, with one table a section. A comment describes the section, or all the keys, directly below it. */
 final class ConfigurationReference {
     private static final Pattern SECTION = Pattern.compile("([a-z-]+) \\{");
     private static final Pattern KEY = Pattern.compile("([a-z0-9-]+) = (.+)");
@@ -19,9 +19,11 @@ final class ConfigurationReference {
     private static final Pattern PAGE = Pattern.compile("docs/([a-z/-]+\\.md)(#[a-z-]+)?");
 
     private final StringBuilder page = new StringBuilder();
+    private final StringBuilder examples = new StringBuilder();
     private final Deque<String> path = new ArrayDeque<>();
     private final List<String> comment = new ArrayList<>();
     private final Map<String, String> defaults = new LinkedHashMap<>();
+    private boolean inTable;
 
     private ConfigurationReference() {}
 
@@ -35,7 +37,7 @@ final class ConfigurationReference {
     private void read(String line) {
         Matcher key = KEY.matcher(line);
         if (key.matches()) {
-            defaults.put(name(key.group(1)), key.group(2));
+            defaults.put(String.join(".", path) + "." + key.group(1), key.group(2));
             return;
         }
         if (!defaults.isEmpty()) {
@@ -47,6 +49,7 @@ final class ConfigurationReference {
         } else if (section.matches()) {
             open(section.group(1));
         } else if (line.equals("}")) {
+            endTable();
             path.removeLast();
         } else if (line.isEmpty()) {
             comment.clear();
@@ -56,14 +59,15 @@ final class ConfigurationReference {
     }
 
     private void open(String section) {
+        endTable();
         if (!path.isEmpty()) {
             page.append("## ").append(name(section)).append("\n\n");
-            writeComment();
+            takeComment().forEach(block -> page.append(block).append("\n\n"));
         }
         path.addLast(section);
     }
 
-    /** The path without the root, which all keys share. */
+    /** The path without the root, which all sections share. */
     private String name(String last) {
         return (String.join(".", path) + "." + last).replaceFirst("^balsa\\.", "");
     }
@@ -72,37 +76,44 @@ final class ConfigurationReference {
         if (comment.isEmpty()) {
             throw new IllegalArgumentException("add a comment to reference.conf above " + defaults.keySet());
         }
-        page.append("### ").append(String.join(", ", defaults.keySet())).append("\n\n");
-        List<String> values = defaults.values().stream()
-                .map(value -> value.equals("null") ? "none (required)" : "`" + value + "`")
+        if (!inTable) {
+            page.append("| key and default | meaning |\n|---|---|\n");
+            inTable = true;
+        }
+        List<String> keys = defaults.entrySet().stream()
+                .map(key -> key.getValue().equals("null")
+                        ? "`" + key.getKey() + "` (required)"
+                        : "`" + key.getKey() + "=" + key.getValue() + "`")
                 .toList();
-        page.append(values.size() == 1 ? "Default: " : "Defaults: ");
-        page.append(String.join(", ", values)).append("\n\n");
+        String meaning =
+                String.join("<br>", takeComment()).replace("<br>- ", "<br>").replaceFirst("^- ", "");
+        page.append("| %s | %s |\n".formatted(String.join("<br>", keys), meaning.replace("|", "\\|")));
         defaults.clear();
-        writeComment();
     }
 
-    private void writeComment() {
+    /** A cell cannot hold a block of code, so the examples follow their table. */
+    private void endTable() {
+        page.append(inTable ? "\n" : "").append(examples);
+        examples.setLength(0);
+        inTable = false;
+    }
+
+    private List<String> takeComment() {
         List<String> blocks = new ArrayList<>();
         for (int at = 0; at < comment.size(); ) {
-            at = comment.get(at).endsWith(" = [") ? addExample(at, blocks) : addText(at, blocks);
-        }
-        for (int i = 0; i < blocks.size(); i++) {
-            boolean listContinues = blocks.get(i).startsWith("- ")
-                    && i + 1 < blocks.size()
-                    && blocks.get(i + 1).startsWith("- ");
-            page.append(blocks.get(i)).append(listContinues ? "\n" : "\n\n");
+            at = comment.get(at).endsWith(" = [") ? addExample(at) : addText(at, blocks);
         }
         comment.clear();
+        return blocks;
     }
 
-    private int addExample(int from, List<String> blocks) {
+    private int addExample(int from) {
         int end = from + comment.subList(from, comment.size()).indexOf("]") + 1;
         if (end == from) {
             throw new IllegalArgumentException("this example in reference.conf does not end: " + comment.get(from));
         }
-        blocks.add(
-                "```hocon\n" + String.join(".", path) + "." + String.join("\n", comment.subList(from, end)) + "\n```");
+        examples.append("```hocon\n%s.%s\n```\n\n"
+                .formatted(String.join(".", path), String.join("\n", comment.subList(from, end))));
         return end;
     }
 
@@ -111,8 +122,7 @@ final class ConfigurationReference {
         String line = comment.get(at);
         Matcher term = TERM.matcher(line);
         boolean afterItem = !blocks.isEmpty() && blocks.getLast().startsWith("- ");
-        boolean afterParagraph =
-                !blocks.isEmpty() && !afterItem && !blocks.getLast().startsWith("```");
+        boolean afterParagraph = !blocks.isEmpty() && !afterItem;
         String text = escape(line.strip());
         if (term.matches()) {
             blocks.add("- `" + term.group(1) + "`: " + escape(term.group(2)));
