@@ -257,7 +257,7 @@ class DeploymentTest {
         machines.awaitReady(1);
 
         assertThat(machines.on(1, block("security", "status --address"))).contains("node 1 leads", "require");
-        assertThat(onNode(1, block("upgrading", "upgrade hold").replaceFirst("#.*", "systemctl restart balsa")))
+        assertThat(onNode(1, block("develop/releasing", "upgrade hold").replaceFirst("#.*", "systemctl restart balsa")))
                 .contains("upgrades are held", "upgrades are released");
     }
 
