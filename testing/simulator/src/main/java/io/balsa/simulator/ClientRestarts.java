@@ -127,7 +127,7 @@ public final class ClientRestarts {
         all.forEach(RemoteProcess::kill);
     }
 
-    /** Restarts the clients of a history that was given up for one of lower terms, as docs/develop/client.md says. One that has refused a drill runs on. */
+    /** Restarts the clients of a history that was given up for one of lower terms, as docs/recovery.md says. One that has refused a drill runs on. */
     public void restartUsersOf(SimHistory undone, Chance chance) {
         for (SimClient client : simulation.clients()) {
             Sources sources = client.caller().sourcesSince(0);

@@ -103,7 +103,7 @@ final class LossesReported extends Checker {
         return terms > AppliedTerms.MAX_TERMS;
     }
 
-    /** The case of docs/develop/client.md: a survivor had missed an election, and the last entry that the client shares with it is compacted. */
+    /** The case of docs/recovery.md: a survivor had missed an election, and the last entry that the client shares with it is compacted. */
     boolean isUndecidable(LossNotice notice, List<HistoryRecord> heard) {
         if (notice.lastIndex() != 0 || heard.size() < 2 || heard.stream().noneMatch(HistoryRecord::hasMissedElection)) {
             return false;
