@@ -3,11 +3,7 @@ package io.balsa.typed;
 import io.balsa.typed.internal.model.KeyComparator;
 import io.balsa.typed.internal.table.TableView;
 import io.balsa.typed.internal.table.Tables;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
@@ -92,17 +88,20 @@ public final class Table<K, V> extends TableView<K, V> implements NavigableMap<K
     /**
      * A view of the rows whose key, a record, starts with these components. With keys {@code record Owned(String owner, long id)},
      * {@code prefixMap("ann")} has the rows of one owner in the order of their ids. Like {@link #subMap}, it reflects later changes, and can
-     * be narrowed and written to. An {@code int} may stand for a {@code long}, or for a {@code short} if it fits.
+     * be narrowed and written to. An {@code int} may stand for a {@code long}, or for a {@code short} if it fits, also
+     * where the component is declared as a type variable.
      *
      * @param first the key's first component
      * @param more the following ones, in their order
      * @throws IllegalArgumentException if the keys are not records with such components; for an empty table, when the view meets a key
      */
     public NavigableMap<K, V> prefixMap(@Nullable Object first, @Nullable Object @Nullable ... more) {
-        List<@Nullable Object> components = new ArrayList<>();
-        components.add(first);
         // A call with a literal null as its last argument passes no array.
-        components.addAll(more == null ? Collections.singletonList(null) : Arrays.asList(more));
+        @Nullable Object[] components = new Object[more == null ? 2 : 1 + more.length];
+        components[0] = first;
+        for (int i = 0; more != null && i < more.length; i++) {
+            components[1 + i] = more[i];
+        }
         return viewOfPrefix(components);
     }
 }

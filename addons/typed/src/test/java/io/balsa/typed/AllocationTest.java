@@ -13,14 +13,16 @@ import io.balsa.internal.client.CallMethods;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.typed.internal.binary.Flyweights;
+import io.balsa.typed.internal.table.Shapes;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Bytes per typed command. The bounds hold without escape analysis. */
+/** Bytes per typed command, and per read of a range. The bounds hold without escape analysis. */
 class AllocationTest {
     private static final int COMMANDS = 500;
     private static final int ROUNDS = 5;
@@ -28,6 +30,8 @@ class AllocationTest {
     record Order(long id, String symbol, long price, int quantity) implements Command.Returns<Boolean> {}
 
     record Basket(List<Order> orders) {}
+
+    record Level(String symbol, boolean buys, long price) {}
 
     record Entry(
             long index,
@@ -51,6 +55,7 @@ class AllocationTest {
     private final TypedClient<Order, String, Boolean> client = PROTOCOL.client(cluster);
     private final DirectBuffer bytes = new UnsafeBuffer(PROTOCOL.encodeCommand(ORDER));
     private Object kept = "";
+    private final Consumer<Object> keep = value -> kept = value;
 
     @Test
     void aCallbackCostsOneSmallObject() {
@@ -132,6 +137,37 @@ class AllocationTest {
         assertThat(bytesPer(() -> kept = PROTOCOL.decodeResult(1, 1, result, 0, result.capacity(), reused)))
                 .isLessThanOrEqualTo(outcome);
         assertThat(kept).isEqualTo(new TypedOutcome.Applied<>(1, true));
+    }
+
+    @Test
+    void theBestPriceAmongSixOrdersCostsLittleMoreThanItsView() {
+        Table<Level, Long> book = withOrders(new Table<>(), 1);
+
+        assertThat(bytesPer(() -> kept = book.prefixMap("S0", true).firstEntry()))
+                .isLessThanOrEqualTo(200);
+        assertThat(bytesPer(() -> kept = book.prefixMap("S0", true).lastEntry()))
+                .isLessThanOrEqualTo(200);
+        assertThat(bytesPer(() -> book.prefixMap("S0", true).values().forEach(keep)))
+                .isLessThanOrEqualTo(250);
+    }
+
+    @Test
+    void aPrefixOfALargeTableCostsOneEncodedKeyAndTheRowsThatAreRead() {
+        Table<Level, Long> book = withOrders(Shapes.flatTable(), 50);
+
+        assertThat(bytesPer(() -> kept = book.prefixMap("S7", true).firstEntry()))
+                .isLessThanOrEqualTo(400);
+        assertThat(bytesPer(() -> kept = book.prefixMap("S7", true).lastEntry()))
+                .isLessThanOrEqualTo(400);
+        assertThat(bytesPer(() -> book.prefixMap("S7", true).values().forEach(keep)))
+                .isLessThanOrEqualTo(400);
+    }
+
+    private static Table<Level, Long> withOrders(Table<Level, Long> book, int symbols) {
+        for (int order = 0; order < 6 * symbols; order++) {
+            book.put(new Level("S" + order / 6, order % 2 == 0, order % 6), 1L);
+        }
+        return book;
     }
 
     /** The first rounds link method handles and fill pools. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,14 +27,19 @@ class PrefixMapTest {
     @ParameterizedTest
     @EnumSource(names = {"OWNED", "LONG_OWNED", "LEVEL", "PATH", "GENERIC", "CHANGED", "FLOATING"})
     void hasExactlyTheKeysThatStartWithTheComponents(Keys shape) throws Throwable {
+        assertRanges(shape, 20); // a single leaf, whose keys are compared as objects
+        assertRanges(shape, 600);
+    }
+
+    private static void assertRanges(Keys shape, int rows) throws Throwable {
         for (Table<Object, Integer> table : List.<Table<Object, Integer>>of(new Table<>(), Shapes.flatTable())) {
-            IntStream.range(0, 600).forEach(number -> table.put(shape.of(number), number));
+            IntStream.range(0, rows).forEach(number -> table.put(shape.of(number), number));
             List<Object> keys = List.copyOf(table.keySet());
             List<List<@Nullable Object>> components = new ArrayList<>();
             for (Object key : keys) {
                 components.add(componentsOf(key));
             }
-            for (int number = 570; number < 630; number++) {
+            for (int number = Math.max(0, rows - 30); number < rows + 30; number++) {
                 List<@Nullable Object> all = componentsOf(shape.of(number));
                 List<@Nullable Object> prefix = all.subList(0, 1 + number % all.size());
                 List<Object> expected = IntStream.range(0, keys.size())
@@ -46,6 +52,7 @@ class PrefixMapTest {
 
                 assertThat(List.copyOf(view.keySet())).isEqualTo(expected);
                 assertThat(List.copyOf(view.descendingKeySet())).isEqualTo(expected.reversed());
+                assertThat(view.isEmpty()).isEqualTo(expected.isEmpty());
                 assertThat(keys.stream().filter(view::containsKey).toList()).isEqualTo(expected);
             }
         }
@@ -85,6 +92,70 @@ class PrefixMapTest {
             assertThatThrownBy(() -> table.prefixMap(65_537)).hasMessageContainingAll("65537", "Shelf.aisle", "short");
             assertThatThrownBy(() -> table.prefixMap(1L)).hasMessageContainingAll("a Long", "Shelf.aisle");
         }
+    }
+
+    @Test
+    void aTypeVariableTakesWhatItsTypeWouldTake() {
+        record Slot<A, B extends Comparable<B>>(@Nullable A shelf, B row, long id) {}
+        for (int shelves : new int[] {3, 100}) {
+            Table<Slot<Long, Short>, Long> table = new Table<>();
+            NavigableMap<Slot<Long, Short>, Long> early = table.prefixMap(1, 7);
+            table.put(new Slot<>(null, (short) 7, 0), -1L);
+            for (long shelf = 0; shelf < shelves; shelf++) {
+                table.put(new Slot<>(shelf, (short) 7, 0), shelf);
+            }
+
+            assertThat(table.prefixMap(1).values()).containsExactly(1L);
+            assertThat(table.prefixMap(1L, (short) 7, 0).values()).containsExactly(1L);
+            assertThat(table.prefixMap(null).values()).containsExactly(-1L);
+            assertThat(early.descendingMap().values()).containsExactly(1L);
+            assertThat(early.get(new Slot<>(1L, (short) 7, 0))).isOne();
+            assertThatThrownBy(() -> table.prefixMap("1"))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContainingAll("a String", "Slot.shelf", "Long");
+            assertThatThrownBy(() -> table.prefixMap(1, 7L)).hasMessageContainingAll("a Long", "Slot.row", "Short");
+            assertThatThrownBy(() -> table.prefixMap(1, 65_543)).hasMessageContainingAll("65543", "Slot.row", "short");
+        }
+    }
+
+    /** Their bytes are all zeros or all ones, like those that stand for the rest of a key before and after a prefix. */
+    @Test
+    void extremeComponentsStayWithinTheirPrefixInATreeOfThreeLevels() {
+        record Triple(long first, long second, long third) {}
+        long[] extremes = {Long.MIN_VALUE, -1, 0, Long.MAX_VALUE};
+        Table<Triple, Long> table = new Table<>();
+        for (long first : extremes) {
+            for (long second : extremes) {
+                LongStream.concat(LongStream.range(0, 2_200), LongStream.of(Long.MIN_VALUE, Long.MAX_VALUE))
+                        .sorted()
+                        .forEach(third -> table.put(new Triple(first, second, third), third));
+            }
+        }
+
+        for (long first : extremes) {
+            assertThat(table.prefixMap(first).lastKey()).isEqualTo(new Triple(first, Long.MAX_VALUE, Long.MAX_VALUE));
+            for (long second : extremes) {
+                NavigableMap<Triple, Long> view = table.prefixMap(first, second);
+                assertThat(List.of(view.size(), view.descendingMap().size())).containsOnly(2_202);
+                assertThat(view.pollFirstEntry().getKey()).isEqualTo(new Triple(first, second, Long.MIN_VALUE));
+                assertThat(view.pollLastEntry().getKey()).isEqualTo(new Triple(first, second, Long.MAX_VALUE));
+                assertThat(table.prefixMap(first, second, Long.MAX_VALUE).lastEntry())
+                        .isNull();
+                assertThat(table.prefixMap(first, second, Long.MIN_VALUE).firstEntry())
+                        .isNull();
+            }
+        }
+    }
+
+    @Test
+    void aViewDoesNotFollowChangesOfTheCallersArray() {
+        Table<Owned, Long> table = new Table<>(Map.of(new Owned("ann", 1, "x"), 1L, new Owned("ann", 2, "x"), 2L));
+        Object[] more = {1};
+        NavigableMap<Owned, Long> view = table.prefixMap("ann", more);
+
+        assertThat(more).containsExactly(1);
+        more[0] = 2L;
+        assertThat(view.values()).containsExactly(1L);
     }
 
     @Test

@@ -191,4 +191,111 @@ public class TableBenchmark {
     private long numberOf(long row) {
         return scattered ? new SplittableRandom(row).nextLong() : row;
     }
+
+    /** The ends of one side of a random symbol's book. A table finds it with {@code prefixMap}, and a {@code TreeMap} with {@code subMap}. */
+    @State(Scope.Thread)
+    @BenchmarkMode(Mode.AverageTime)
+    @OutputTimeUnit(TimeUnit.NANOSECONDS)
+    @Warmup(iterations = 3, time = 1)
+    @Measurement(iterations = 5, time = 1)
+    @Fork(1)
+    public static class OrderBook {
+        private static final int TOP_ORDERS = 5;
+
+        @Param({"Table", "TreeMap"})
+        private String map = "Table";
+
+        /** A side has about half of the square root of them, and at least three. */
+        @Param({"6", "1000", "1000000"})
+        private int rows;
+
+        private NavigableMap<Place, Order> book = new Table<>();
+        /** Random sides. As in a decoded command, their strings are not those in the map. */
+        private Place[] probes = {};
+
+        private int next;
+        private long lastId;
+
+        enum Side {
+            BUY,
+            SELL
+        }
+
+        record Place(String symbol, Side side, long price, long id) implements Comparable<Place> {
+            @Override
+            public int compareTo(Place other) {
+                int order = symbol.compareTo(other.symbol);
+                order = order != 0 ? order : side.compareTo(other.side);
+                order = order != 0 ? order : Long.compare(price, other.price);
+                return order != 0 ? order : Long.compare(id, other.id);
+            }
+        }
+
+        record Order(long trader, long quantity) {}
+
+        @Setup
+        public void fill() {
+            book = switch (map) {
+                case "Table" -> new Table<>();
+                case "TreeMap" -> new TreeMap<>();
+                default -> throw new IllegalArgumentException("map must be Table or TreeMap, not " + map);
+            };
+            int sides = Math.max(1, rows / Math.max(3, (int) Math.sqrt(rows) / 2));
+            SplittableRandom random = new SplittableRandom(1);
+            for (int row = 0; row < rows; row++) {
+                book.put(place(row % sides, 10_000 + random.nextInt(100)), new Order(row, 100));
+            }
+            probes = random.ints(MIN_PROBES, 0, sides)
+                    .mapToObj(side -> place(side, 0))
+                    .toArray(Place[]::new);
+        }
+
+        @Benchmark
+        public long first() {
+            return worth(nextSide().firstEntry());
+        }
+
+        @Benchmark
+        public long last() {
+            return worth(nextSide().lastEntry());
+        }
+
+        /** Up to five orders, with their keys. */
+        @Benchmark
+        public long scan() {
+            Iterator<Map.Entry<Place, Order>> orders = nextSide().entrySet().iterator();
+            long sum = 0;
+            for (int i = 0; i < TOP_ORDERS && orders.hasNext(); i++) {
+                sum += worth(orders.next());
+            }
+            return sum;
+        }
+
+        /** The first order is filled, and a new one joins the end of its price level. */
+        @Benchmark
+        public void removeFirstAndInsert() {
+            Map.Entry<Place, Order> filled = nextSide().pollFirstEntry();
+            Place place = filled.getKey();
+            book.put(new Place(place.symbol, place.side, place.price, ++lastId), filled.getValue());
+        }
+
+        private NavigableMap<Place, Order> nextSide() {
+            Place probe = probes[next++ & (MIN_PROBES - 1)];
+            return book instanceof Table<Place, Order> table
+                    ? table.prefixMap(probe.symbol, probe.side)
+                    : book.subMap(
+                            new Place(probe.symbol, probe.side, Long.MIN_VALUE, Long.MIN_VALUE),
+                            true,
+                            new Place(probe.symbol, probe.side, Long.MAX_VALUE, Long.MAX_VALUE),
+                            true);
+        }
+
+        private Place place(int side, long price) {
+            return new Place("S" + (1000 + side / 2), side % 2 == 0 ? Side.BUY : Side.SELL, price, ++lastId);
+        }
+
+        private static long worth(Map.Entry<Place, Order> order) {
+            return order.getKey().price * order.getValue().quantity;
+        }
+    }
 }

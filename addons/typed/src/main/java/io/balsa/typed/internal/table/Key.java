@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A key as pages compare it: a number, or bytes that sort like the key. If the writer has stopped, they cover only the start of the key, and
  * keys with equal bytes are compared as objects.
  */
-final class Key extends RowWriter {
+class Key extends RowWriter {
     final boolean isNumber;
     long number;
     /** The key or a {@link Prefix}. May be null if the bytes are complete. */
@@ -28,21 +28,19 @@ final class Key extends RowWriter {
         this.bytes = new byte[capacity + Bytes.PADDING];
     }
 
-    private Key(Object object) {
-        super(null);
-        this.isNumber = false;
-        this.object = object;
-        stop();
-    }
-
-    /** A key without bytes, which is always compared as an object. */
-    static Key unencoded(Object object) {
-        return new Key(object);
-    }
-
-    /** Also true of a key that has no form. */
+    /** True of a key that has no form, which is always compared as an object. */
     boolean isUnencoded() {
         return isStopped && length == 0;
+    }
+
+    /** Its order against the keys that it equals. */
+    int side() {
+        return 0;
+    }
+
+    /** Its order against longer keys that start with its bytes. */
+    int compareToLonger() {
+        return -1;
     }
 
     /** The eight bytes after a prefix that this key has, as a number that sorts like them. */
@@ -53,7 +51,7 @@ final class Key extends RowWriter {
     /** Zero if this key starts with the prefix; else its order against all keys that do. */
     int compareToPrefix(byte[] prefix, int offset, int prefixLength) {
         int order = Bytes.compare(bytes, 0, prefix, offset, Math.min(length, prefixLength));
-        return order == 0 && length < prefixLength ? -1 : order;
+        return order == 0 && length < prefixLength ? compareToLonger() : order;
     }
 
     int compareTo(Key stored) {
@@ -69,10 +67,8 @@ final class Key extends RowWriter {
 
     /** The order against a stored key with the same bytes. */
     int breakTie(@Nullable Object stored) {
-        if (isStopped && object != null && stored != null) {
-            return Prefix.compare(object, stored);
-        }
-        return object instanceof Prefix prefix ? prefix.side() : 0;
+        int order = isStopped && object != null && stored != null ? Prefix.compare(object, stored) : 0;
+        return order != 0 ? order : side();
     }
 
     int commonLength(Key other) {

@@ -73,7 +73,7 @@ final class Layout {
 
     /** @throws ClassCastException if the key cannot be compared with those of the tree */
     Key encode(Object key) {
-        return hasNumericKeys && !(key instanceof Prefix) ? new Key(toNumber(key)) : toBytes(key);
+        return hasNumericKeys ? new Key(toNumber(key)) : toBytes(key);
     }
 
     private Key toBytes(Object key) {
@@ -90,9 +90,7 @@ final class Layout {
     }
 
     private void write(Object key, Key encoded) {
-        if (key instanceof Prefix prefix) {
-            prefix.write(keyType, encoded);
-        } else if (isOpaque) {
+        if (isOpaque) {
             encoded.stop();
         } else {
             keys.write(keyType.cast(key), encoded);

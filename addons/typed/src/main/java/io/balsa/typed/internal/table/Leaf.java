@@ -349,13 +349,7 @@ final class Leaf {
         }
         while (low < high) {
             int middle = (low + high) >>> 1;
-            order = compareSuffix(key, leaf, middle);
-            if (order == 0) {
-                order = key.breakTie(
-                        key.isStopped && tag(leaf, middle) == Forms.PAIR
-                                ? parent.pair(slot, middle).key()
-                                : null);
-            }
+            order = compareSuffix(key, parent, slot, middle);
             if (order == 0) {
                 return middle;
             }
@@ -426,12 +420,32 @@ final class Leaf {
         return end(leaf) - distance(leaf, at);
     }
 
-    private static int compareSuffix(Key key, byte[] leaf, int at) {
+    /** The order of a key against that of a row. */
+    static int compare(Key key, Branch parent, int slot, int at) {
+        byte[] leaf = parent.leaf(slot);
+        int prefix = prefixLength(leaf);
+        int order = key.compareToPrefix(leaf, end(leaf) - prefix, prefix);
+        order = order != 0 ? order : Long.compare(key.head(prefix), head(leaf, at));
+        return order != 0 || key.isNumber ? order : compareSuffix(key, parent, slot, at);
+    }
+
+    /** Likewise, if their heads are equal. */
+    private static int compareSuffix(Key key, Branch parent, int slot, int at) {
+        byte[] leaf = parent.leaf(slot);
         int length = keyLength(leaf, at);
         int from = prefixLength(leaf) + Long.BYTES;
         int order = Bytes.compare(
                 key.bytes, from, leaf, end(leaf) - distance(leaf, at), Math.min(key.length, length) - from);
-        return order != 0 ? order : key.length - length;
+        if (order != 0) {
+            return order;
+        }
+        if (key.length != length) {
+            return key.length < length ? key.compareToLonger() : 1;
+        }
+        return key.breakTie(
+                key.isStopped && tag(leaf, at) == Forms.PAIR
+                        ? parent.pair(slot, at).key()
+                        : null);
     }
 
     /** Whether a row can be stored without laying out the other rows again. */

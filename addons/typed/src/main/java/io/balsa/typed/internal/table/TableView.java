@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -356,11 +355,14 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
         return tailMap(from, true);
     }
 
-    /** The rows of a whole table whose keys start with these components. */
-    protected final NavigableMap<K, V> viewOfPrefix(List<@Nullable Object> components) {
-        Prefix low = new Prefix(components, -1);
-        var _ = tree.encode(low); // so that wrong components fail here, if the keys are known
-        return new TableView<>(tree, new KeyRange(low, true, new Prefix(components, 1), true), false);
+    /** The rows of a whole table whose keys start with these components. The view keeps the array. */
+    protected final NavigableMap<K, V> viewOfPrefix(@Nullable Object[] components) {
+        Prefix prefix = new Prefix(components, tree.size == 0 ? null : tree.layout.keyType);
+        TableView<K, V> view = new TableView<>(tree, new KeyRange(prefix, true, prefix, true), false);
+        if (prefix.needsKeyToCheck()) {
+            var _ = view.start(); // so that wrong components fail here
+        }
+        return view;
     }
 
     @Override
@@ -423,11 +425,12 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
                 : scan(key, isInclusive, descends);
     }
 
+    @SuppressWarnings("ReferenceEquality") // a prefix is both bounds of its range, and is encoded once
     private @Nullable Scan scan(@Nullable Object from, boolean isInclusive, boolean descends) {
-        Scan scan = descends
-                ? new Scan(tree, true, tree.encode(range.low()), range.includesLow())
-                : new Scan(tree, false, tree.encode(range.high()), range.includesHigh());
-        return scan.seek(tree.encode(from), isInclusive) ? scan : null;
+        Object to = descends ? range.low() : range.high();
+        Object end = tree.encode(to);
+        Scan scan = new Scan(tree, descends, end, descends ? range.includesLow() : range.includesHigh());
+        return scan.seek(from == to ? end : tree.encode(from), isInclusive) ? scan : null;
     }
 
     private @Nullable Entry<K, V> entryAt(@Nullable Cursor cursor) {

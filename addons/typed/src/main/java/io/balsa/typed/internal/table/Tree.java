@@ -1,6 +1,5 @@
 package io.balsa.typed.internal.table;
 
-import io.balsa.typed.internal.model.KeyComparator;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,13 +156,20 @@ final class Tree {
         return encoder.out.forms();
     }
 
-    /** The key for a search; null for null, and if there is nothing to search. */
+    /**
+     * A key or {@link Prefix} as the bound of a scan: a {@link Key}, unless this tree compares objects. Null for null, and if there is nothing
+     * to search.
+     */
     @Nullable
-    Key encode(@Nullable Object key) {
-        if (key == null || size == 0) {
+    Object encode(@Nullable Object bound) {
+        if (bound == null || size == 0) {
             return null;
         }
-        return comparesObjects() && !(key instanceof Prefix) ? Key.unencoded(key) : layout.encode(key);
+        if (bound instanceof Prefix any) {
+            Prefix prefix = any.of(layout.keyType);
+            return comparesObjects() ? prefix : new PrefixKey(prefix);
+        }
+        return comparesObjects() ? bound : layout.encode(bound);
     }
 
     /** In a single leaf of objects, comparing them takes less time than encoding a key. */
@@ -190,21 +196,18 @@ final class Tree {
             return ahead.find(this, key);
         }
         return comparesObjects()
-                ? new Cursor(this, root, 0, root.leaf(0), searchObjects(root, 0, key))
+                ? new Cursor(this, root, 0, root.leaf(0), searchObjects(root, 0, key, 0))
                 : find(layout.encode(key));
     }
 
-    private int searchObjects(Branch parent, int slot, Object key) {
-        byte[] leaf = parent.leaf(slot);
-        @Nullable Object[] objects = parent.objects(slot);
+    /** As {@link Leaf#search}, for a key or a {@link Prefix}. @param side as {@link Key#side} */
+    int searchObjects(Branch parent, int slot, Object key, int side) {
         int low = 0;
-        int high = Leaf.size(leaf);
+        int high = Leaf.size(parent.leaf(slot));
         while (low < high) {
             int middle = (low + high) >>> 1;
-            Object stored = objects != null && objects[middle] instanceof Row.Pair pair
-                    ? pair.key()
-                    : keyAt(parent, slot, middle);
-            int order = KeyComparator.INSTANCE.compare(key, stored);
+            int order = Prefix.compare(key, keyAt(parent, slot, middle));
+            order = order != 0 ? order : side;
             if (order == 0) {
                 return middle;
             }
@@ -215,7 +218,16 @@ final class Tree {
     }
 
     private Object keyAt(Branch parent, int slot, int at) {
-        return new Cursor(this, parent, slot, parent.leaf(slot), at).key();
+        return parent.objects(slot) instanceof Object[] objects && objects[at] instanceof Row.Pair pair
+                ? pair.key()
+                : new Cursor(this, parent, slot, parent.leaf(slot), at).key();
+    }
+
+    /** The order of a result of {@link #encode} against the key of a row. */
+    int compare(Object bound, Branch parent, int slot, int at) {
+        return bound instanceof Key key
+                ? Leaf.compare(key, parent, slot, at)
+                : Prefix.compare(bound, keyAt(parent, slot, at));
     }
 
     private Cursor findNumber(long key) {
@@ -279,8 +291,8 @@ final class Tree {
         if (key.isNumber) {
             return Leaf.search(parent.leaf(slot), key.number, parent.head(slot), layout.stride);
         }
-        return key.isUnencoded() && key.object != null && !(key.object instanceof Prefix)
-                ? searchObjects(parent, slot, key.object)
+        return key.isUnencoded() && key.object != null
+                ? searchObjects(parent, slot, key.object, key.side())
                 : Leaf.search(parent, slot, key);
     }
 
