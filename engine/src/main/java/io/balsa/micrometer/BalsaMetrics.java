@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -35,12 +36,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BalsaMetrics implements MeterBinder, AutoCloseable {
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
-    /** From a fast disk to a lost leader. */
-    private static final Duration[] BUCKETS = LongStream.of(
+    /** For each timer and update. A leader times a thousand commands a second, so only an update that is over a minute late reaches it. */
+    private static final long MOST_SAMPLES = 100_000;
+
+    /**
+     * From a fast disk to a lost leader.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public static final List<Duration> BUCKETS = LongStream.of(
                     50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000,
                     1_000_000, 2_500_000, 5_000_000)
             .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
-            .toArray(Duration[]::new);
+            .toList();
 
     private final Supplier<NodeMetrics> source;
     private final BooleanSupplier isStopped;
@@ -78,6 +86,18 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
         this.isStopped = host::isStopped;
         this.isGroup = false;
         this.tags = tags;
+    }
+
+    /**
+     * The meters of any source.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public BalsaMetrics(Supplier<NodeMetrics> source) {
+        this.source = source;
+        this.isStopped = () -> false;
+        this.isGroup = false;
+        this.tags = Tags.empty();
     }
 
     @Override
@@ -121,7 +141,10 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
             this.registry = registry;
         }
 
-        /** Refreshes the meters from the node. */
+        /**
+         * Refreshes the meters from the node. A timer takes its samples one by one, so beyond 100,000 since the last update it gets only so
+         * many, with the same distribution. Its count and total are then too low.
+         */
         public void update() {
             NodeMetrics present = source.get();
             lock.lock();
@@ -177,7 +200,7 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
             Timer timer = Timer.builder(durations.name())
                     .tags(tagsOf(durations.tags()))
                     .description(durations.help())
-                    .serviceLevelObjectives(BUCKETS)
+                    .serviceLevelObjectives(BUCKETS.toArray(Duration[]::new))
                     .register(registry);
             Histogram before = counted.put(timer, durations.histogram());
             if (before == null) {
@@ -185,8 +208,12 @@ public final class BalsaMetrics implements MeterBinder, AutoCloseable {
             }
             Histogram since = durations.histogram().copy();
             since.subtract(before);
+            double share = Math.min(1, (double) MOST_SAMPLES / since.getTotalCount());
+            long left = (long) Math.ceil(share * since.getTotalCount());
             for (HistogramIterationValue step : since.recordedValues()) {
-                for (long i = step.getCountAddedInThisIterationStep(); i > 0; i--) {
+                // Rounded up from the longest times on, so that the maximum stays.
+                long longer = (long) Math.ceil(share * (since.getTotalCount() - step.getTotalCountToThisValue()));
+                for (; left > longer; left--) {
                     timer.record(step.getValueIteratedTo(), TimeUnit.NANOSECONDS);
                 }
             }

@@ -11,7 +11,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.SecurityConfig;
 import io.balsa.internal.platform.Libraries;
 import io.balsa.internal.security.Credentials;
-import io.balsa.micrometer.BalsaMetrics;
+import io.balsa.metrics.NodeMetrics;
 import io.balsa.spi.Loggers;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
@@ -21,6 +21,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,16 +63,16 @@ public final class AdminServer implements AutoCloseable {
      *     neither TLS nor {@code balsa.security.mode = off}
      */
     public static AdminServer open(RaftNode node, MeterBinder... meters) throws IOException {
-        return open(node, new BalsaMetrics(node), List.of(meters), Health.of(node));
+        return open(node, node::metrics, List.of(meters), Health.of(node));
     }
 
     /** As {@link #open(RaftNode, MeterBinder...)}, for a host and all its groups. */
     public static AdminServer open(RaftHost host, MeterBinder... meters) throws IOException {
-        return open(host.catalogueNode(), new BalsaMetrics(host), List.of(meters), Health.of(host));
+        return open(host.catalogueNode(), host::metrics, List.of(meters), Health.of(host));
     }
 
-    private static AdminServer open(RaftNode member, BalsaMetrics engine, List<MeterBinder> meters, Health health)
-            throws IOException {
+    private static AdminServer open(
+            RaftNode member, Supplier<NodeMetrics> engine, List<MeterBinder> meters, Health health) throws IOException {
         BalsaConfig config = member.config();
         if (config == null) {
             throw new IllegalArgumentException("the groups of a host share one admin port: pass the RaftHost");

@@ -1,5 +1,6 @@
 package io.balsa.admin;
 
+import io.balsa.metrics.NodeMetrics;
 import io.balsa.micrometer.BalsaMetrics;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
@@ -15,6 +16,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +29,18 @@ final class MetricsPage implements AutoCloseable {
 
     private final BalsaMetrics engine;
     private final MeterBinder server;
+    private final HistogramCollector histograms = new HistogramCollector();
     private final JvmGcMetrics collector = new JvmGcMetrics();
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable PrometheusMeterRegistry registry;
     private BalsaMetrics.@Nullable Bound bound;
 
-    MetricsPage(BalsaMetrics engine, MeterBinder server) {
-        this.engine = engine;
+    MetricsPage(Supplier<NodeMetrics> source, MeterBinder server) {
+        this.engine = new BalsaMetrics(() -> {
+            NodeMetrics all = source.get();
+            histograms.show(all.durations());
+            return new NodeMetrics(all.values(), List.of());
+        });
         this.server = server;
     }
 
@@ -46,6 +53,7 @@ final class MetricsPage implements AutoCloseable {
                 present = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
                 present.config().meterFilter(MeterFilter.deny(id -> UNCONVENTIONAL.contains(id.getName())));
                 numbers = engine.bind(present);
+                present.getPrometheusRegistry().register(histograms);
                 bindOthers(present);
                 registry = present;
                 bound = numbers;
