@@ -542,7 +542,8 @@ public final class AeronTransport implements Transport {
         long pauseNs = media.takePauseNs();
         if (pauseNs > config.links().livenessNs() - HEARTBEAT_NS) {
             if (hasHeardMember) {
-                log.info("this process was paused for " + pauseNs / 1_000_000 + " ms; reconnecting its links");
+                // A long apply looks the same from here as a pause of the process, and the watchdog reports that.
+                log.info("its links were not polled for " + pauseNs / 1_000_000 + " ms; reconnecting them");
             }
             // The other members have timed these publications out.
             for (int i = 0; i < members.size(); i++) {

@@ -36,7 +36,7 @@ interface Driver extends AutoCloseable {
     /** As {@link io.balsa.spi.Arrivals#wake}. Any thread. */
     void wake();
 
-    /** Time in which this process stood still, since the last call; 0 when the driver lives through it by itself. */
+    /** Time in which the loop did not poll, in a long turn or a pause of the process, since the last call; 0 when the driver lives through it by itself. */
     long takePauseNs();
 
     /** The client has closed: tells the other ends so, that they need not find out by silence. */
