@@ -106,13 +106,14 @@ public record LoadReport(
     private String latency(String noun) {
         return String.format(
                 Locale.ROOT,
-                "commit latency on %s %d: p50 %.3f ms, p99 %.3f ms, max %.3f ms (%s in the last 10 to 20 s)",
+                "commit latency on %s %d: p50 %.3f ms, p99 %.3f ms, max %.3f ms (%d sample%s in the last 10 to 20 s)",
                 noun,
                 id,
                 commitLatency.p50Us / 1e3,
                 commitLatency.p99Us / 1e3,
                 commitLatency.maxUs / 1e3,
-                HostsStatus.count(commitLatency.samples, "sample"));
+                commitLatency.samples,
+                commitLatency.samples == 1 ? "" : "s");
     }
 
     private String timers(String noun) {
