@@ -205,7 +205,7 @@ public class TableBenchmark {
         @Param({"Table", "TreeMap"})
         private String map = "Table";
 
-        /** A side has about half of the square root of them, and at least three. */
+        /** The orders of one side are half the square root of this, and at least three. */
         @Param({"6", "1000", "1000000"})
         private int rows;
 
