@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.benchmarks.cluster.ClusterCommand;
 import io.balsa.benchmarks.cluster.CommitCommand;
+import io.balsa.benchmarks.command.PeerOptions;
 import io.balsa.benchmarks.compare.CompareCommand;
 import io.balsa.benchmarks.failover.FailoverCommand;
 import io.balsa.benchmarks.floor.FloorCommand;
 import io.balsa.benchmarks.ledger.LedgerCommand;
 import io.balsa.benchmarks.load.LoadCommand;
 import io.balsa.benchmarks.rows.RowsCommand;
+import io.balsa.config.BalsaConfig;
+import io.balsa.journal.JournalConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.stream.Stream;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -77,9 +81,35 @@ class MainTest {
     @Test
     void defaultsAreThoseOfTheCommand() {
         assertThat(run(command("failover"), "--help")).isZero();
-        assertThat(out.toString()).contains("(default: fsync)", "(default: 20)", "(default: 1000)");
-        assertThat(run(command("load"), "--help")).isZero();
-        assertThat(out.toString()).contains("(default: page-cache)");
+        assertThat(out.toString()).contains("(default: 20)", "(default: 1000)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster", "load", "failover", "rows"})
+    void theDefaultDurabilityIsTheProducts(String name) {
+        assertThat(run(command(name), "--help")).isZero();
+        assertThat(out.toString().replaceAll("\\s+", " "))
+                .contains("page-cache or fsync (default: " + defaultDurability());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"load, --peer=balsa", "load, --peer=aeron", "failover, --peer=balsa", "rows, idle"})
+    void aPeerRunsWithTheProductsDurability(String name, String argument) {
+        CommandLine line = Main.commandLine(command(name));
+        line.parseArgs(argument);
+        assertThat(line.getMixins().values())
+                .filteredOn(PeerOptions.class::isInstance)
+                .extracting(options -> ((PeerOptions) options).durability())
+                .containsExactly(defaultDurability());
+    }
+
+    private static String defaultDurability() {
+        String file =
+                "balsa { node.id = 1, cluster { name = a, members = [ { id = 1, address = \"127.0.0.1:1\" } ] } }";
+        return BalsaConfig.parse(file, "defaults")
+                .section(JournalConfig.class)
+                .durability()
+                .label();
     }
 
     @Test
@@ -138,7 +168,7 @@ class MainTest {
     void aClusterPrintsTheTableOfALoad() {
         assertThat(run(command("cluster"), "--warmup=1 --seconds 1 --window 16 --nodes 5 --payload 1".split(" ")))
                 .isZero();
-        assertThat(out.toString()).contains("5, low-latency, page-cache", "commands/s", "p99 us", "window-16");
+        assertThat(out.toString()).contains("5, low-latency, fsync", "commands/s", "p99 us", "window-16");
     }
 
     @Tag("thorough")

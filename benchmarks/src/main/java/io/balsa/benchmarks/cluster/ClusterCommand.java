@@ -55,11 +55,8 @@ public final class ClusterCommand extends MeasureCommand {
         @Option(names = "--nodes", paramLabel = "N", description = "Members, up to " + MOST_NODES + " (default: 3).")
         private int nodes = 3;
 
-        @Option(
-                names = "--durability",
-                paramLabel = "LEVEL",
-                description = "page-cache or fsync (default: page-cache).")
-        private String durability = PeerOptions.PAGE_CACHE;
+        @Option(names = "--durability", paramLabel = "LEVEL", description = "page-cache or fsync (default: fsync).")
+        private String durability = PeerOptions.FSYNC;
 
         @Option(
                 names = "--profile",
@@ -67,7 +64,10 @@ public final class ClusterCommand extends MeasureCommand {
                 description = "low-latency or balanced (default: low-latency).")
         private String profile = "low-latency";
 
-        @Option(names = "--set", paramLabel = "HOCON", description = "Further settings of the nodes (default: none).")
+        @Option(
+                names = "--set",
+                paramLabel = "HOCON",
+                description = "Further settings of the nodes (default: none). " + ClusterSettings.REPLACED)
         private String settings = "";
 
         @Override

@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.command;
 
+import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.peer.Choice;
 import io.balsa.benchmarks.peer.Network;
 import io.balsa.benchmarks.peer.Peer;
@@ -36,7 +37,7 @@ public abstract class PeerOptions extends MeasureOptions {
     @Option(
             names = "--durability",
             paramLabel = "LEVEL",
-            description = "page-cache or fsync (default: ${bundle:default-durability}).")
+            description = "page-cache or fsync (default: fsync, if the peer has it).")
     private @Nullable String durability;
 
     @Option(
@@ -53,7 +54,7 @@ public abstract class PeerOptions extends MeasureOptions {
             names = "--set",
             paramLabel = "SETTINGS",
             description = "Further settings of the nodes and the client, for balsa in HOCON, for aeron properties with"
-                    + " spaces between (default: ${bundle:default-settings}).")
+                    + " spaces between (default: ${bundle:default-settings}). " + ClusterSettings.REPLACED)
     private @Nullable String settings;
 
     @Option(
@@ -66,7 +67,6 @@ public abstract class PeerOptions extends MeasureOptions {
     protected void describeDefaults(Map<String, String> texts) {
         super.describeDefaults(texts);
         texts.put("default-mode", "its first");
-        texts.put("default-durability", untoldDurability());
         texts.put("default-settings", "none");
     }
 
@@ -98,7 +98,10 @@ public abstract class PeerOptions extends MeasureOptions {
 
     /** The class of durability. */
     public final String durability() {
-        return durability == null ? untoldDurability() : durability;
+        if (durability != null) {
+            return durability;
+        }
+        return peer().supportsFsync(true) ? FSYNC : PAGE_CACHE;
     }
 
     @Override
@@ -141,11 +144,6 @@ public abstract class PeerOptions extends MeasureOptions {
     /** The default of {@code --mode}. */
     protected String untoldMode() {
         return peer().modes().getFirst();
-    }
-
-    /** The default of {@code --durability}. */
-    protected String untoldDurability() {
-        return PAGE_CACHE;
     }
 
     /** The default of {@code --set}. */

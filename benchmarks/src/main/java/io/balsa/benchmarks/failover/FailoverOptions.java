@@ -93,11 +93,6 @@ final class FailoverOptions extends ProcessOptions {
     }
 
     @Override
-    protected String untoldDurability() {
-        return FSYNC;
-    }
-
-    @Override
     protected int untoldSeconds() {
         return 1;
     }

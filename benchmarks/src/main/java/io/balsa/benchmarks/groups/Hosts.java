@@ -44,17 +44,17 @@ final class Hosts {
     void add(Spec spec, int groups) throws IOException, InterruptedException {
         int id = launcher.nodes().size() + 1;
         int port = FreePorts.udp(1).getFirst();
-        start(id, spec, groups, "\nbalsa.node.address = \"127.0.0.1:" + port + "\"");
+        start(id, spec, groups, "127.0.0.1:" + port);
         ask(id, Long.class, Request.CPU);
         ask(1, Boolean.class, Request.ADD, id, port);
     }
 
-    private void start(int id, Spec spec, int groups, String ownSettings) throws IOException {
+    private void start(int id, Spec spec, int groups, String joiningAddress) throws IOException {
         Members members = launcher.ground().members();
-        String overrides = "%s\nbalsa.transport.driver.directory = \"%s\"\n%s"
-                .formatted(ClusterSettings.usualTimes(), members.drivers(), spec.settings());
-        ClusterSettings settings =
-                new ClusterSettings(spec.durability(), spec.mode(), overrides + ownSettings).on(spec.network());
+        String overrides = ClusterSettings.usualTimes() + "\n" + spec.settings();
+        ClusterSettings settings = new ClusterSettings(
+                        spec.durability(), spec.mode(), overrides, members.drivers(), joiningAddress)
+                .on(spec.network());
         HostTask task =
                 new HostTask(id, members.addresses(), settings, spec.directory().toString(), groups, spec.payload());
         launcher.add(id, "host", task, Launcher.heap(heapMib(groups), "-XX:+AlwaysPreTouch"))

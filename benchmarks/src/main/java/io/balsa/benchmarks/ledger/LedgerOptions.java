@@ -2,6 +2,7 @@ package io.balsa.benchmarks.ledger;
 
 import io.balsa.benchmarks.command.MeasureOptions;
 import io.balsa.benchmarks.command.PeerOptions;
+import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.peer.Accounts;
 import io.balsa.benchmarks.peer.Choice;
 import io.balsa.benchmarks.peer.Cost;
@@ -124,7 +125,7 @@ final class LedgerOptions extends MeasureOptions {
     @Option(
             names = "--set",
             paramLabel = "HOCON",
-            description = "Further settings of Balsa's nodes and client (default: none).")
+            description = "Further settings of Balsa's nodes and client (default: none). " + ClusterSettings.REPLACED)
     private String settings = "";
 
     @Override

@@ -56,7 +56,7 @@ final class RowsOptions extends ProcessOptions {
             paramLabel = "PART",
             description =
                     "Of the row groups: idle, block, kill, throughput, scale-out, or page-cache, which is throughput"
-                            + " without syncs (default: all but scale-out). That row alone defaults to fsync, a rate of"
+                            + " without syncs (default: all but scale-out). That row alone defaults to a rate of"
                             + " 1000, 2 s of warm-up and 5 s for each measurement.")
     private List<String> parts = List.of();
 
@@ -111,11 +111,6 @@ final class RowsOptions extends ProcessOptions {
     /** That row is about hosts with the default configuration. */
     private boolean isOnlyGroups() {
         return rows.equals(List.of(Rows.GROUPS.word()));
-    }
-
-    @Override
-    protected String untoldDurability() {
-        return isOnlyGroups() ? FSYNC : super.untoldDurability();
     }
 
     @Override

@@ -79,7 +79,7 @@ class RowsRunTest {
                 row + " --mb 1 --warmup 1 --seconds 1 --minutes 2 --minute 1 --times 1 --rate 50 --report " + report);
         assertThat(err.toString()).isEmpty();
         assertThat(exit).isZero();
-        assertThat(out.toString()).contains("balanced, page-cache", "\n" + row + "\n", finding);
+        assertThat(out.toString()).contains("balanced, fsync", "\n" + row + "\n", finding);
         assertThat(Files.readString(report)).contains("\"" + row + "\"", "\"" + finding + "\"");
         assertThat(ProcessHandle.current().descendants()).isEmpty();
     }

@@ -45,9 +45,8 @@ final class BalsaNode implements LedgerNode {
         StartTimeline timeline = new StartTimeline();
         Tape tape = new Tape(spec.cost());
         Leadership leadership = new Leadership();
-        String drivers = "\nbalsa.transport.driver.directory = \"" + members.drivers() + "\"";
-        BalsaConfig config = new ClusterSettings(spec.durability(), spec.mode(), spec.settings() + drivers)
-                .on(spec.network())
+        BalsaConfig config = ClusterSettings.of(spec)
+                .withDrivers(members.drivers())
                 .at(node + 1, members.addresses(), spec.directory());
         RaftNode started = RaftNode.builder(timeline.after("configuration", config))
                 .journal((identity, own) -> timeline.after("journal", ChronicleJournal.open(identity, own)))
