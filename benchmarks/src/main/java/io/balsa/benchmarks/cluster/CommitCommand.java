@@ -1,165 +1,108 @@
 package io.balsa.benchmarks.cluster;
 
-import io.balsa.benchmarks.command.Machine;
-import io.balsa.config.ConfigException;
-import io.balsa.config.LimitsConfig;
-import io.balsa.journal.JournalConfig;
+import io.balsa.benchmarks.command.MeasureCommand;
+import io.balsa.benchmarks.command.MeasureOptions;
+import io.balsa.benchmarks.command.ReportFiles;
+import io.balsa.benchmarks.machine.AtExit;
+import io.balsa.benchmarks.machine.Directories;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.Callable;
+import java.util.Map;
 import java.util.stream.Stream;
-import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
-import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.TimeValue;
-import org.openjdk.jmh.runner.options.VerboseMode;
-import org.openjdk.jmh.util.Statistics;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Mixin;
 
-/** {@code ./balsa bench commit}: the two JMH benchmarks of a cluster for a configuration file, as a short table. */
+/** {@code ./balsa bench commit}: runs {@link ServiceBenchmark} for one or two configuration files, a fork at a time. */
 @Command(
         name = "commit",
-        mixinStandardHelpOptions = true,
         description = {
-            "Measures commit latency and throughput with JMH for a configuration file, in about two minutes.",
+            "Measures your service and configuration with JMH: the latency at each rate, the peak, and the stages of a"
+                    + " commit. It takes about two minutes for each file. See docs/tuning.md.",
             "The members run in one JVM, on loopback ports and in a temporary directory. The file's addresses, data"
                     + " and certificates are not used."
         })
-public final class CommitCommand implements Callable<Integer> {
-    private static final List<Integer> WINDOWS = List.of(16, 256, 4096);
-    private static final String ROW = "%9s  %22s  %10s  %10s  %10s%n";
-    private static final int ITERATIONS = 5;
-
-    @Option(
-            names = "--config",
-            required = true,
-            paramLabel = "FILE",
-            description = "The configuration of any member (default: none).")
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Path file;
-
-    @Option(names = "--payload", paramLabel = "BYTES", description = "The length of a command (default: 256).")
-    private int payload = 256;
-
-    @Option(names = "--rough", hidden = true, description = "For tests: a moment for each row, in this JVM.")
-    private boolean rough;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+public final class CommitCommand extends MeasureCommand {
+    @Mixin
+    private CommitOptions options = new CommitOptions();
 
     @Override
-    public Integer call() {
-        try {
-            measure(ConfiguredCluster.load(file), spec.commandLine().getOut());
-            return ExitCode.OK;
-        } catch (ConfigException e) {
-            spec.commandLine().getErr().println("balsa: " + e.getMessage());
-            return ExitCode.USAGE;
-        } catch (RunnerException e) {
-            spec.commandLine().getErr().println("balsa: the benchmark failed: " + reasonOf(e));
-            return ExitCode.SOFTWARE;
-        }
+    protected MeasureOptions options() {
+        return options;
     }
 
-    private void measure(ConfiguredCluster cluster, PrintWriter out) throws RunnerException {
-        LimitsConfig limits = cluster.config().limits();
-        if (payload < 1 || payload > limits.maxCommandLength()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--payload is 1 to %d (balsa.limits.max-command-length), not %d"
-                            .formatted(limits.maxCommandLength(), payload));
-        }
-        Machine.head(out, true);
-        out.printf(
-                "%s: %d %s in one JVM, %s, %s, %s, commands of %d bytes%n%n",
-                file,
-                cluster.nodes(),
-                cluster.nodes() == 1 ? "node" : "nodes",
-                durability(cluster),
-                profile(cluster),
-                cluster.hasTls() ? "TLS" : "no TLS",
-                payload);
-        out.printf(ROW, "in flight", "commits/s", "p50 us", "p99 us", "p99.9 us")
-                .flush();
-        printLatency(run(CommitLatencyBenchmark.class, options(cluster)), out);
-        int queued = Math.min(limits.submitRingBytes(), CommitThroughputBenchmark.RING_BYTES) / 2 / payload;
-        for (int window : WINDOWS) {
-            if (window > Math.min(queued, limits.maxPendingCalls())) {
-                out.printf("%9d  skipped: more than a node queues%n", window).flush();
-            } else {
-                ChainedOptionsBuilder options = options(cluster).param("window", Integer.toString(window));
-                printThroughput(window, run(CommitThroughputBenchmark.class, options), out);
+    @Override
+    protected int run(PrintWriter out) throws IOException {
+        List<Path> files = options.files();
+        printSubject(files, out);
+        List<List<ForkResult>> results =
+                files.stream().<List<ForkResult>>map(_ -> new ArrayList<>()).toList();
+        for (int fork = 1; fork <= options.forks(); fork++) {
+            for (int file = 0; file < files.size(); file++) {
+                out.printf("fork %d of %d: %s%n", fork, options.forks(), files.get(file))
+                        .flush();
+                results.get(file).add(fork(files.get(file)));
             }
         }
+        new CommitReport(options.rates(), results).print(out);
+        return ExitCode.OK;
     }
 
-    private static void printLatency(Statistics us, PrintWriter out) {
-        out.printf(
-                        ROW,
-                        1,
-                        whole(1e6 / us.getMean()),
-                        whole(us.getPercentile(50)),
-                        whole(us.getPercentile(99)),
-                        whole(us.getPercentile(99.9)))
-                .flush();
+    private void printSubject(List<Path> files, PrintWriter out) {
+        out.println(options.describeService());
+        List<ConfiguredCluster> clusters =
+                files.stream().map(ConfiguredCluster::load).toList();
+        for (int file = 0; file < files.size(); file++) {
+            String label = files.size() == 1 ? "" : CommitReport.LABELS.get(file) + " is ";
+            out.println(label + files.get(file) + ": " + clusters.get(file).describe());
+        }
+        if (files.size() == 1) {
+            return;
+        }
+        Map<String, String> first = clusters.getFirst().values();
+        Map<String, String> second = clusters.getLast().values();
+        if (first.equals(second)) {
+            out.println("A and B differ in no key that the benchmark uses");
+        }
+        first.forEach((key, value) -> {
+            if (!value.equals(second.get(key))) {
+                out.println(key + " is " + value + " in A, and " + second.get(key) + " in B");
+            }
+        });
     }
 
-    /** The mean and the standard deviation of the iterations. */
-    private static void printThroughput(int window, Statistics rate, PrintWriter out) {
-        String spread = rate.getN() > 1 ? " +/- " + whole(rate.getStandardDeviation()) : "";
-        out.printf(ROW, window, whole(rate.getMean()) + spread, "-", "-", "-").flush();
-    }
-
-    private static String whole(double number) {
-        return String.format(Locale.ROOT, "%,.0f", number);
-    }
-
-    private ChainedOptionsBuilder options(ConfiguredCluster cluster) {
-        return new OptionsBuilder()
-                .param("config", file.toAbsolutePath().toString())
-                .param("nodes", Integer.toString(cluster.nodes()))
-                .param("durability", durability(cluster))
-                .param("profile", profile(cluster))
-                .param("payload", Integer.toString(payload))
-                .forks(rough ? 0 : 1)
-                // The nodes' logs would tear the table apart. BALSA_LOG_LEVEL turns them on.
-                .jvmArgsAppend("-Dlogback.configurationFile=logback-benchmarks.xml")
-                .warmupIterations(rough ? 0 : ITERATIONS)
-                .warmupTime(TimeValue.seconds(2))
-                .measurementIterations(rough ? 1 : ITERATIONS)
-                .measurementTime(rough ? TimeValue.milliseconds(20) : TimeValue.seconds(3))
-                .shouldFailOnError(true)
-                .verbosity(VerboseMode.SILENT);
-    }
-
-    private static Statistics run(Class<?> benchmark, ChainedOptionsBuilder options) throws RunnerException {
-        Result<?> result = new Runner(options.include(benchmark.getName()).build())
-                .runSingle()
-                .getPrimaryResult();
-        return result.getStatistics();
-    }
-
-    private static String durability(ConfiguredCluster cluster) {
-        return cluster.config().section(JournalConfig.class).durability().label();
-    }
-
-    private static String profile(ConfiguredCluster cluster) {
-        return cluster.config().loop().profile().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    private ForkResult fork(Path file) throws IOException {
+        Path directory = Directories.temporary("fork");
+        // JMH would leave its fork running.
+        AtExit stop = AtExit.add(
+                "stop the fork", () -> ProcessHandle.current().children().forEach(ProcessHandle::destroy));
+        try {
+            Path report = directory.resolve("result.json");
+            var _ = new Runner(options.ofFork(file, report)).run();
+            if (Files.notExists(report)) {
+                throw new IllegalStateException(
+                        "the fork ended without a result; BALSA_LOG_LEVEL=WARN shows its output");
+            }
+            return ReportFiles.read(report, ForkResult.class);
+        } catch (RunnerException e) {
+            throw new IllegalStateException("the benchmark failed: " + reasonOf(e));
+        } finally {
+            stop.forget();
+            Directories.delete(directory);
+        }
     }
 
     /** JMH attaches what a benchmark threw to its own exception as suppressed. */
     private static String reasonOf(RunnerException failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        return Stream.of(cause.getSuppressed()).findFirst().orElse(cause).toString();
+        Throwable thrown = Stream.of(cause.getSuppressed()).findFirst().orElse(cause);
+        boolean isExplained = thrown instanceof IllegalArgumentException || thrown instanceof IllegalStateException;
+        return isExplained ? String.valueOf(thrown.getMessage()) : thrown.toString();
     }
 }

@@ -3,7 +3,6 @@ package io.balsa.benchmarks.cluster;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.load.Sender;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -42,18 +41,12 @@ public class CommitLatencyBenchmark {
     @Param({"32", "256", "1024", "4096", "65536"})
     private int payload;
 
-    /** A configuration file, which replaces durability and profile; empty for none. */
-    @Param("")
-    private String config;
-
     private CounterFixture cluster;
     private Sender sender;
 
     @Setup
     public void start() throws Exception {
-        cluster = config.isEmpty()
-                ? CounterFixture.start(new ClusterSettings(durability, profile, ""), nodes, payload)
-                : CounterFixture.start(ConfiguredCluster.load(Path.of(config))::at, nodes, payload, true);
+        cluster = CounterFixture.start(new ClusterSettings(durability, profile, ""), nodes, payload);
         sender = cluster.client().sender();
     }
 

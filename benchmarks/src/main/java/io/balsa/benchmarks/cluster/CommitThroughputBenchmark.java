@@ -3,7 +3,6 @@ package io.balsa.benchmarks.cluster;
 import io.balsa.benchmarks.engine.ClusterSettings;
 import io.balsa.benchmarks.load.Sender;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -27,7 +26,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 public class CommitThroughputBenchmark {
     /** What callers may have waiting for the loop, as by default. */
-    static final int RING_BYTES = 16 << 20;
+    private static final int RING_BYTES = 16 << 20;
 
     /** Commands under way; where so many are more bytes than a node takes, the combination is refused. */
     @Param({"16", "256", "4096"})
@@ -49,10 +48,6 @@ public class CommitThroughputBenchmark {
     @Param({"32", "256", "1024", "4096", "65536"})
     private int payload;
 
-    /** A configuration file, which replaces durability and profile; empty for none. */
-    @Param("")
-    private String config;
-
     private CounterFixture cluster;
     private Sender sender;
 
@@ -64,9 +59,7 @@ public class CommitThroughputBenchmark {
             throw new IllegalArgumentException("a window of " + window + " commands of " + payload
                     + " bytes is more than a node takes: it is at most " + most + " (-p window=" + most + ")");
         }
-        cluster = config.isEmpty()
-                ? CounterFixture.start(new ClusterSettings(durability, profile, ""), nodes, payload)
-                : CounterFixture.start(ConfiguredCluster.load(Path.of(config))::at, nodes, payload, true);
+        cluster = CounterFixture.start(new ClusterSettings(durability, profile, ""), nodes, payload);
         sender = cluster.client().sender();
     }
 

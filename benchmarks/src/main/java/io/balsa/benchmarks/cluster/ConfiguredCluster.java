@@ -1,28 +1,36 @@
 package io.balsa.benchmarks.cluster;
 
 import io.balsa.benchmarks.engine.ClusterSettings;
-import io.balsa.cli.cert.CertificateFiles;
+import io.balsa.benchmarks.engine.TemporaryCertificates;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.SecurityConfig;
-import io.balsa.internal.security.CertificateName;
-import io.balsa.transport.aeron.AeronConfig;
+import io.balsa.config.Setting;
+import io.balsa.journal.JournalConfig;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/**
- * A user's configuration file as a cluster on this machine. Everything that points to the real cluster is replaced: its name, addresses,
- * journal directory, certificates and external media driver. A benchmark must never touch those.
- */
+/** A user's configuration file as a cluster in this JVM. {@link ClusterSettings} replaces everything that points to the real cluster. */
 record ConfiguredCluster(BalsaConfig config) {
-    private static final Duration CERTIFICATE_VALIDITY = Duration.ofDays(1);
+    /** Pinned loops would share one processor, and the benchmark warms the shared JVM up itself. */
+    private static final String IN_ONE_JVM = "balsa { loop.cpu = -1, warm-up.duration = 0s }";
 
     static ConfiguredCluster load(Path file) {
         return new ConfiguredCluster(BalsaConfig.loadSkippingUnknownSections(file, _ -> {}));
+    }
+
+    /** Three members with the default configuration. */
+    static ConfiguredCluster ofDefaults() {
+        return new ConfiguredCluster(BalsaConfig.parse("""
+            balsa.node.id = 1
+            balsa.cluster { name = any, members = [
+              { id = 1, address = "127.0.0.1:1" }, { id = 2, address = "127.0.0.1:2" }, { id = 3, address = "127.0.0.1:3" } ] }
+            """, "defaults"));
     }
 
     /** The file of a joining node may list only some members. */
@@ -30,43 +38,45 @@ record ConfiguredCluster(BalsaConfig config) {
         return config.cluster().initialMembers().voters().size();
     }
 
-    boolean hasTls() {
+    /** The configuration of a node for each loopback port, with all its files under the directory. */
+    List<BalsaConfig> at(List<Integer> ports, Path directory) throws IOException {
+        ClusterSettings settings = settings(hasTls() ? TemporaryCertificates.issue(directory, ports.size()) : "");
+        List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
+        BalsaConfig shared = config.with(IN_ONE_JVM);
+        return IntStream.rangeClosed(1, ports.size())
+                .mapToObj(id -> settings.over(shared, id, addresses, directory))
+                .toList();
+    }
+
+    /** The values with which it is measured, by key. Those that the benchmark replaces are the same for every file. */
+    Map<String, String> values() {
+        Map<String, String> values =
+                settings("").over(config.with(IN_ONE_JVM), 1, List.of("127.0.0.1:1"), Path.of("")).settings().stream()
+                        .collect(Collectors.toMap(Setting::key, Setting::value, (first, _) -> first, TreeMap::new));
+        values.put("balsa.cluster.members", nodes() + " voters");
+        values.put("balsa.security.mode", hasTls() ? "require" : "off");
+        return values;
+    }
+
+    String describe() {
+        return "%d %s in one JVM, %s, %s, %s"
+                .formatted(
+                        nodes(), nodes() == 1 ? "node" : "nodes", durability(), profile(), hasTls() ? "TLS" : "no TLS");
+    }
+
+    private ClusterSettings settings(String tls) {
+        return new ClusterSettings(durability(), profile(), tls);
+    }
+
+    private boolean hasTls() {
         return config.section(SecurityConfig.class).mode() != SecurityConfig.Mode.OFF;
     }
 
-    /** The configuration of a node for each loopback port, with all its files under the directory. */
-    List<BalsaConfig> at(List<Integer> ports, Path directory) throws IOException {
-        String members = IntStream.rangeClosed(1, ports.size())
-                .mapToObj(id -> "{ id = %d, address = \"127.0.0.1:%d\" }".formatted(id, ports.get(id - 1)))
-                .collect(Collectors.joining(", "));
-        boolean isExternal = config.section(AeronConfig.class).driver().mode() == AeronConfig.DriverMode.EXTERNAL;
-        List<BalsaConfig> nodes = new ArrayList<>();
-        for (int id = 1; id <= ports.size(); id++) {
-            String local = """
-                balsa {
-                  cluster { name = %s, members = [ %s ] }
-                  node { id = %d, address = "" }
-                  journal.directory = "%s"
-                  transport.udp.bind-address = ""
-                  loop.cpu = -1 # all loops would share one processor
-                  warm-up.duration = 0s # JMH warms the shared JVM up
-                }
-                """.formatted(ClusterSettings.CLUSTER_NAME, members, id, directory.resolve("node-" + id));
-            String driver = isExternal ? "balsa.transport.driver { mode = dedicated, directory = \"\" }\n" : "";
-            nodes.add(config.with(local + driver + (hasTls() ? issueCertificate(id, directory) : "")));
-        }
-        return nodes;
+    private String durability() {
+        return config.section(JournalConfig.class).durability().label();
     }
 
-    private static String issueCertificate(int id, Path directory) throws IOException {
-        Path certificates = directory.resolve("certificates");
-        CertificateFiles files = new CertificateFiles(certificates, certificates);
-        CertificateName holder = new CertificateName.Member(ClusterSettings.CLUSTER_NAME, id);
-        files.issue(
-                List.of(new CertificateFiles.Request(holder, List.of())),
-                CERTIFICATE_VALIDITY,
-                CERTIFICATE_VALIDITY.multipliedBy(2));
-        return files.settings(holder, "require")
-                + "balsa.security { key-store = \"\", password = \"\", password-file = \"\", denied = [] }\n";
+    private String profile() {
+        return config.loop().profile().name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -12,13 +12,8 @@ import java.nio.file.Path;
 /** {@link Counter}s in this JVM and in a temporary directory, with a caller on the leader. */
 record CounterFixture(Path directory, BalsaCluster cluster, LoadClient client) implements AutoCloseable {
     static CounterFixture start(ClusterSettings settings, int nodes, int payload) throws Exception {
-        return start(settings::all, nodes, payload, false);
-    }
-
-    static CounterFixture start(BalsaCluster.Layout layout, int nodes, int payload, boolean hasSnapshots)
-            throws Exception {
         Spec caller = new Spec("low-latency", false, payload, Directories.temporary("cluster"), "");
-        BalsaCluster cluster = BalsaCluster.start(caller, nodes, layout, () -> new Counter(hasSnapshots));
+        BalsaCluster cluster = BalsaCluster.start(caller, nodes, settings::all, () -> new Counter(false));
         return new CounterFixture(caller.directory(), cluster, LoadClient.connect(cluster, Place.EMBEDDED, payload));
     }
 

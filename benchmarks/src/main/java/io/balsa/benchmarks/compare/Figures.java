@@ -92,12 +92,14 @@ record Figures(Path directory) {
         }
         OverloadTable.requireNoneLost(directory);
         tables.put(OverloadTable.NAME, OverloadTable.read(directory).markdown());
+        tables.put(RestartTable.NAME, RestartTable.markdown(ownLedger()));
         Headline headline = new Headline(directory, setup);
         Map<Path, String> pages = new LinkedHashMap<>();
         Map<String, Map<String, String>> places = Map.of(
-                FigureTable.PERFORMANCE, tables,
-                Headline.PAGE, Map.of(Headline.RATIO, headline.ratio(), Headline.NAME, headline.markdown()),
-                RestartTable.PAGE, Map.of(RestartTable.NAME, RestartTable.markdown(ownLedger())));
+                FigureTable.PERFORMANCE,
+                tables,
+                Headline.PAGE,
+                Map.of(Headline.RATIO, headline.ratio(), Headline.NAME, headline.markdown()));
         for (Map.Entry<String, Map<String, String>> page : new TreeMap<>(places).entrySet()) {
             Path file = checkout.resolve(page.getKey());
             pages.put(file, filled(file, page.getValue(), out));

@@ -5,7 +5,6 @@ import java.util.Locale;
 
 /** The manual's table of the steps of a restart, from Balsa's runs of the large ledger. */
 final class RestartTable {
-    static final String PAGE = "docs/start-time.md";
     static final String NAME = "restart";
 
     private static final String HEAD = """

@@ -46,7 +46,7 @@ public record Pace(int window, long ratePerSec, int clients) {
     }
 
     /** How many commands of an open loop are due within that time. */
-    long commandsIn(long ns) {
+    public long commandsIn(long ns) {
         return ns / SECOND_NS * ratePerSec + ns % SECOND_NS * ratePerSec / SECOND_NS;
     }
 

@@ -2,6 +2,7 @@ package io.balsa.benchmarks.load;
 
 import io.balsa.benchmarks.peer.Cluster;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /** Runs loads until a system is as fast as it is in service. Systems differ in how long that takes. */
@@ -23,9 +24,16 @@ public final class WarmUp {
      */
     public static boolean run(Cluster cluster, LoadClient client, List<Pace> paces, int warmupS)
             throws IOException, InterruptedException {
+        return run(cluster, client, paces, warmupS, Duration.ofNanos(Long.MAX_VALUE));
+    }
+
+    /** The same, but no further second of load begins after {@code limit}, however long its answers took. */
+    public static boolean run(Cluster cluster, LoadClient client, List<Pace> paces, int warmupS, Duration limit)
+            throws IOException, InterruptedException {
+        long beganNs = System.nanoTime();
         Compilation compilation = new Compilation(cluster);
         Plateau plateau = new Plateau(warmupS);
-        while (!plateau.isOverdue()) {
+        while (!plateau.isOverdue() && System.nanoTime() - beganNs < limit.toNanos()) {
             plateau.add(runForASecond(client, paces));
             if (!compilation.isBusy() && plateau.isReached()) {
                 return true;

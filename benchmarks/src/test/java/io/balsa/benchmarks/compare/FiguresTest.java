@@ -40,7 +40,7 @@ class FiguresTest {
     private static final String PAGE = FigureTable.ALL.stream()
             .filter(table -> !table.page().equals(FigureTable.UNPUBLISHED))
             .map(table -> "<!-- figures: " + table.name() + " -->outdated<!-- end -->")
-            .collect(Collectors.joining("\nprose\n", MARKERS, "\n"));
+            .collect(Collectors.joining("\nprose\n", MARKERS, "\n<!-- figures: restart --><!-- end -->\n"));
 
     @TempDir
     private Path directory;
@@ -172,7 +172,6 @@ class FiguresTest {
         changes("crowd-close", "balsa", 70, 50, 60);
         Files.writeString(checkout.resolve("README.md"), readme);
         Files.createDirectory(checkout.resolve("docs"));
-        Files.copy(Path.of("..", RestartTable.PAGE), checkout.resolve(RestartTable.PAGE));
         return Files.writeString(checkout.resolve(FigureTable.PERFORMANCE), PAGE);
     }
 
@@ -503,7 +502,8 @@ class FiguresTest {
         ledger("balsa-balanced-3", 42, Map.of("restart: journal, ms", 5.0));
 
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
-        assertThat(Files.readAllLines(checkout.resolve(RestartTable.PAGE)))
+        assertThat(Files.readAllLines(checkout.resolve(FigureTable.PERFORMANCE)).stream()
+                        .dropWhile(line -> !line.contains("figures: restart")))
                 .filteredOn(line -> line.matches(".*\\d \\|.*"))
                 .singleElement()
                 .asString()

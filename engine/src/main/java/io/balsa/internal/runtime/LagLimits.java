@@ -79,7 +79,7 @@ final class LagLimits implements Replication.LagHandler {
             LOG.log(
                     Level.WARNING,
                     name() + ": node " + member + " lags by " + entries + " entries, and is held back by "
-                            + mostFrequent + "; see docs/distance.md");
+                            + mostFrequent + "; see docs/tuning.md#settings-for-a-distance");
         }
     }
 

@@ -98,13 +98,22 @@ public final class BalsaCluster implements Cluster {
                 nodes.add(BalsaNode.builder(config, machine.apply(tapes.getLast()))
                         .start());
             }
-            Waiting.until("a leader", () -> nodes.stream().map(RaftNode::status).allMatch(BalsaCluster::isReady));
+            Waiting.until("a leader", this::hasAppliedAll);
             threads = EngineThreads.all();
             return this;
         } catch (RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    /** Whether every node knows a leader and has applied its whole log. */
+    public boolean hasAppliedAll() {
+        return nodes.stream().map(RaftNode::status).allMatch(BalsaCluster::isReady);
+    }
+
+    public List<RaftNode> nodes() {
+        return List.copyOf(nodes);
     }
 
     private static boolean isReady(NodeStatus status) {

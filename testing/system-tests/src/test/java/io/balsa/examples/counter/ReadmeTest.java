@@ -37,7 +37,9 @@ class ReadmeTest {
 
     @Test
     void theReadmeShowsTheSources() throws IOException {
-        assertThat(blocks("java")).containsExactly(shown("Counter"), shown("CounterNode"), shown("CounterClient"));
+        assertThat(blocks("java"))
+                .containsExactly(
+                        shown("Counter"), shown("CounterNode"), shown("CounterClient"), shown("CounterCommands"));
         assertThat(blocks("hocon")).containsExactly(Files.readString(ROOT.resolve("examples/starter/node1.conf")));
     }
 

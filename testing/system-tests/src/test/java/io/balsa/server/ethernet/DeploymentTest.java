@@ -71,7 +71,7 @@ class DeploymentTest {
         assertThat(usesCache(1)).isFalse();
 
         // The stand-in for systemd adds this option.
-        machines.on(1, "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1\n" + block("start-time", "service.sh train"));
+        machines.on(1, "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1\n" + block("tuning", "service.sh train"));
         machines.awaitReady(1);
 
         assertThat(usesCache(1)).isTrue();

@@ -22,7 +22,7 @@ import java.util.zip.ZipFile;
  * Creates instances of a user's state machine from a class path. Only the engine and Agrona are shared with this program. All else comes from the
  * user's class path first, so two versions of a class can run side by side, and the typed layer sees the user's own Jackson and PCollections.
  */
-final class StateMachineLoader extends URLClassLoader {
+public final class StateMachineLoader extends URLClassLoader {
     private static final Pattern SHARED = Pattern.compile(
             "org\\.agrona\\..*|io\\.balsa\\.([A-Z][^.]*|(api|codec|config|core|internal|metrics|node|spi)\\..*)");
 
@@ -44,7 +44,7 @@ final class StateMachineLoader extends URLClassLoader {
      * @param name a class with a constructor without parameters, or {@code Class#method} for a static method without any
      * @throws IllegalArgumentException if an entry of the class path does not exist
      */
-    static StateMachineLoader of(String classPath, String name) throws IOException {
+    public static StateMachineLoader of(String classPath, String name) throws IOException {
         List<Path> entries = entriesOf(classPath);
         for (Path entry : entries) {
             if (Files.notExists(entry)) {
@@ -85,20 +85,25 @@ final class StateMachineLoader extends URLClassLoader {
     }
 
     /** @throws IllegalArgumentException if there is no such state machine, or it cannot be created; the message says what to do */
-    StateMachine create() {
+    public StateMachine create() {
+        return create(StateMachine.class, "state machine");
+    }
+
+    /** The same for a class of another type, which must be the JDK's or the engine's. {@code what} names it in messages. */
+    public <T> T create(Class<T> type, String what) {
         try (var _ = new ContextLoader(this)) {
-            if (instantiate(Class.forName(className, true, this)) instanceof StateMachine machine) {
-                return machine;
+            Object created = instantiate(Class.forName(className, true, this));
+            if (type.isInstance(created)) {
+                return type.cast(created);
             }
-            throw new IllegalArgumentException(name()
-                    + (methodName.isEmpty() ? " is not a " : " does not return a ")
-                    + StateMachine.class.getName());
+            throw new IllegalArgumentException(
+                    name() + (methodName.isEmpty() ? " is not a " : " does not return a ") + type.getName());
         } catch (ClassNotFoundException e) {
             throw new IllegalArgumentException("the class path has no class " + className + "; " + whereToFind(), e);
         } catch (NoSuchMethodException | InstantiationException | IllegalAccessException e) {
             throw new IllegalArgumentException(
                     name() + " cannot be called without arguments; write a static method without parameters that"
-                            + " returns a new state machine, and name it as Class#method",
+                            + " returns a new " + what + ", and name it as Class#method",
                     e);
         } catch (InvocationTargetException | ExceptionInInitializerError e) {
             throw new IllegalArgumentException(name() + " could not be created: " + e.getCause(), e);
