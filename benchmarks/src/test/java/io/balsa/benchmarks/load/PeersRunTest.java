@@ -194,7 +194,8 @@ class PeersRunTest {
         // A busy machine may not keep the first rate either.
         assertThat(paces).hasSizeBetween(1, 2);
         assertThat(paces.getLast().valid()).isFalse();
-        assertThat(paces.subList(0, paces.size() - 1)).allMatch(LoadReport.PaceReport::valid);
+        assertThat(paces.subList(0, paces.size() - 1))
+                .allMatch(pace -> pace.throughput() >= Measured.OVERLOADED_BELOW * pace.ratePerSec());
     }
 
     @Test
