@@ -51,6 +51,7 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
 
     private long lastIndex;
     private long completedBytes;
+    private long addedBytes;
     private long losses;
     private Runnable onBackedUp = () -> {};
 
@@ -183,6 +184,12 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         }
         int offset = tail.reserve(event.length());
         event.write(tail.bytes(), offset);
+        addedBytes += event.length();
+    }
+
+    /** Of all events that the state machine has had in this process. */
+    long addedBytes() {
+        return addedBytes;
     }
 
     /** A sixteenth of the block is left for its last index, so that its array seldom doubles once more. */

@@ -34,6 +34,8 @@ public final class Feed implements LoopPart {
 
     private boolean isCopyingEvents;
     private long lastRelay;
+    /** Of entries and events, up to the last turn. */
+    private long seenBytes;
 
     public Feed(
             LoopContext context,
@@ -95,15 +97,18 @@ public final class Feed implements LoopPart {
      * Once a turn, after the replies have left.
      *
      * @param appliedIndex the last index of the last entry that is applied whole
+     * @param appliedBytes of all entries that were ever applied whole
      * @return how much there was to do
      */
-    public int poll(long appliedIndex) {
+    public int poll(long appliedIndex, long appliedBytes) {
+        long newBytes = appliedBytes + events.addedBytes() - seenBytes;
+        seenBytes += newBytes;
         calls.onTurn(context.leaderId() != 0, context.clock().nowNs());
         for (FeedFetch fetch = calls.take(); fetch != null; fetch = calls.take()) {
             server().onLocalRequest(fetch);
         }
         copyEvents();
-        int work = server == null ? 0 : server.poll(appliedIndex);
+        int work = server == null ? 0 : server.poll(appliedIndex, newBytes);
         return work == 0 ? 0 : work + context.transport().flush();
     }
 

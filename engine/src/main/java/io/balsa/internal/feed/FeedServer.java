@@ -28,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  * journal is in flight at a time. Loop thread.
  */
 final class FeedServer {
-    /** Bytes that a turn copies from the tail or sends. Also the length of a page from the tail, and of one for a member. */
+    /** Bytes that every turn may copy from the tail or send. Also the length of a page from the tail, and of one for a member. */
     private static final int TURN_BYTES = 256 * 1024;
+
+    private static final int MAX_TURN_BYTES = 4 << 20;
 
     private static final int READ_BYTES = 512 * 1024;
     private static final int SHORTEST_PART = 1024;
@@ -225,7 +227,10 @@ final class FeedServer {
         FeedFetch fetch = reader.fetch;
         PageWindow window = reader.window;
         // An answer is gone if its memory was needed.
-        if (reader.state == State.ANSWERED && window != null && window.admitsNextPage() && fetch.hasSuccessor()) {
+        if (reader.state == State.ANSWERED
+                && window != null
+                && window.admitsNextPage(fetch.next <= appliedIndex)
+                && fetch.hasSuccessor()) {
             fetch.follow(fetch);
             window.add(fetch.from);
             begin(reader);
@@ -270,15 +275,18 @@ final class FeedServer {
         reader.heardNs = context.clock().nowNs();
     }
 
-    int poll(long applied) {
+    /** @param newBytes of the entries and events that this turn has applied. It may also copy and send these once, so that a reader keeps up */
+    int poll(long applied, long newBytes) {
         appliedIndex = applied;
-        budget = TURN_BYTES;
+        budget = (int) Math.min(TURN_BYTES + 2 * newBytes, MAX_TURN_BYTES);
         removeGone();
         countPages();
         int work = 0;
-        for (int left = readers.size(); left > 0 && budget > 0; left--) {
+        for (int idle = 0; idle < readers.size() && budget > 0; ) {
             nextReader = nextReader + 1 < readers.size() ? nextReader + 1 : 0;
+            int before = budget;
             work += serveWithinLimit(readers.get(nextReader)) ? 1 : 0;
+            idle = budget < before ? 0 : idle + 1;
         }
         return work;
     }
@@ -663,9 +671,8 @@ final class FeedServer {
         reader.sent = 0;
         if (reader.window != null) {
             FeedFetch page = reader.fetch;
-            boolean isAtEnd =
-                    status == FeedStatus.COMMANDS && (page.from == CommandFeed.END || page.next > appliedIndex);
-            reader.window.onAnswered(page.length(), page.hasSuccessor() && !isAtEnd);
+            boolean isAtEnd = status == FeedStatus.COMMANDS && page.next > appliedIndex;
+            reader.window.onAnswered(page.length(), page.hasSuccessor() && page.from != CommandFeed.END, isAtEnd);
         }
         if (reader.kind == Requester.LOCAL) {
             reader.state = State.ANSWERED;

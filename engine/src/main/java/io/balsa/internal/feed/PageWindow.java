@@ -1,6 +1,7 @@
 package io.balsa.internal.feed;
 
-import java.util.ArrayDeque;
+import org.agrona.collections.IntArrayList;
+import org.agrona.collections.LongArrayList;
 
 /**
  * The pages that a client or a relaying member is sent before it asks for them, so that a round trip carries more than one. The request for such a page
@@ -11,21 +12,20 @@ final class PageWindow {
     /** A page of commands may be empty, so bytes alone are no limit. */
     private static final int MAX_PAGES = 256;
 
-    private static final class Page {
-        final long from;
-        int length;
+    /** At the end of the log, so that a new entry need not wait for a request. More would divide a stream into pages that each cost the reader a wake-up. */
+    private static final int MAX_PAGES_AT_END = 1;
 
-        Page(long from) {
-            this.from = from;
-        }
-    }
+    // Of the pages that were begun unasked.
+    private final LongArrayList positions = new LongArrayList();
+    private final IntArrayList lengths = new IntArrayList();
 
-    private final ArrayDeque<Page> unasked = new ArrayDeque<>(0);
     private final int maxBytes;
     private int maxPages;
     private long bytes;
-    /** Whether the last answer has ended at the length of a page, and not at the end of the log or snapshot. */
+    /** Whether the last answer has a successor that may be sent unasked. */
     private boolean hasMore;
+    /** Whether that answer has ended at the end of the log, and not at the length of a page. */
+    private boolean isAtEnd;
 
     PageWindow(int maxBytes) {
         this.maxBytes = maxBytes;
@@ -33,14 +33,12 @@ final class PageWindow {
 
     /** @return false if the page at that position has not been begun unasked, or has been asked for before */
     boolean acknowledge(long from) {
-        if (unasked.isEmpty() || unasked.stream().noneMatch(page -> page.from == from)) {
+        if (!positions.containsLong(from)) {
             return false;
         }
-        Page page;
         do {
-            page = unasked.removeFirst();
-            bytes -= page.length;
-        } while (page.from != from);
+            bytes -= lengths.removeAt(0);
+        } while (positions.removeAt(0) != from);
         maxPages = Math.min(maxPages + 1, MAX_PAGES);
         return true;
     }
@@ -48,7 +46,8 @@ final class PageWindow {
     /** A request is served that was not foreseen. @param isNext whether it continues the last answer */
     void onRequest(boolean isNext) {
         maxPages = isNext ? Math.max(maxPages, 1) : 0;
-        unasked.clear();
+        positions.clear();
+        lengths.clear();
         bytes = 0;
         hasMore = false;
     }
@@ -58,30 +57,34 @@ final class PageWindow {
         maxPages = 0;
     }
 
-    void onAnswered(int length, boolean isMoreLeft) {
-        hasMore = isMoreLeft;
-        if (!unasked.isEmpty()) {
-            unasked.getLast().length = length;
+    void onAnswered(int length, boolean hasSuccessor, boolean isEndOfLog) {
+        hasMore = hasSuccessor;
+        isAtEnd = isEndOfLog;
+        if (isAhead()) {
+            lengths.setInt(lengths.size() - 1, length);
             bytes += length;
         }
     }
 
-    boolean admitsNextPage() {
-        return hasMore && unasked.size() < maxPages && bytes < maxBytes;
+    /** @param isLogLonger whether entries have been applied since the last answer */
+    boolean admitsNextPage(boolean isLogLonger) {
+        int most = isAtEnd ? Math.min(maxPages, isLogLonger ? MAX_PAGES_AT_END : 0) : maxPages;
+        return hasMore && positions.size() < most && bytes < maxBytes;
     }
 
     /** Whether the newest page has not been asked for yet. */
     boolean isAhead() {
-        return !unasked.isEmpty();
+        return !positions.isEmpty();
     }
 
     void add(long from) {
-        unasked.add(new Page(from));
+        positions.addLong(from);
+        lengths.addInt(0);
         hasMore = false;
     }
 
     /** Whether the reader is in the middle of a transfer, so that forgetting it would cost pages or round trips. */
     boolean isInUse() {
-        return hasMore || !unasked.isEmpty();
+        return (hasMore && !isAtEnd) || isAhead();
     }
 }

@@ -80,6 +80,7 @@ final class Applier implements LoopPart, CommittedEntries {
     private int commands;
 
     private long appliedBytes;
+    private long takenBytes;
     private long clusterTimeMs;
     private Runnable sendReplies = () -> {};
     private boolean isReading;
@@ -164,10 +165,15 @@ final class Applier implements LoopPart, CommittedEntries {
         return clusterTimeMs;
     }
 
-    /** Bytes of log that were applied since this was asked last. */
+    /** Bytes of log that were applied in this process. */
+    long appliedBytes() {
+        return appliedBytes;
+    }
+
+    /** Those since this was asked last. */
     long takeAppliedBytes() {
-        long bytes = appliedBytes;
-        appliedBytes = 0;
+        long bytes = appliedBytes - takenBytes;
+        takenBytes = appliedBytes;
         return bytes;
     }
 

@@ -263,7 +263,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         flushReplies();
         upkeep += transport.flush();
         parts.watchLag(nowNs);
-        upkeep += parts.feed.poll(parts.applier.publishedIndex());
+        upkeep += parts.feed.poll(parts.applier.publishedIndex(), parts.applier.appliedBytes());
         endTurn(nowNs);
     }
 

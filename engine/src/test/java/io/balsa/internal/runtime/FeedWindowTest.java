@@ -51,7 +51,7 @@ class FeedWindowTest {
     private static final LimitsConfig LIMITS =
             TestConfigs.limitsBuilder().feedWindowBytes(WINDOW).build();
 
-    private final TurnedCluster cluster = new TurnedCluster(1, TestConfigs.raft(), LIMITS);
+    private final TurnedCluster cluster = new TurnedCluster(1, TestConfigs.raft(), LIMITS).withoutSlowStart();
     private final PendingCalls calls = new PendingCalls(LIMITS, cluster.clock::nowNs, -5, CallEvents.logged());
     private final List<Long> read = new ArrayList<>();
     private final Node node;
@@ -63,6 +63,7 @@ class FeedWindowTest {
 
     FeedWindowTest() {
         cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
+        cluster.aroundMachines = Publisher::new;
         cluster.aroundTransports = inner -> new ForwardingTransport(inner) {
             @Override
             public int poll(TransportHandler handler, int limit) {
@@ -151,6 +152,46 @@ class FeedWindowTest {
 
         assertAllRead();
         assertThat(sentBytes).isLessThan(17L * MIB);
+    }
+
+    @Test
+    void aReaderKeepsUpWithLongTurns() {
+        ClientLoop client = client(0);
+        CommandFeed feed = calls.forms().feeds().tail(1).topics(Publisher.ODD, Publisher.EVEN);
+        int turns = 30;
+        int commandsPerTurn = 10;
+        int eventsPerCommand = 1_000;
+        long events = 0;
+        for (int turn = 0; turn < turns; turn++) {
+            for (int i = 0; i < commandsPerTurn; i++) {
+                var _ = node.add(eventsPerCommand);
+            }
+            cluster.turn();
+            // The reader is faster than the node.
+            for (int i = 0; i < 10; i++) {
+                client.turn();
+                events += feed.pollTopics(_ -> {}, Duration.ZERO);
+            }
+        }
+
+        assertThat(events).isGreaterThan((turns - 8L) * commandsPerTurn * eventsPerCommand);
+    }
+
+    @Test
+    void aReaderAtTheEndIsSentACommandBeforeItAsksForIt() {
+        ClientLoop client = client(100);
+        CommandFeed feed = calls.forms().feeds().tail(1);
+        for (int number = 1; number <= 3; number++) {
+            cluster.outcome(node.add(number));
+            read(client, feed, number);
+            pass(client, 1);
+        }
+
+        cluster.outcome(node.add(4));
+        pass(client, 10);
+        cluster.outcome(node.add(5));
+
+        assertThat(read(client, feed, 5)).isLessThan(110);
     }
 
     @Test
