@@ -6,6 +6,7 @@ import io.balsa.benchmarks.peer.DistributedPeer;
 import io.balsa.benchmarks.peer.Members;
 import io.balsa.benchmarks.peer.Network;
 import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.peer.balsa.OutputsPeer;
 import java.nio.file.Path;
 
 /**
@@ -52,6 +53,8 @@ record NodeTask(
     }
 
     DistributedPeer distributedPeer() {
-        return ProcessCluster.distributed(Peers.of(peer));
+        // Only rows use that one, so it is no choice of --peer.
+        OutputsPeer outputs = new OutputsPeer();
+        return peer.equals(outputs.name()) ? outputs : ProcessCluster.distributed(Peers.of(peer));
     }
 }

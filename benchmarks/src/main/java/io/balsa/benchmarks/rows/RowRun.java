@@ -6,8 +6,10 @@ import io.balsa.benchmarks.load.Measured;
 import io.balsa.benchmarks.load.Pace;
 import io.balsa.benchmarks.load.SteadyLoad;
 import io.balsa.benchmarks.machine.Directories;
+import io.balsa.benchmarks.peer.DistributedPeer;
 import io.balsa.benchmarks.peer.Place;
 import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.peer.balsa.OutputsPeer;
 import io.balsa.benchmarks.process.BenchNode;
 import io.balsa.benchmarks.process.Ground;
 import io.balsa.benchmarks.process.MemoryFacts;
@@ -91,7 +93,20 @@ final class RowRun {
 
     /** With nodes that have settled. */
     void withCluster(Use use) throws Exception {
-        launch(cluster -> {
+        withCluster(options.peer(), use);
+    }
+
+    /** The same with a state machine that sends messages and publishes events. */
+    void withOutputs(Use use) throws Exception {
+        withCluster(new OutputsPeer(), use);
+    }
+
+    OutputRun on(ProcessCluster cluster) {
+        return new OutputRun(options, findings, cluster);
+    }
+
+    private void withCluster(DistributedPeer peer, Use use) throws Exception {
+        launch(peer, options::spec, Spec.NODES, cluster -> {
             cluster.settle();
             use.of(cluster);
         });
@@ -99,13 +114,13 @@ final class RowRun {
 
     /** With nodes whose processes were only just started. */
     void launch(Use use) throws Exception {
-        launch(options::spec, Spec.NODES, use);
+        launch(options.peer(), options::spec, Spec.NODES, use);
     }
 
-    private void launch(Function<Path, Spec> spec, int running, Use use) throws Exception {
+    private void launch(DistributedPeer peer, Function<Path, Spec> spec, int running, Use use) throws Exception {
         Path directory = Directories.temporary("rows");
         try (ProcessCluster cluster =
-                ProcessCluster.launch(options.peer(), spec.apply(directory), Ground.plain(directory), running)) {
+                ProcessCluster.launch(peer, spec.apply(directory), Ground.plain(directory), running)) {
             use.of(cluster);
         } finally {
             Directories.delete(directory);
@@ -116,7 +131,11 @@ final class RowRun {
     void withLargeState(String settings, Use use) throws Exception {
         long bytes = (long) options.mebibytes() << 20;
         String withoutThird = settings + "\nbalsa.raft.bootstrap-wait = 0s\n";
-        launch(directory -> options.spec(directory).withState(bytes, withoutThird), Spec.NODES - 1, use);
+        launch(
+                options.peer(),
+                directory -> options.spec(directory).withState(bytes, withoutThird),
+                Spec.NODES - 1,
+                use);
     }
 
     /** Three settled nodes with the default election timeout, unless {@code --set} has another, and a state of {@code --mb}. */

@@ -16,6 +16,9 @@ enum Rows {
     JOIN(new Joining()),
     JOIN_KILLED(new JoiningKilled()),
     FEED(new Feed()),
+    MESSAGES(run -> run.withOutputs(
+            cluster -> Messages.measure(run.on(cluster), run.options().sessions()))),
+    EVENTS(run -> run.withOutputs(cluster -> Events.measure(run.on(cluster)))),
     TIMELINE(new Timeline()),
     SOAK(new Soak()),
     GROUPS(new Groups());

@@ -3,6 +3,7 @@ package io.balsa.benchmarks.rows;
 import io.balsa.benchmarks.groups.GroupsRun;
 import io.balsa.benchmarks.peer.Choice;
 import io.balsa.benchmarks.peer.Spec;
+import io.balsa.benchmarks.peer.balsa.OutputsPeer;
 import io.balsa.benchmarks.process.ProcessOptions;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,7 @@ final class RowsOptions extends ProcessOptions {
             arity = "1..*",
             paramLabel = "ROW",
             description = "start, replay, catch-up, slow-follower, memory, idle, snapshot, join, join-killed, feed,"
-                    + " timeline, soak or groups.")
+                    + " messages, events, timeline, soak or groups.")
     private List<String> rows = List.of();
 
     @Option(
@@ -50,6 +51,12 @@ final class RowsOptions extends ProcessOptions {
     private int active;
 
     @Option(
+            names = "--sessions",
+            defaultValue = "1000",
+            description = "In the row messages, the sessions that get a broadcast (default: 1000).")
+    private int sessions;
+
+    @Option(
             names = "--parts",
             split = ",",
             defaultValue = "idle,block,kill,throughput,page-cache",
@@ -71,7 +78,15 @@ final class RowsOptions extends ProcessOptions {
         if (groups < Spec.NODES || active < 1) {
             throw new IllegalArgumentException("--groups is " + Spec.NODES + " or more, --active 1 or more");
         }
-        for (Rows own : List.of(Rows.GROUPS, Rows.FEED, Rows.TIMELINE)) {
+        if (sessions < 2) {
+            throw new IllegalArgumentException("--sessions is 2 or more");
+        }
+        boolean hasOutputs = rows.contains(Rows.MESSAGES.word()) || rows.contains(Rows.EVENTS.word());
+        if (hasOutputs && payload() < OutputsPeer.SHORTEST_COMMAND) {
+            throw new IllegalArgumentException(
+                    "the rows messages and events need a --payload of " + OutputsPeer.SHORTEST_COMMAND + " or more");
+        }
+        for (Rows own : List.of(Rows.GROUPS, Rows.FEED, Rows.MESSAGES, Rows.EVENTS, Rows.TIMELINE)) {
             if (rows.contains(own.word()) && !peer().name().equals("balsa")) {
                 throw new IllegalArgumentException("the row " + own.word() + " measures only --peer balsa");
             }
@@ -97,6 +112,10 @@ final class RowsOptions extends ProcessOptions {
     /** What {@code --mb} says. */
     int mebibytes() {
         return mebibytes;
+    }
+
+    int sessions() {
+        return sessions;
     }
 
     int minutes() {

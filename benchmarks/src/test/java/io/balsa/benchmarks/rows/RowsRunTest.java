@@ -49,6 +49,8 @@ class RowsRunTest {
                 "idle          | all nodes, % of one processor",
                 "join-killed   | kills before it was whole",
                 "feed          | due to delivered, p99 us",
+                "messages      | to 3 sessions, received/s",
+                "events        | after the result, p99 us",
                 "timeline      | second of the kill, p99 us",
                 "soak          | minute 2, p99.9 us"
             })
@@ -76,7 +78,8 @@ class RowsRunTest {
     private void requireFinding(String row, String finding) throws Exception {
         Path report = directory.resolve("rows.json");
         int exit = rows(
-                row + " --mb 1 --warmup 1 --seconds 1 --minutes 2 --minute 1 --times 1 --rate 50 --report " + report);
+                row + " --mb 1 --warmup 1 --seconds 1 --minutes 2 --minute 1 --times 1 --rate 50 --sessions 3 --report "
+                        + report);
         assertThat(err.toString()).isEmpty();
         assertThat(exit).isZero();
         assertThat(out.toString()).contains("balanced, fsync", "\n" + row + "\n", finding);

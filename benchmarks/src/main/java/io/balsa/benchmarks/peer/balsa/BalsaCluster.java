@@ -235,7 +235,7 @@ public final class BalsaCluster implements Cluster {
         return ClusterSettings.of(spec).at(1, addresses, spec.directory());
     }
 
-    private static LoopConfig.Profile profile(Spec spec) {
+    static LoopConfig.Profile profile(Spec spec) {
         return LoopConfig.Profile.valueOf(spec.mode().toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** This engine, over Aeron UDP and Chronicle Queue journals. */
-public sealed class BalsaPeer implements DistributedPeer permits TypedPeer {
+public class BalsaPeer implements DistributedPeer {
     @Override
     public String name() {
         return "balsa";
