@@ -213,9 +213,23 @@ final class ObservedMachine implements StateMachine {
             if (!effects.send(session, message, offset, length)) {
                 return false;
             }
+            reportMessage(session, message, offset, length);
+            return true;
+        }
+
+        /** One call of the engine, so that the digest is the leader's. */
+        @Override
+        public int sendToAllSessions(DirectBuffer message, int offset, int length) {
+            int count = effects.sendToAllSessions(message, offset, length);
+            for (long session = nextSession(0); session != 0; session = nextSession(session)) {
+                reportMessage(session, message, offset, length);
+            }
+            return count;
+        }
+
+        private void reportMessage(long session, DirectBuffer message, int offset, int length) {
             output.wrap(message, offset, length);
             report(() -> observer.onMessage(session, output, index));
-            return true;
         }
 
         @Override

@@ -78,21 +78,10 @@ final class Mailbox {
             length += message.length();
         }
 
-        void addBroadcast(long number, long broadcast) {
-            if (continuesRun(number, broadcast)) {
-                bytes.putInt(lastRecord + LENGTH_OFFSET, bytes.getInt(lastRecord + LENGTH_OFFSET) - 1);
-                lastNumber = number;
-            } else {
-                begin(number, broadcast, -1);
-            }
-        }
-
-        boolean continuesRun(long number, long broadcast) {
-            return length > 0
-                    && isRun(lastRecord)
-                    && number == lastNumber + 1
-                    && number - number(lastRecord) < Integer.MAX_VALUE
-                    && broadcast == broadcastOf(lastRecord, number);
+        /** So many broadcasts, up to that one, were the messages up to that number. */
+        void addRun(long number, long broadcast, int count) {
+            begin(number - count + 1, broadcast - count + 1, -count);
+            lastNumber = number;
         }
 
         private void begin(long number, long index, int payloadLength) {

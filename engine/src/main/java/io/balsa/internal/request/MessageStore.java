@@ -8,10 +8,20 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest messages of one replica to all sessions, because any client may come here after a failover. A broadcast is stored once. Not
- * replicated: the numbers of the messages show what a replica lacks. Loop thread.
+ * The newest messages of one replica to all sessions, because any client may come here after a failover. A broadcast is stored once, and a
+ * mailbox refers to it only when the session's run of broadcasts has closed. Not replicated: the numbers of the messages show what a replica lacks.
+ * Loop thread.
  */
 final class MessageStore {
+    /** The messages of sessions, by the ids that their clients know. */
+    interface Counts {
+        long newest(long session);
+
+        /** How many of the newest are the newest broadcasts, and in no mailbox. */
+        long openRun(long session);
+    }
+
+    final Counts counts;
     final MessageBudget budget;
     final int groupId;
     final Mailbox broadcasts = new Mailbox(0, _ -> {});
@@ -24,7 +34,8 @@ final class MessageStore {
     private long foundTerm;
     private long lastBroadcast;
 
-    MessageStore(MessageBudget budget, int groupId) {
+    MessageStore(MessageBudget budget, int groupId, Counts counts) {
+        this.counts = counts;
         this.budget = budget;
         this.groupId = groupId;
     }
@@ -34,47 +45,52 @@ final class MessageStore {
         return mailboxes.get(session);
     }
 
-    /** @param broadcast as in {@link io.balsa.internal.statemachine.Outbox#send} */
-    void add(long session, SessionMessage message, long term, long broadcast) {
-        if (broadcast > lastBroadcast) {
-            lastBroadcast = broadcast;
-            addBroadcast(message, term);
+    void add(long session, SessionMessage message, long term) {
+        blockFor(session, message.number(), message.length()).add(message.number(), message, term);
+    }
+
+    /** As {@link io.balsa.internal.statemachine.Outbox#onRunClosed}. */
+    void addRun(long session, long lastNumber, long count) {
+        int kept = (int) Math.min(count, Integer.MAX_VALUE);
+        if (!broadcasts.isEmpty()) {
+            blockFor(session, lastNumber - kept + 1, 0).addRun(lastNumber, lastBroadcast, kept);
         }
+    }
+
+    /** The caller adds a record with that number at once. */
+    private Block blockFor(long session, long number, int length) {
         Mailbox mailbox = mailboxes.get(session);
-        if (mailbox != null && message.number() <= mailbox.lastNumber()) {
+        if (mailbox != null && number <= mailbox.lastNumber()) {
             // The state was replaced by an earlier one.
             budget.drop(mailbox);
             mailbox = null;
         }
-        int length = broadcast == 0 ? message.length() : 0;
         Block block = mailbox == null ? null : mailbox.last();
-        if (block == null || !(block.hasRoomFor(length) || continuesRun(block, message, broadcast))) {
-            if (broadcast != 0 && !broadcasts.isEmpty()) {
-                // Its listeners may be among the sessions that are still to come, so it must not be the oldest block.
-                budget.onWritten(broadcasts.last());
-            }
+        if (block == null || !block.hasRoomFor(length)) {
             block = budget.take(length, mailbox == null ? 0 : mailbox.bytesFrom(0));
             // Only now, because making room may have removed the mailbox.
             open(session).append(block, lastBroadcast + 1);
         }
-        if (broadcast == 0) {
-            block.add(message.number(), message, term);
-        } else {
-            block.addBroadcast(message.number(), broadcast);
-        }
         budget.onWritten(block);
+        return block;
     }
 
-    private static boolean continuesRun(Block block, SessionMessage message, long broadcast) {
-        return broadcast != 0 && block.continuesRun(message.number(), broadcast);
-    }
-
-    private void addBroadcast(SessionMessage message, long term) {
+    void addBroadcast(SessionMessage message, long term) {
         if (broadcasts.isEmpty() || !broadcasts.last().hasRoomFor(message.length())) {
             broadcasts.append(budget.take(message.length(), broadcasts.bytesFrom(0)), 0);
         }
-        broadcasts.last().add(lastBroadcast, message, term);
+        broadcasts.last().add(++lastBroadcast, message, term);
         budget.onWritten(broadcasts.last());
+    }
+
+    /** The next broadcast is a gap. */
+    void skipBroadcast() {
+        lastBroadcast++;
+    }
+
+    /** The broadcast in an open run that so many others follow. */
+    long broadcastBefore(long others) {
+        return lastBroadcast - others;
     }
 
     private Mailbox open(long session) {
@@ -108,6 +124,15 @@ final class MessageStore {
             number = last + 1;
         }
         return null;
+    }
+
+    /** As {@link #find}, in an open run that ends with the number {@code newest}. */
+    @Nullable
+    SessionMessage findInOpenRun(long from, long newest, Mailbox.Cursor shared) {
+        long wanted = broadcastBefore(newest - from);
+        return broadcasts.seek(shared, wanted) instanceof Block stored
+                ? show(stored, shared.record, from + stored.number(shared.record) - wanted)
+                : null;
     }
 
     private SessionMessage show(Block block, int record, long number) {

@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongObjConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ public final class SessionMessages implements Outbox, LoopPart {
     private Long2ObjectHashMap<RemoteSubscriber> bySession = NONE;
     private Long2ObjectHashMap<RemoteSubscriber> byLink = NONE;
     private final List<RemoteSubscriber> unsent = new ArrayList<>();
+    private final LongObjConsumer<RemoteSubscriber> listIfOpen = (_, client) -> listIfOpen(client);
     private final OwnMessages ownMessages = new OwnMessages();
     private final LoopContext context;
     private final Service service;
@@ -36,6 +38,9 @@ public final class SessionMessages implements Outbox, LoopPart {
     private final LongSupplier appliedIndex;
     private final BooleanSupplier isInDisputeWithLeader;
     private boolean haveSessionsChanged;
+
+    /** Whether the clients that get broadcasts have been listed since the last flush. */
+    private boolean areReceiversListed;
 
     /** Whether this process may have messages to take, or its session may have ended. */
     private boolean isOwnDue;
@@ -72,9 +77,21 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     private MessageStore store() {
         store = store == null
-                ? new MessageStore(budget, context.raft().envelope().groupId())
+                ? new MessageStore(budget, context.raft().envelope().groupId(), new Counts(service))
                 : store;
         return store;
+    }
+
+    private record Counts(Service service) implements MessageStore.Counts {
+        @Override
+        public long newest(long session) {
+            return service.messagesEverTo(session);
+        }
+
+        @Override
+        public long openRun(long session) {
+            return service.openRunOf(session);
+        }
     }
 
     private MessageFrames frames() {
@@ -83,28 +100,68 @@ public final class SessionMessages implements Outbox, LoopPart {
     }
 
     @Override
-    public void send(long session, SessionMessage message, long broadcast, boolean isToCaller) {
+    public void send(long session, SessionMessage message, boolean isToCaller) {
         // First, so that the budget knows who waits for the message.
         skip(message.session(), message.number());
         if (isSilenced()) {
             return;
         }
-        store().add(session, message, OwnHistory.termOf(context.raft(), message.index()), broadcast);
-        if (isToCaller && self != null && self.session == message.session()) {
+        store().add(session, message, OwnHistory.termOf(context.raft(), message.index()));
+        if (isToCaller) {
+            chargeCaller(message);
+        }
+    }
+
+    private void chargeCaller(SessionMessage message) {
+        if (self != null && self.session == message.session()) {
             self.charge(message);
-        } else if (isToCaller && bySession.get(message.session()) instanceof RemoteSubscriber caller) {
+        } else if (bySession.get(message.session()) instanceof RemoteSubscriber caller) {
             caller.charge(message);
         }
+    }
+
+    @Override
+    public void broadcast(SessionMessage message, boolean isGap) {
+        // First, so that the budget knows who waits for the message.
+        if (self != null) {
+            onOwnMessage(self);
+        }
+        if (!areReceiversListed && !byLink.isEmpty()) {
+            areReceiversListed = true;
+            byLink.forEachLong(listIfOpen);
+        }
+        if (isGap || isSilenced()) {
+            store().skipBroadcast();
+        } else {
+            store().addBroadcast(message, OwnHistory.termOf(context.raft(), message.index()));
+            chargeCaller(message);
+        }
+    }
+
+    @Override
+    public void onRunClosed(long session, long lastNumber, long count) {
+        store().addRun(session, lastNumber, count);
     }
 
     /** Listeners find the gap when they look for that number. */
     @Override
     public void skip(long session, long number) {
         if (self != null && self.session == session) {
-            self.publicId = service.receiverIdOf(session);
-            isOwnDue = true;
+            onOwnMessage(self);
         }
         for (RemoteSubscriber client = bySession.get(session); client != null; client = client.other) {
+            list(client);
+        }
+    }
+
+    private void onOwnMessage(Subscriber listener) {
+        listener.publicId = service.receiverIdOf(listener.session);
+        isOwnDue = true;
+    }
+
+    /** A session that opens later in this turn may have a client here already. */
+    private void listIfOpen(RemoteSubscriber client) {
+        if (!hasEnded(client.session)) {
             list(client);
         }
     }
@@ -249,6 +306,7 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     /** Sends what listeners have room for. @return 0 if that was nothing */
     public int flush() {
+        areReceiversListed = false;
         if (isSilenced()) {
             // Its messages and their numbers may be wrong. Clients learn what they missed after the repair.
             dropMessages();

@@ -1,7 +1,6 @@
 package io.balsa.internal.request;
 
 import io.balsa.internal.client.SessionMessage;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The position of one listener in the stored messages of its session: that of this process, or of a linked client. Loop thread. */
@@ -51,10 +50,19 @@ class Subscriber extends MessageBudget.Listener {
         this.store = store;
     }
 
-    /** The first stored message after that number, up to {@code newest}; null for none. */
+    /** The first stored message after that number; null for none. {@code newest}: the number of the session's last message. */
     final @Nullable SessionMessage after(long number, long newest) {
-        SessionMessage next = store.find(publicId, Math.max(number, skipped) + 1, cursor, broadcastCursor);
-        return next == null || next.number() > newest ? null : next.to(session, next.number());
+        long from = Math.max(number, skipped) + 1;
+        long closed = newest - openRun();
+        SessionMessage next = from > closed ? null : store.find(publicId, from, cursor, broadcastCursor);
+        if (next == null || next.number() > closed) {
+            next = store.findInOpenRun(Math.max(from, closed + 1), newest, broadcastCursor);
+        }
+        return next == null ? null : next.to(session, next.number());
+    }
+
+    private long openRun() {
+        return publicId == 0 ? 0 : store.counts.openRun(session);
     }
 
     /** The messages up to that number have left. {@code bytes}: their {@link #costOf cost}. */
@@ -105,7 +113,11 @@ class Subscriber extends MessageBudget.Listener {
         Mailbox own = store.mailboxOf(publicId);
         firstAwaited = Math.max(withUnconfirmed ? heard : sent, skipped) + 1;
         firstBroadcast = own == null ? Mailbox.NONE : own.firstBroadcastFrom(firstAwaited);
-        backlogBytes = own == null ? 0 : own.bytesFrom(firstAwaited) + store.broadcasts.bytesFrom(firstBroadcast);
+        long awaitedOfRun = Math.min(openRun(), store.counts.newest(session) - firstAwaited + 1);
+        if (awaitedOfRun > 0) {
+            firstBroadcast = Math.min(firstBroadcast, store.broadcastBefore(awaitedOfRun - 1));
+        }
+        backlogBytes = (own == null ? 0 : own.bytesFrom(firstAwaited)) + store.broadcasts.bytesFrom(firstBroadcast);
     }
 
     @Override
@@ -116,7 +128,7 @@ class Subscriber extends MessageBudget.Listener {
     @Override
     final long markBacklog() {
         Mailbox own = store.mailboxOf(publicId);
-        return own == null ? 0 : own.await(firstAwaited) + store.broadcasts.await(firstBroadcast);
+        return (own == null ? 0 : own.await(firstAwaited)) + store.broadcasts.await(firstBroadcast);
     }
 
     @Override
@@ -129,7 +141,8 @@ class Subscriber extends MessageBudget.Listener {
 
     @Override
     final boolean skipBacklog() {
-        skipped = Objects.requireNonNull(store.mailboxOf(publicId)).lastNumber();
+        Mailbox own = store.mailboxOf(publicId);
+        skipped = Math.max(own == null ? 0 : own.lastNumber(), openRun() == 0 ? 0 : store.counts.newest(session));
         measureBacklog(false);
         boolean isNew = sent > gapEnd;
         gapEnd = skipped;

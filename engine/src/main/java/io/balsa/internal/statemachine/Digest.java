@@ -122,6 +122,11 @@ public final class Digest {
         addMessage(Long.MIN_VALUE | Integer.toUnsignedLong(topic.hashCode()), event, offset, length);
     }
 
+    /** Hashed like a message, to a receiver that no session or topic can be. */
+    void addBroadcast(int receivers, DirectBuffer message, int offset, int length) {
+        addMessage(-receivers, message, offset, length);
+    }
+
     void addTimer(long timer, long index) {
         effects = mix(mix(effects, timer), index);
         addToEntry(timer);

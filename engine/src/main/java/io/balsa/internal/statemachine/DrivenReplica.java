@@ -426,10 +426,22 @@ public final class DrivenReplica implements Outbox {
     }
 
     @Override
-    public void send(long session, SessionMessage message, long broadcast, boolean isToCaller) {
+    public void send(long session, SessionMessage message, boolean isToCaller) {
         Objects.requireNonNull(clients.get(session))
                 .messages
                 .add(copy(message.buffer(), message.offset(), message.length()));
+    }
+
+    @Override
+    public void broadcast(SessionMessage message, boolean isGap) {
+        Sessions open = applier.service.sessionTable();
+        for (long session = open.nextPublicId(0); session != 0; session = open.nextPublicId(session)) {
+            if (isGap) {
+                skip(session, 0);
+            } else {
+                send(session, message, false);
+            }
+        }
     }
 
     @Override

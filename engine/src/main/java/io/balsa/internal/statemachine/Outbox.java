@@ -10,7 +10,7 @@ public interface Outbox {
     /** Forgets what is sent. */
     Outbox NOWHERE = new Outbox() {
         @Override
-        public void send(long session, SessionMessage message, long broadcast, boolean isToCaller) {}
+        public void send(long session, SessionMessage message, boolean isToCaller) {}
 
         @Override
         public void skip(long session, long number) {}
@@ -21,10 +21,24 @@ public interface Outbox {
 
     /**
      * @param session its id for the state machine
-     * @param broadcast 0 unless all sessions get this message; then it counts the broadcasts of this process, from 1
      * @param isToCaller whether a command of that session has sent it
      */
-    void send(long session, SessionMessage message, long broadcast, boolean isToCaller);
+    void send(long session, SessionMessage message, boolean isToCaller);
+
+    /**
+     * A message to all sessions. It joins the {@linkplain Service#openRunOf open run} of each after this call.
+     *
+     * @param message its session is the one whose command has sent it; 0 for none
+     * @param isGap whether it is too long to be delivered
+     */
+    default void broadcast(SessionMessage message, boolean isGap) {}
+
+    /**
+     * The messages of a session up to that number are the newest broadcasts, and no later broadcast continues them.
+     *
+     * @param session its id for the state machine
+     */
+    default void onRunClosed(long session, long lastNumber, long count) {}
 
     /** In place of {@link #send}: the message with that number is a gap. */
     void skip(long session, long number);

@@ -38,5 +38,8 @@ public final class RuleVersions {
     /** Snapshots say where the feed's last event was, and the feed marks rejected commands. */
     public static final int STORED_EVENTS = 19;
 
+    /** The digest has a broadcast once, and not for each session. */
+    public static final int SINGLE_BROADCASTS = 19;
+
     private RuleVersions() {}
 }

@@ -114,6 +114,7 @@ public final class Service {
     /** Where messages to sessions go; nowhere unless told. Before the first entry. */
     public void sendTo(Outbox where) {
         effects.outbox = where;
+        sessions.broadcasts.outbox = where;
     }
 
     /** The state is that of a snapshot, whose head has this {@linkplain TimeStamps time stamp}. */
@@ -609,6 +610,12 @@ public final class Service {
         return known == null ? 0 : known.messages();
     }
 
+    /** How many of the newest messages to a session are the newest broadcasts, without a call of {@link Outbox#onRunClosed} for them. */
+    public long openRunOf(long session) {
+        Session known = sessions.find(session);
+        return known == null ? 0 : known.openRun();
+    }
+
     /** As {@link #publicIdOf}, but also for a session that has ended and is remembered, whose client is still owed its last messages. */
     public long receiverIdOf(long session) {
         Session known = sessions.find(session);
@@ -787,7 +794,10 @@ public final class Service {
             isDiscarded = false;
             remaining = 0;
             clusterVersion = restoredVersion;
+            // Listeners may still be owed what the replaced state has sent.
+            sessions.forEach(Session::closeRun);
             sessions = restoredSessions;
+            sendTo(effects.outbox);
             resultMemory.sessions = restoredSessions;
             feed = restoredFeed;
             forks = restoredForks;

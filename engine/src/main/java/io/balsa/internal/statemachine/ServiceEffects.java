@@ -34,8 +34,6 @@ final class ServiceEffects implements Effects {
     /** The session whose command is being applied; 0 for none. */
     private long caller;
 
-    private long broadcasts;
-    private boolean isBroadcasting;
     private long longMessages;
     private long earlyCalls;
     private long lostTimers;
@@ -131,32 +129,49 @@ final class ServiceEffects implements Effects {
         if (service.digest != null) {
             service.digest.addMessage(session, buffer, offset, length);
         }
-        if (length > config.messages().maxLength()) {
-            // The limit may differ between replicas, so the message has counted like any other.
-            LOG.warn(
-                    "a message of " + length + " bytes to session " + session + " at index " + message.index()
-                            + " is longer than balsa.sessions.max-message-length = "
-                            + config.messages().maxLength() + ", so this node reports a gap in its place",
-                    ++longMessages);
+        if (isTooLong(length, session)) {
             outbox.skip(to.id, to.messages());
             return true;
         }
-        message.to(to.id, to.messages()).payload(buffer, offset, length);
-        outbox.send(session, message, isBroadcasting ? broadcasts : 0, session == caller);
+        outbox.send(session, message.to(to.id, to.messages()).payload(buffer, offset, length), session == caller);
         return true;
+    }
+
+    /** The limit may differ between replicas, so such a message counts like any other. @param session 0 for all */
+    private boolean isTooLong(int length, long session) {
+        boolean isTooLong = length > config.messages().maxLength();
+        if (isTooLong) {
+            LOG.warn(
+                    "a message of " + length + " bytes to " + (session == 0 ? "all sessions" : "session " + session)
+                            + " at index " + message.index() + " is longer than balsa.sessions.max-message-length = "
+                            + config.messages().maxLength() + ", so this node reports a gap in its place",
+                    ++longMessages);
+        }
+        return isTooLong;
     }
 
     @Override
     public int sendToAllSessions(DirectBuffer buffer, int offset, int length) {
         requireApplying();
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
-        broadcasts++;
-        isBroadcasting = true;
-        try {
-            return Effects.super.sendToAllSessions(buffer, offset, length);
-        } finally {
-            isBroadcasting = false;
+        Sessions sessions = service.sessionTable();
+        int receivers = mayManage() ? sessions.receivers() : 0;
+        if (receivers == 0) {
+            return 0;
         }
+        if (service.digest != null && service.clusterVersion() >= RuleVersions.SINGLE_BROADCASTS) {
+            service.digest.addBroadcast(receivers, buffer, offset, length);
+        } else if (service.digest != null) {
+            // As the members of 0.9.0 do.
+            for (long session = nextSession(0); session != 0; session = nextSession(session)) {
+                service.digest.addMessage(session, buffer, offset, length);
+            }
+        }
+        Session from = caller == 0 ? null : service.findPublicSession(caller);
+        message.to(from == null || from.isEvicted ? 0 : from.id, 0).payload(buffer, offset, length);
+        outbox.broadcast(message, isTooLong(length, 0));
+        sessions.broadcasts.count++;
+        return receivers;
     }
 
     @Override

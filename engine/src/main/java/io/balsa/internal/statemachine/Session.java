@@ -62,7 +62,15 @@ final class Session {
     final long timeoutMs;
 
     private long activeMs;
+
+    /** The number of the last message before its open run. */
     private long messages;
+
+    /** Null unless it gets broadcasts: it is open, and not evicted. */
+    private @Nullable Broadcasts broadcasts;
+
+    /** Their count before its open run. */
+    private long earlierBroadcasts;
 
     /** No ordered command with a lower number is applied any more. */
     private long nextNumber;
@@ -203,11 +211,34 @@ final class Session {
 
     /** How many messages were sent to it: the number of the newest. */
     long messages() {
-        return messages;
+        return messages + openRun();
     }
 
     void messages(long sent) {
+        closeRun();
         messages = sent;
+    }
+
+    /** How many of its newest messages are the newest {@link Broadcasts}. */
+    long openRun() {
+        return broadcasts == null ? 0 : broadcasts.count - earlierBroadcasts;
+    }
+
+    void closeRun() {
+        long run = openRun();
+        if (broadcasts != null && run > 0) {
+            // First, because the outbox may ask for the open run while it makes room.
+            broadcasts.outbox.onRunClosed(publicId, messages + run, run);
+            messages += run;
+            earlierBroadcasts += run;
+        }
+    }
+
+    /** @param source of the broadcasts that it gets from now on; null for none */
+    void listenTo(@Nullable Broadcasts source) {
+        closeRun();
+        broadcasts = source;
+        earlierBroadcasts = source == null ? 0 : source.count;
     }
 
     /** How long it lasts without activity, or is remembered if it has ended. */

@@ -105,6 +105,7 @@ final class Sessions {
 
     final BlockPool pool = new BlockPool();
     final Callers callers = new Callers();
+    final Broadcasts broadcasts = new Broadcasts();
 
     private @Nullable Session recent;
     private boolean hasBatches;
@@ -206,6 +207,7 @@ final class Sessions {
     }
 
     private void unlist(Session session) {
+        session.listenTo(null);
         if (listed != null) {
             listed.remove(session.publicId);
         }
@@ -219,6 +221,11 @@ final class Sessions {
     /** How many are open. */
     int size() {
         return byId.size() - (ended == null ? 0 : ended.size());
+    }
+
+    /** How many get a broadcast. */
+    int receivers() {
+        return size() - (evicted == null ? 0 : evicted.size());
     }
 
     /** By their ids. */
@@ -295,6 +302,7 @@ final class Sessions {
             resumed = resumed == null ? new Long2ObjectHashMap<>() : resumed;
             resumed.put(session.publicId, session);
         }
+        session.listenTo(session.isOpen() ? broadcasts : null);
         if (session.isEvicted) {
             evict(session);
         } else if (listed != null && session.isOpen()) {
@@ -393,6 +401,7 @@ final class Sessions {
     /** Forgets every session, with its results. @return those that were open */
     List<Session> evictAll() {
         List<Session> open = allOpen();
+        open.forEach(this::unlist);
         byId.values().forEach(this::discardResults);
         byId.clear();
         byEnd = NO_QUEUE;

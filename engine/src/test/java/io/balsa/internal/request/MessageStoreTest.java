@@ -7,7 +7,10 @@ import io.balsa.codec.ClientHelloEncoder;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.SessionMessage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -21,19 +24,32 @@ class MessageStoreTest {
     private static final int MAX_LENGTH = 8 * 1024;
 
     private final MessageBudget budget = new MessageBudget(new SessionConfig.Messages(MAX_LENGTH, 1024, LIMIT));
-    private final MessageStore store = new MessageStore(budget, 1);
+    private final Map<Long, Session> byId = new HashMap<>();
+    private final MessageStore.Counts counts = new MessageStore.Counts() {
+        @Override
+        public long newest(long session) {
+            return Objects.requireNonNull(byId.get(session)).indexes.size();
+        }
+
+        @Override
+        public long openRun(long session) {
+            return Objects.requireNonNull(byId.get(session)).openRun;
+        }
+    };
+    private final MessageStore store = new MessageStore(budget, 1, counts);
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[MAX_LENGTH]);
     private long index;
-    private long broadcasts;
 
     /** A session with its listener. Each message holds its own index. */
     private final class Session {
         final Subscriber listener;
         final List<Long> indexes = new ArrayList<>();
+        long openRun;
 
         Session(long id, MessageStore in) {
             listener = new Subscriber(id, in);
             listener.publicId = id;
+            byId.put(id, this);
         }
 
         Session listening() {
@@ -42,14 +58,14 @@ class MessageStoreTest {
         }
 
         void send(int length) {
+            if (openRun > 0) {
+                listener.store.addRun(listener.session, indexes.size(), openRun);
+                openRun = 0;
+            }
             payload.putLong(0, ++index);
-            add(length, 0);
-        }
-
-        void add(int length, long broadcast) {
             indexes.add(index);
             var message = new SessionMessage().to(listener.session, indexes.size());
-            listener.store.add(listener.session, message.at(index).payload(payload, 0, length), 1, broadcast);
+            listener.store.add(listener.session, message.at(index).payload(payload, 0, length), 1);
             assertThat(budget.bytes()).isLessThanOrEqualTo(LIMIT);
         }
 
@@ -68,15 +84,30 @@ class MessageStoreTest {
     }
 
     @Test
-    void aBroadcastToMoreSessionsThanFitStillReachesTheLastOne() {
+    void aBroadcastTakesNoMemoryForItsSessions() {
         List<Session> sessions = LongStream.rangeClosed(1, 2_000)
                 .mapToObj(id -> new Session(id, store))
                 .toList();
-        Session last = sessions.getLast().listening();
 
         broadcast(sessions, Long.BYTES);
 
-        assertThat(last.readAll()).isZero();
+        assertThat(sessions).allMatch(session -> session.readAll() == 0);
+        assertThat(budget.bytes()).isLessThan(1024);
+    }
+
+    @Test
+    void aListenerHoldsItsBroadcastsUntilItIsBeyondTheBudget() {
+        Session slow = new Session(1, store).listening();
+        Session elsewhere = new Session(2, store);
+        List<Session> both = List.of(slow, elsewhere);
+        IntStream.range(0, 1_000).forEach(_ -> broadcast(both, 64));
+        IntStream.range(0, 5_000).forEach(_ -> elsewhere.send(64));
+        assertThat(slow.readAll()).isZero();
+
+        IntStream.range(0, 5_000).forEach(_ -> broadcast(both, 64));
+
+        assertThat(slow.readAll()).isBetween(1L, 4_999L);
+        assertThat(budget.gaps()).isOne();
     }
 
     @Test
@@ -94,8 +125,12 @@ class MessageStoreTest {
 
     private void broadcast(List<Session> sessions, int length) {
         payload.putLong(0, ++index);
-        broadcasts++;
-        sessions.forEach(session -> session.add(length, broadcasts));
+        store.addBroadcast(new SessionMessage().at(index).payload(payload, 0, length), 1);
+        assertThat(budget.bytes()).isLessThanOrEqualTo(LIMIT);
+        for (Session session : sessions) {
+            session.indexes.add(index);
+            session.openRun++;
+        }
     }
 
     @Test
@@ -127,7 +162,7 @@ class MessageStoreTest {
     @Test
     void theGroupsOfAHostShareTheBudget() {
         Session light = new Session(1, store).listening();
-        MessageStore other = new MessageStore(budget, 2);
+        MessageStore other = new MessageStore(budget, 2, counts);
         Session heavy = new Session(1, other).listening();
         IntStream.range(0, 500).forEach(_ -> light.send(64));
         IntStream.range(0, 5_000).forEach(_ -> heavy.send(64));

@@ -90,6 +90,41 @@ class ManagedSessionsTest {
                 .allSatisfy(heard -> assertThat(heard.numbers).containsExactly(GREETING, 7L));
     }
 
+    @Test
+    void aClientThatWasAwayGetsBroadcastsAndItsOwnMessagesFromTheNextLeader() {
+        Remote away = cluster.client();
+        Name session = away.session();
+        Remote sender = cluster.client();
+        cluster.pass(200);
+        away.isPaused = true;
+        nodes.kill(nodes.leader());
+
+        sender.submit(broadcastAndEnd(7, 0)).asLong();
+        sender.submit(broadcastAndEnd(8, 0)).asLong();
+        long own = sender.submit(Adder.addAndTell(1, session.id(), 1)).asLong();
+        sender.submit(broadcastAndEnd(9, 0)).asLong();
+        away.isPaused = false;
+
+        cluster.until("the last broadcast", () -> away.heard.numbers.contains(9L));
+        assertThat(away.heard.numbers).containsExactly(GREETING, 7L, 8L, own, 9L);
+    }
+
+    @Test
+    void aResumedSessionGetsTheBroadcastsFromBeforeAndAfter() {
+        Remote crashed = cluster.keptAlive();
+        Name session = crashed.session();
+        Remote sender = cluster.client();
+        crashed.crash();
+        sender.submit(broadcastAndEnd(7, 0)).asLong();
+
+        Remote resumed = cluster.resume(session, 1);
+        resumed.session();
+        sender.submit(broadcastAndEnd(8, 0)).asLong();
+        cluster.pass(200);
+
+        assertThat(resumed.heard.numbers).containsExactly(7L, 8L);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anEvictedClientGetsItsLastMessageAndGoesOnInANewSession(boolean isKeptAlive) {

@@ -152,7 +152,7 @@ class ResultLimitTest {
         List<String> heard = new ArrayList<>();
         replica.log.service.sendTo(new Outbox() {
             @Override
-            public void send(long session, SessionMessage message, long broadcast, boolean isToCaller) {
+            public void send(long session, SessionMessage message, boolean isToCaller) {
                 heard.add(Long.toString(message.number()));
             }
 

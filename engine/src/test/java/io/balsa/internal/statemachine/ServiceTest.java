@@ -175,7 +175,7 @@ class ServiceTest {
         private final List<String> messages = new ArrayList<>();
 
         @Override
-        public void send(long session, SessionMessage message, long broadcast, boolean isToCaller) {
+        public void send(long session, SessionMessage message, boolean isToCaller) {
             messages.add(message.number() + " to " + message.session() + " at " + message.index() + " of "
                     + message.length() + " bytes");
         }

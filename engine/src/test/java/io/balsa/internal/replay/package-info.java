@@ -1,0 +1,4 @@
+@NullMarked
+package io.balsa.internal.replay;
+
+import org.jspecify.annotations.NullMarked;
