@@ -63,7 +63,7 @@ final class UserService implements AutoCloseable {
             Object command;
             try {
                 command = commands.apply(number);
-            } catch (RuntimeException | LinkageError e) {
+            } catch (Throwable e) {
                 // Without the cause, whose class the JVM that started this one does not have.
                 throw new IllegalArgumentException(commandsName + " could not make command " + number + ": " + e);
             }

@@ -129,6 +129,7 @@ class CommitCommandTest {
         --class @Numbers --commands @Numbers     | is not a io.balsa.api.StateMachine
         --class @Strict --commands @Strict       | is not a java.util.function.LongFunction
         --class @Typed --commands @Unencoded     | returned a java.lang.Long for command 0; return a byte[]
+        --class @Typed --commands @Unfinished    | could not make command 0: java.lang.AssertionError: to do
         --class @Typed --commands @Numbers --payload 8 | leave out --payload
         --rate 100,0                             | --rate is 1 to
         --forks 1                                | --forks is 2 or more
@@ -246,6 +247,13 @@ class CommitCommandTest {
         @Override
         public Long apply(long number) {
             return number;
+        }
+    }
+
+    static final class Unfinished implements LongFunction<byte[]> {
+        @Override
+        public byte[] apply(long number) {
+            throw new AssertionError("to do");
         }
     }
 
