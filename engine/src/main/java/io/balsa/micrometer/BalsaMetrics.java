@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BalsaMetrics implements MeterBinder, AutoCloseable {
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
-    /** For each timer and update. A leader times a thousand commands a second, so only an update that is over a minute late reaches it. */
+    /** For each timer and update. Far more than the commands that are timed, or the syncs, between two polls of {@link #bindTo}. */
     private static final long MOST_SAMPLES = 100_000;
 
     /**
