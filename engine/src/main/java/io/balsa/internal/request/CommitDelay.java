@@ -2,8 +2,12 @@ package io.balsa.internal.request;
 
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.QueueDelay;
+import org.jspecify.annotations.Nullable;
 
-/** Times a leader's rounds of replication, to predict how long entries queue for disks and links (Rule 89). Loop thread. */
+/**
+ * Times a leader's rounds of replication, to predict how long entries queue for disks and links (Rule 89). The groups of a host share those, so a
+ * group answers only for its share of a round. Loop thread.
+ */
 final class CommitDelay {
     /** So many uncommitted bytes are no queue, and neither is one command. */
     private static final int FEW_BYTES = 1024;
@@ -15,8 +19,18 @@ final class CommitDelay {
     final QueueDelay queue;
 
     private final Raft raft;
+    private final @Nullable SharedQueue host;
+
+    /** With a smaller share, a group is still held back once the whole queue is as long as its host allows. */
+    private final double leastShare;
+
     private long timedIndex;
     private long timedAtNs;
+    private long timedBytes;
+
+    // Of the bytes in flight on its host, in the round that is timed and in the one before.
+    private double timedShare = 1;
+    private double lastShare = 1;
 
     /** No uncommitted entry of this term is older. */
     private long uncommittedSinceNs;
@@ -26,14 +40,19 @@ final class CommitDelay {
     private long lastIndex;
     private long commitIndex;
 
-    CommitDelay(Raft raft, long delayNs) {
+    CommitDelay(Raft raft, long delayNs, @Nullable SharedQueue host) {
         this.raft = raft;
+        this.host = host;
+        this.leastShare = host == null ? 1 : Math.min(1, (double) delayNs / host.longestQueueNs());
         this.queue = new QueueDelay(delayNs, HOPED_NS_PER_BYTE);
     }
 
     /** On a leader, once a turn, after the commit index has advanced. */
     void poll(long nowNs) {
         boolean isFirst = term != raft.term();
+        if (queue.isTiming()) {
+            timedShare = Math.min(timedShare, shareOf(timedBytes));
+        }
         if (isFirst) {
             queue.cancel();
         } else if (queue.isTiming() && raft.commitIndex() >= timedIndex) {
@@ -50,20 +69,32 @@ final class CommitDelay {
             // The followers may already have what an earlier leader has left uncommitted.
             long bytes = isFirst ? Math.min(FEW_BYTES, uncommittedBytes()) : uncommittedBytes();
             queue.begin(nowNs, bytes, areFew(bytes, 2));
+            timedBytes = bytes;
+            lastShare = timedShare;
+            timedShare = shareOf(bytes);
         }
         term = raft.term();
         lastIndex = raft.lastIndex();
         commitIndex = raft.commitIndex();
     }
 
+    private double shareOf(long bytes) {
+        long others = host == null ? 0 : host.uncommittedBytesOfOthers();
+        return others == 0 ? 1 : (double) bytes / (bytes + others);
+    }
+
+    private double share() {
+        return Math.min(timedShare, lastShare);
+    }
+
     private boolean areFew(long bytes, int times) {
         return bytes <= (long) times * FEW_BYTES || raft.lastIndex() - raft.commitIndex() <= times;
     }
 
-    /** How much longer than a round without a queue the uncommitted entries will take. */
+    /** By how much the uncommitted entries make a round longer than one without a queue. */
     long excessNs(long nowNs) {
         long bytes = uncommittedBytes();
-        return areFew(bytes, 1) ? 0 : queue.excessNs(bytes, nowNs);
+        return areFew(bytes, 1) ? 0 : (long) (Math.max(share(), leastShare) * queue.excessNs(bytes, nowNs));
     }
 
     /** For how long at most the oldest uncommitted entry has waited. */
@@ -73,7 +104,7 @@ final class CommitDelay {
 
     /** What so many bytes add to the queue; 0 unless a round has shown one. */
     long predictNs(long bytes, long nowNs) {
-        return queue.hasQueue() ? queue.predictNs(bytes, nowNs) : 0;
+        return queue.hasQueue() ? (long) (share() * queue.predictNs(bytes, nowNs)) : 0;
     }
 
     private long uncommittedBytes() {

@@ -46,7 +46,7 @@ public final class LoadLimit implements LoopPart {
     private long refusedReads;
 
     /** The host whose thread a group shares with others. */
-    public interface Host {
+    public interface Host extends SharedQueue {
         /** Whether groups wait for their turns. */
         boolean isBusy();
 
@@ -69,7 +69,7 @@ public final class LoadLimit implements LoopPart {
         delayNs = config.queueDelayNs();
         commandCost = new WorkCost(context.clock());
         readCost = new WorkCost(context.clock());
-        commits = new CommitDelay(raft, delayNs);
+        commits = new CommitDelay(raft, delayNs, host);
         timers = new TimerPace(context, service, commits, delayNs);
     }
 

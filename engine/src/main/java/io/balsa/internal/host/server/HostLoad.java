@@ -21,6 +21,7 @@ final class HostLoad implements LoadLimit.Host {
     private long aboveLimitNs;
     private long appliedAtNs;
     private long waitNs;
+    private long uncommittedBytes;
 
     HostLoad(RaftConfig config, long maxDelayNs, long nowNs) {
         this.config = config;
@@ -49,6 +50,22 @@ final class HostLoad implements LoadLimit.Host {
     /** A group has applied entries. */
     void onApplied() {
         appliedAtNs = roundNs;
+    }
+
+    /** A leader's uncommitted bytes count from the end of one of its turns to the start of the next. */
+    void addUncommitted(long bytes) {
+        uncommittedBytes += bytes;
+    }
+
+    @Override
+    public long uncommittedBytesOfOthers() {
+        return uncommittedBytes;
+    }
+
+    /** A round of replication has two of a command's turns. */
+    @Override
+    public long longestQueueNs() {
+        return 2 * maxDelayNs;
     }
 
     /** Whether load may explain a slow sync. A host soon runs out of work while it waits for one. */

@@ -99,6 +99,9 @@ public final class Replica extends RunQueue.Item {
     private int storableBytes;
     private long storesUntilNs;
 
+    /** What {@link HostLoad} counts for this leader. */
+    private long uncommittedBytes;
+
     private long tickNs;
     private long placeAtNs;
     private int work;
@@ -386,14 +389,21 @@ public final class Replica extends RunQueue.Item {
         long refusals = load.refusals();
         long timerNs = load.timers.totalNs();
         long appliedIndex = running.appliedIndex();
+        reportUncommitted(0);
         turnLoop(running, sleeping);
         if (!isCatalogue()) {
+            reportUncommitted(leads() ? running.raft().members().replication().uncommittedBytes() : 0);
             if (running.appliedIndex() != appliedIndex) {
                 shard.load.onApplied();
             }
             shard.groupLoads.onTurn(spec.id(), load.busyNs() - busyNs, load.refusals() - refusals);
             shard.groupLoads.onTimers(load.timers.totalNs() - timerNs, load.timers.behindMs());
         }
+    }
+
+    private void reportUncommitted(long bytes) {
+        shard.load.addUncommitted(bytes - uncommittedBytes);
+        uncommittedBytes = bytes;
     }
 
     /** If an outcome handler makes the next call on a busy host, a second turn takes it while the group's memory is still in the cache. */
@@ -636,6 +646,7 @@ public final class Replica extends RunQueue.Item {
             failure = failure == null ? cause : failure;
             state = State.ENDED;
             isAsleep = false;
+            reportUncommitted(0);
             Objects.requireNonNull(handle).onEnded(failure);
             endListeners();
         }

@@ -272,7 +272,11 @@ final class TurnedHosts {
 
     /** The one processor of all hosts computes for so long. */
     void work(int ms) {
-        nowNs += ms * 1_000_000L;
+        workNs(ms * 1_000_000L);
+    }
+
+    void workNs(long ns) {
+        nowNs += ns;
     }
 
     MemorySnapshotStore store(int id) {
