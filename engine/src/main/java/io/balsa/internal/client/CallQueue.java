@@ -308,6 +308,15 @@ final class CallQueue {
         }
     }
 
+    /** As {@link #releaseBuffers}, if the present load needs far fewer requests than an earlier one has left. */
+    void trimBuffers() {
+        long stamp = lock.tryWriteLock();
+        if (stamp != 0) {
+            pool.trim();
+            lock.unlockWrite(stamp);
+        }
+    }
+
     /** So many calls count no more against the limit; negative for calls that count again. */
     void releaseCalls(int calls) {
         endedCalls.addAndGet(calls);

@@ -345,6 +345,11 @@ public final class PendingCalls {
         }
     }
 
+    /** Between turns: gives up memory that has not been used since the last call. */
+    public void trimBuffers() {
+        queue.trimBuffers();
+    }
+
     /** Between turns: gives up memory that is not in use. Callers may go on meanwhile. */
     public void releaseBuffers() {
         queue.releaseBuffers();

@@ -61,6 +61,13 @@ final class RequestPool {
         otherCalls.clear();
     }
 
+    /** Gives up each stack of which much has lain unused since the last call. Loop thread, under the lock. */
+    void trim() {
+        batches.trim();
+        longCalls.trim();
+        otherCalls.trim();
+    }
+
     private Stack stackFor(int kind, boolean isLong) {
         if (isLong) {
             return longCalls;
@@ -77,6 +84,9 @@ final class RequestPool {
 
         private volatile @Nullable Request top;
         private volatile int bytes;
+
+        /** The least since {@link #trim}. Under the lock. */
+        private int unusedBytes;
 
         void push(Request request) {
             BYTES.addAndGet(this, request.retainedBytes());
@@ -95,12 +105,21 @@ final class RequestPool {
                 request.next = null;
                 BYTES.addAndGet(this, -request.retainedBytes());
             }
+            unusedBytes = Math.min(unusedBytes, bytes);
             return request;
         }
 
         void clear() {
             top = null;
             bytes = 0;
+            unusedBytes = 0;
+        }
+
+        void trim() {
+            if (unusedBytes > USUAL_BATCH_LENGTH) {
+                clear();
+            }
+            unusedBytes = bytes;
         }
     }
 }

@@ -23,6 +23,10 @@ final class LogTail {
     private static final int FRAME_LENGTH_OFFSET = 0;
 
     private static final int MIN_CAPACITY = 2048;
+    /** A ring is trimmed if it is longer than this, and so many times what it has lately needed. */
+    private static final int TRIMMED_CAPACITY = 64 * 1024;
+
+    private static final int TRIM_FACTOR = 8;
     private static final int MIN_SLOTS = 16;
     private static final long[] NO_SLOTS = new long[0];
 
@@ -38,6 +42,8 @@ final class LogTail {
     private boolean canGrow = true;
 
     private long neededFrom;
+    /** Since the last {@link #trim}. */
+    private long mostNeededBytes;
 
     private long nextPosition;
     private long firstSlot;
@@ -77,7 +83,23 @@ final class LogTail {
 
     /** Below its limits the tail grows rather than drop this index or a later one. */
     void keepFrom(long index) {
+        noteNeed();
         neededFrom = index;
+    }
+
+    private void noteNeed() {
+        if (capacity > TRIMMED_CAPACITY) {
+            mostNeededBytes = Math.max(mostNeededBytes, bytesFrom(neededFrom));
+        }
+    }
+
+    /** An elastic tail gives up a ring that an earlier load has left. It grows again as far as the present one needs. */
+    void trim() {
+        noteNeed();
+        if (capacity > TRIMMED_CAPACITY && capacity / TRIM_FACTOR > mostNeededBytes) {
+            releaseBefore(neededFrom);
+        }
+        mostNeededBytes = 0;
     }
 
     /** An elastic tail drops the entries that end before this index, and returns the memory that the others do not need. */

@@ -466,6 +466,11 @@ public final class Raft implements RaftView {
         roles.leader.progress().releaseBuffers(role == roles.leader, state.log.lastIndex());
     }
 
+    /** Between turns: gives up memory that has not been needed since the last call. */
+    public void trimBuffers() {
+        state.log.tail().trim();
+    }
+
     /** The last turn is over: returns the memory of the tail, with whatever it holds. */
     public void close() {
         state.log.tail().close();

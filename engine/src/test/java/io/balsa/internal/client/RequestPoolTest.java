@@ -39,6 +39,25 @@ class RequestPoolTest {
         assertThat(kept.stream().mapToInt(bytes -> bytes.length).sum()).isBetween(RING_BYTES / 2, RING_BYTES);
     }
 
+    @Test
+    void trimmingGivesUpWhatABurstHasLeftAndKeepsWhatIsUsed() {
+        CallQueue queue = queue(RING_BYTES);
+        Set<byte[]> burst = round(queue, CallForms.SUBMIT, BATCH_BYTES, 20);
+        queue.trimBuffers();
+        assertThat(burst.containsAll(round(queue, CallForms.SUBMIT, BATCH_BYTES, 2)))
+                .isTrue();
+
+        queue.trimBuffers();
+        Set<byte[]> steady = round(queue, CallForms.SUBMIT, BATCH_BYTES, 2);
+        assertThat(steady.stream().noneMatch(burst::contains)).isTrue();
+
+        for (int period = 0; period < 3; period++) {
+            queue.trimBuffers();
+            assertThat(steady.containsAll(round(queue, CallForms.SUBMIT, BATCH_BYTES, 2)))
+                    .isTrue();
+        }
+    }
+
     private static void assertSteady(CallQueue queue, int inFlight) {
         Set<byte[]> buffers = round(queue, CallForms.SUBMIT, BATCH_BYTES, inFlight);
         for (int i = 0; i < 10; i++) {

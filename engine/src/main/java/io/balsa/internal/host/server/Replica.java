@@ -51,6 +51,9 @@ public final class Replica extends RunQueue.Item {
     /** A sleeping leader looks at its wall clock this often while a timer is set, because the clock may jump. */
     private static final long LONGEST_TIMER_SLEEP_MS = 60_000;
 
+    /** A replica that stays awake gives up the buffers that it has not needed for so long. */
+    private static final long TRIM_NS = 2_000_000_000L;
+
     private static final int CATALOGUE_RESULT_LENGTH = 1 << 20;
     private static final long NS_PER_MS = 1_000_000;
 
@@ -104,6 +107,7 @@ public final class Replica extends RunQueue.Item {
 
     private long tickNs;
     private long placeAtNs;
+    private long trimmedAtNs;
     private int work;
     /** Set by the shard while a turn is blocked. */
     boolean isBlocked;
@@ -287,6 +291,7 @@ public final class Replica extends RunQueue.Item {
         connect(sleep.hosted);
         sleep.hosted.authorizer().useRules(isCatalogue() ? Role.OPERATE : Role.WRITE, shard.security::isShutOut);
         placeAtNs = nowNs;
+        trimmedAtNs = nowNs;
         String name = isCatalogue() ? "balsa-catalogue" : "balsa-group-" + spec.name();
         Control control = new Control();
         thread = new LoopThread(
@@ -378,6 +383,10 @@ public final class Replica extends RunQueue.Item {
         if (isAsleep) {
             running.divergence().beforeSleep();
             running.releaseBuffers();
+        } else if (nowNs - trimmedAtNs >= TRIM_NS) {
+            trimmedAtNs = nowNs;
+            running.raft().trimBuffers();
+            running.pendingCalls().trimBuffers();
         }
         shard.onTurn(running.isLively());
         schedule(running, sleeping, nowNs, isHeld);

@@ -4,6 +4,7 @@ import static io.balsa.internal.host.server.TurnedHosts.ADD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.internal.host.catalogue.Catalogue;
+import io.balsa.internal.platform.BufferPool;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +39,23 @@ class BusyHostsTest {
         hosts.await(hosts.host(1).submit(1, ADD));
         hosts.untilAsleep();
         assertThat(turns() - before).isLessThan(40);
+    }
+
+    @Test
+    void aGroupThatStaysAwakeGivesUpTheRingThatABurstHasLeft() {
+        hosts.create(1);
+        BufferPool pool = hosts.host(2).shard.pool;
+        byte[] burst = new byte[500_000];
+        burst[0] = ADD;
+        hosts.await(hosts.host(1).submit(1, burst));
+        long idleBytes = pool.idleBytes();
+
+        for (long endMs = hosts.nowMs() + 4_500; hosts.nowMs() < endMs; hosts.pass(50)) {
+            hosts.await(hosts.host(1).submit(1, ADD));
+            assertThat(hosts.host(2).summary().asleep()).isZero();
+        }
+
+        assertThat(pool.idleBytes() - idleBytes).isGreaterThan(burst.length);
     }
 
     private long turns() {
