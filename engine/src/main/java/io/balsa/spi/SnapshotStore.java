@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
@@ -39,6 +40,33 @@ public interface SnapshotStore extends Closeable {
 
     /** Starts writing a snapshot. An earlier unfinished one is discarded. */
     Writing write(SnapshotHead head) throws IOException;
+
+    /**
+     * As {@link #write}, for a group of a host. If the snapshot is small, {@link Writing#finish} may leave it to the next {@link #flush} of the
+     * host's store. It is listed only then, when {@link Writing#durable} completes.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default Writing writeShared(SnapshotHead head) throws IOException {
+        return write(head);
+    }
+
+    /**
+     * Whether {@link #flush} has something to write. Does not block.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default boolean needsFlush() {
+        return false;
+    }
+
+    /**
+     * Writes the snapshots that groups have {@linkplain #writeShared left to it}, which learn of a failure themselves, and replaces what a scrub has
+     * found damaged among them. One thread at a time.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void flush() throws IOException {}
 
     /**
      * Reads the state in a snapshot. Each part is verified before it is returned.
@@ -233,6 +261,15 @@ public interface SnapshotStore extends Closeable {
 
         /** Makes the snapshot durable and adds it to {@link #list}, unless that has two with a higher index. */
         void finish() throws IOException;
+
+        /**
+         * After {@link #finish}. It is still incomplete only for {@link #writeShared}.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        default CompletableFuture<Void> durable() {
+            return CompletableFuture.completedFuture(null);
+        }
     }
 
     /** The content of a snapshot. Each part is verified before it is returned. */

@@ -29,6 +29,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
     private @Nullable Received received;
     private volatile @Nullable RuntimeException writeFailure;
     private volatile boolean wasHurried;
+    private volatile boolean wasAskedToShare;
     private volatile long freeBytes = Long.MAX_VALUE;
     /** What opening a snapshot throws, by its id. */
     private final Map<Long, IOException> failures = new ConcurrentHashMap<>();
@@ -46,6 +47,17 @@ public final class MemorySnapshotStore implements SnapshotStore {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
         return (int) crc.getValue();
+    }
+
+    /** Whether a snapshot was ever allowed to share its write. None does here. */
+    public boolean wasAskedToShare() {
+        return wasAskedToShare;
+    }
+
+    @Override
+    public Writing writeShared(SnapshotHead head) throws IOException {
+        wasAskedToShare = true;
+        return write(head);
     }
 
     @Override

@@ -5,11 +5,13 @@ import io.balsa.config.ClusterConfig;
 import io.balsa.journal.chronicle.ChronicleRecordStore;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.scrub.ScrubConfig;
+import io.balsa.journal.snapshot.BundledSnapshots;
 import io.balsa.journal.snapshot.SnapshotFiles;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.NodeIdentity;
+import io.balsa.spi.SnapshotStore;
 import java.nio.file.Path;
 import java.util.Properties;
 
@@ -114,7 +116,7 @@ public final class ChronicleJournal {
                     identity,
                     config,
                     new OwnThreads(identity.nodeId()),
-                    () -> SnapshotFiles.open(config.directory(), store.spareRoom(), store.deleter()),
+                    () -> openSnapshots(identity, config, store),
                     isRepaired);
         } catch (JournalException failure) {
             store.close();
@@ -123,6 +125,12 @@ public final class ChronicleJournal {
             store.close();
             throw failure;
         }
+    }
+
+    private static SnapshotStore openSnapshots(
+            NodeIdentity identity, JournalConfig config, ChronicleRecordStore store) {
+        SnapshotFiles files = SnapshotFiles.open(config.directory(), store.spareRoom(), store.deleter());
+        return identity.groupId() == HOST_GROUP_ID ? new BundledSnapshots(files) : files;
     }
 
     /** The log over a store knows nothing of directories. */

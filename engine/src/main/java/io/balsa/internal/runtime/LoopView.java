@@ -54,8 +54,8 @@ public interface LoopView {
     /** The next turn takes a snapshot, if this node keeps any. Any thread. */
     void wantSnapshot();
 
-    /** The host needs the space of this group's log. Between two turns. */
-    void compactLog();
+    /** The host needs the space of this group's log, and may let a small snapshot share its write. Between two turns. */
+    void compactLog(boolean mayShare);
 
     /** The named values of a {@code StatusReply}, in a new map. Between two turns. */
     Map<String, Object> statusValues();

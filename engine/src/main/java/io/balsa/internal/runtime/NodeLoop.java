@@ -360,9 +360,9 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     }
 
     @Override
-    public void compactLog() {
+    public void compactLog(boolean mayShare) {
         if (parts.snapshots != null) {
-            parts.snapshots.compact();
+            parts.snapshots.compact(mayShare);
         }
     }
 

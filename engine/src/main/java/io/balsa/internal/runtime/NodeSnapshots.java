@@ -406,9 +406,9 @@ final class NodeSnapshots
     }
 
     /** Makes a snapshot due, or on a full disk takes as many as free the whole log. */
-    void compact() {
+    void compact(boolean mayShare) {
         if (!context.raft().diskSpace().isFull()) {
-            taker.makeDue();
+            taker.makeDue(mayShare);
         } else if (whileFull == null) {
             whileFull = new FullDiskSnapshots(store, taker);
         }

@@ -15,6 +15,7 @@ import java.io.Flushable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,7 @@ public final class SnapshotTaker {
     private boolean isStarted;
     private volatile boolean isWanted;
     private boolean isMadeDue;
+    private boolean mayShare;
     private boolean mayRepeatIndex;
     private boolean isWriting;
     private boolean isWithout;
@@ -72,6 +74,8 @@ public final class SnapshotTaker {
 
     /** Of the snapshot that is being written. Set before its task begins. */
     private @Nullable Flushable prerequisite;
+
+    private boolean sharesWrite;
 
     private @Nullable Runnable afterPause;
 
@@ -110,11 +114,12 @@ public final class SnapshotTaker {
     }
 
     /** What one snapshot became. */
-    private record Written(SnapshotHead head, long bytes) {}
+    private record Written(SnapshotHead head, long bytes, CompletableFuture<Void> durable) {}
 
     /** A snapshot whose state is written, but which is not yet complete, verified and durable. */
     private record Draft(
-            Written written,
+            SnapshotHead head,
+            long bytes,
             ServiceSnapshot state,
             SnapshotStore.Writing file,
             FlightEvents.Taking event,
@@ -156,9 +161,14 @@ public final class SnapshotTaker {
         isWanted = true;
     }
 
-    /** A snapshot is due, however short the log is. Unlike a wanted one, it waits while the older snapshot is needed. */
-    public void makeDue() {
+    /**
+     * A snapshot is due, however short the log is. Unlike a wanted one, it waits while the older snapshot is needed.
+     *
+     * @param mayShareWrite see {@link SnapshotStore#writeShared}
+     */
+    public void makeDue(boolean mayShareWrite) {
         isMadeDue = true;
+        mayShare = mayShareWrite;
     }
 
     /** As {@link #want}, also while snapshots are deferred for an upgrade. For a state that must be saved or sent before that can end. */
@@ -212,9 +222,11 @@ public final class SnapshotTaker {
         }
         awaitsRetry = false;
         if (awaitsPause() ? mayPause(nowNs) : isWanted || isDue(nowNs, logBytes * 100 / percent)) {
+            // Somebody waits for a wanted one, or it follows a failure.
+            boolean isShared = isMadeDue && mayShare && !isWanted;
             isWanted = false;
             isMadeDue = false;
-            take(nowNs);
+            take(nowNs, isShared);
         }
     }
 
@@ -242,7 +254,7 @@ public final class SnapshotTaker {
                 || config.isDueWhileShort(bytes, newestBytes) && room.isShort(nowNs, bytes, newestBytes);
     }
 
-    private void take(long nowNs) {
+    private void take(long nowNs, boolean isShared) {
         SnapshotHead head = owner.position();
         long leastIndex = mayRepeatIndex ? newestIndex() : newestIndex() + 1;
         boolean mayRepeat = mayRepeatIndex;
@@ -275,6 +287,7 @@ public final class SnapshotTaker {
             LOG.log(System.Logger.Level.INFO, "the state machine has no snapshots: the whole log is kept");
             return;
         }
+        sharesWrite = isShared && !mayRepeat;
         begin(head, state, nowNs);
     }
 
@@ -369,10 +382,10 @@ public final class SnapshotTaker {
         FlightEvents.Taking event = new FlightEvents.Taking(head.index());
         SnapshotStore.Writing file = null;
         try {
-            file = store.write(head);
+            file = sharesWrite ? store.writeShared(head) : store.write(head);
             out.open(file);
             state.writeState(out, () -> tasks.post(this::resume));
-            return new Draft(new Written(head, out.count()), state, file, event, out.pacer);
+            return new Draft(head, out.count(), state, file, event, out.pacer);
         } catch (Throwable e) {
             try (state;
                     SnapshotStore.Writing _ = file) {
@@ -395,10 +408,10 @@ public final class SnapshotTaker {
             usable.probe();
             file.finish();
             if (verifier != null && !isVerified) {
-                verifyFinished(verifier, draft.written.head());
+                verifyFinished(verifier, draft.head);
             }
-            draft.event.written(draft.written.bytes());
-            return draft.written;
+            draft.event.written(draft.bytes);
+            return new Written(draft.head, draft.bytes, file.durable());
         }
     }
 
@@ -423,6 +436,14 @@ public final class SnapshotTaker {
     }
 
     private void written(Written written) {
+        switch (written.durable().state()) {
+            case RUNNING -> written.durable().whenComplete((_, _) -> tasks.post(() -> written(written)));
+            case SUCCESS -> onDurable(written);
+            default -> failed(written.durable().exceptionNow(), owner.nowNs());
+        }
+    }
+
+    private void onDurable(Written written) {
         isWriting = false;
         output = null;
         overridesDeferral = false;

@@ -41,5 +41,8 @@ public final class RuleVersions {
     /** The digest has a broadcast once, and not for each session. */
     public static final int SINGLE_BROADCASTS = 19;
 
+    /** A host stores small snapshots in bundles. The catalogue's version decides, for all groups. */
+    public static final int BUNDLED_SNAPSHOTS = 19;
+
     private RuleVersions() {}
 }

@@ -200,7 +200,7 @@ class WitnessedStateTest extends DisputeFixture {
         dropReports(2, 1);
         for (int i = 0; i < 3; i++) {
             write(1);
-            node(1).loop.compactLog();
+            node(1).loop.compactLog(false);
             cluster.turns(10);
         }
         cluster.kill(node(2));

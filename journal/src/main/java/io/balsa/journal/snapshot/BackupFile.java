@@ -14,7 +14,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** A snapshot outside of any data directory. It has the same bytes as inside, see {@link SnapshotFormat}. One thread. */
 public final class BackupFile implements Closeable {
@@ -55,7 +54,7 @@ public final class BackupFile implements Closeable {
         requireVacant(target);
         Folder folder = new Folder(directory.resolve(SnapshotFiles.FOLDER));
         Set<Path> tried = new HashSet<>();
-        for (Path snapshot = next(folder, tried); snapshot != null; snapshot = next(folder, tried)) {
+        for (Path snapshot = folder.next(tried); snapshot != null; snapshot = folder.next(tried)) {
             try {
                 SnapshotHead head = copy(snapshot, target);
                 reportRejected(folder, head.index(), warnings);
@@ -113,16 +112,6 @@ public final class BackupFile implements Closeable {
     static IOException notWritten(Path target, IOException failure) {
         return new IOException(
                 "the backup " + target + " could not be written (" + FileErrors.describe(failure) + ")", failure);
-    }
-
-    /** The newest that was not tried. The folder is listed each time, because a node that runs replaces its snapshots. */
-    static @Nullable Path next(Folder folder, Set<Path> tried) throws IOException {
-        for (Path snapshot : folder.files(SnapshotName.WHOLE)) {
-            if (tried.add(snapshot)) {
-                return snapshot;
-            }
-        }
-        return null;
     }
 
     /** Whether a copy failed because of its source. Only then is another snapshot worth trying. */

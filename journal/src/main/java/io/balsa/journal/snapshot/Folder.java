@@ -12,6 +12,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +118,17 @@ final class Folder {
         } catch (UncheckedIOException cause) {
             throw cause.getCause();
         }
+    }
+
+    /** The newest snapshot that was not tried. The folder is listed each time, because a node that runs replaces its snapshots. */
+    @Nullable
+    Path next(Set<Path> tried) throws IOException {
+        for (Path snapshot : files(SnapshotName.WHOLE)) {
+            if (tried.add(snapshot)) {
+                return snapshot;
+            }
+        }
+        return null;
     }
 
     /** Moves a damaged snapshot out of the way. */

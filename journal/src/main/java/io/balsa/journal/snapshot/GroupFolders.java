@@ -5,16 +5,25 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
-/** The snapshots of a host's groups, in a folder {@code groups/<id>} for each group that ever had one. Any thread. */
+/**
+ * The snapshots of a host's groups, in a folder {@code groups/<id>} for each group that ever had a file. A {@linkplain BundleFormat bundle} has a
+ * negative id, and the folder {@code groups/bundle<id>}. Any thread.
+ */
 final class GroupFolders {
     static final String FOLDER = "groups";
+
+    private static final String BUNDLE = "bundle";
 
     private final Path path;
     private final FileOperations disk;
@@ -27,14 +36,34 @@ final class GroupFolders {
         this.spare = spare.shared();
     }
 
-    /** The groups that have a folder, ascending. */
+    /** The bundles and groups that have a folder, ascending. */
     int[] list() throws IOException {
         return list(path).stream()
                 .map(folder -> String.valueOf(folder.getFileName()))
-                .filter(name -> name.matches("0|[1-9][0-9]{0,9}") && Long.parseLong(name) <= Integer.MAX_VALUE)
-                .mapToInt(Integer::parseInt)
+                .filter(name -> name.matches("0|[1-9][0-9]{0,9}|" + BUNDLE + "-[1-9][0-9]{0,8}"))
+                .mapToLong(name -> Long.parseLong(name.replace(BUNDLE, "")))
+                .filter(id -> id <= Integer.MAX_VALUE)
+                .mapToInt(Math::toIntExact)
                 .sorted()
                 .toArray();
+    }
+
+    /** The groups that have a folder or a snapshot in a bundle, ascending. Reads the bundles first, because a snapshot may move out of one. */
+    int[] listGroups(Consumer<String> warnings) throws IOException {
+        SortedSet<Integer> groupIds = new TreeSet<>();
+        for (int id : list()) {
+            if (id < 0) {
+                groupIds.addAll(BundleFormat.readNewest(folder(id), warnings).keySet());
+            }
+        }
+        Arrays.stream(list()).filter(id -> id >= 0).forEach(groupIds::add);
+        return groupIds.stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    /** What the disk has of a group in its bundle, newest first. */
+    List<SmallSnapshot> bundled(int groupId) throws IOException {
+        return BundleFormat.readNewest(folder(BundleFormat.idOf(groupId)), _ -> {})
+                .getOrDefault(groupId, List.of());
     }
 
     /** Loads the groups that have a folder, unless they are obsolete, and returns the ids of all. */
@@ -66,7 +95,7 @@ final class GroupFolders {
     }
 
     Folder folder(int groupId) {
-        return new Folder(path.resolve(Integer.toString(groupId)), disk, spare);
+        return new Folder(path.resolve((groupId < 0 ? BUNDLE : "") + groupId), disk, spare);
     }
 
     /** Durable on return, because the group may get a new replica here, which must not find these snapshots after a crash. */

@@ -3,6 +3,7 @@ package io.balsa.journal.snapshot;
 import io.balsa.internal.security.PrivateFiles;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -152,12 +154,12 @@ public final class HostBackupFile {
         Path unfinished = BackupFile.unfinished(target);
         try {
             try (Copying copying = backup.new Copying(unfinished, warnings)) {
-                if (!copying.add(requiredGroup, folders.folder(requiredGroup))) {
+                if (!copying.add(requiredGroup, folders)) {
                     throw new NoSnapshot();
                 }
-                for (int groupId : folders.list()) {
+                for (int groupId : folders.listGroups(warnings)) {
                     if (groupId != requiredGroup && groups.test(groupId)) {
-                        copying.add(groupId, folders.folder(groupId));
+                        copying.add(groupId, folders);
                     }
                 }
                 copying.finish();
@@ -209,18 +211,34 @@ public final class HostBackupFile {
         }
 
         /** @return whether the group has an intact snapshot */
-        boolean add(int groupId, Folder folder) throws IOException {
+        boolean add(int groupId, GroupFolders folders) throws IOException {
+            Folder folder = folders.folder(groupId);
+            List<SmallSnapshot> bundled = folders.bundled(groupId);
+            if (!addFile(
+                    groupId,
+                    folder,
+                    bundled.isEmpty() ? 0 : bundled.getFirst().head().index())) {
+                // On a running host, bundled snapshots may have replaced the files meanwhile.
+                List<SmallSnapshot> later = folders.bundled(groupId);
+                bundled = later.isEmpty() ? bundled : later;
+                if (!bundled.isEmpty()) {
+                    append(groupId, new ByteArrayInputStream(bundled.getFirst().asFile()));
+                }
+            }
+            SnapshotHead head = heads.get(groupId);
+            BackupFile.reportRejected(folder, head == null ? 0 : head.index(), warnings);
+            return head != null;
+        }
+
+        /** @return whether the group has an intact file of that index or a later one */
+        private boolean addFile(int groupId, Folder folder, long leastIndex) throws IOException {
             Set<Path> tried = new HashSet<>();
-            for (Path snapshot = BackupFile.next(folder, tried);
-                    snapshot != null;
-                    snapshot = BackupFile.next(folder, tried)) {
+            for (Path snapshot = folder.next(tried);
+                    snapshot != null && SnapshotName.index(snapshot) >= leastIndex;
+                    snapshot = folder.next(tried)) {
                 long offset = out.size();
                 try (InputStream in = Files.newInputStream(snapshot)) {
-                    Part part = new Part(offset, in.transferTo(Channels.newOutputStream(out)));
-                    SnapshotHead head = requireIntact(file, part);
-                    parts.put(groupId, part);
-                    heads.put(groupId, head);
-                    BackupFile.reportRejected(folder, head.index(), warnings);
+                    append(groupId, in);
                     return true;
                 } catch (IOException failure) {
                     // A running host removes a snapshot when it has newer ones, or the group is deleted.
@@ -230,8 +248,13 @@ public final class HostBackupFile {
                     out.truncate(offset);
                 }
             }
-            BackupFile.reportRejected(folder, 0, warnings);
             return false;
+        }
+
+        private void append(int groupId, InputStream snapshot) throws IOException {
+            Part part = new Part(out.size(), snapshot.transferTo(Channels.newOutputStream(out)));
+            heads.put(groupId, requireIntact(file, part));
+            parts.put(groupId, part);
         }
 
         void finish() throws IOException {

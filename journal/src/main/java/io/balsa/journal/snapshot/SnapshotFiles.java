@@ -94,7 +94,7 @@ public final class SnapshotFiles implements SnapshotStore {
         return newest(new Folder(directory.resolve(FOLDER)));
     }
 
-    /** As {@link #newest(Path)}, for a group of a host. */
+    /** As {@link #newest(Path)}, for a group of a host that has none in a bundle, such as the catalogue. */
     public static @Nullable SnapshotHead newestOfGroup(Path directory, int groupId) throws IOException {
         return newest(new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE).folder(groupId));
     }
@@ -130,10 +130,14 @@ public final class SnapshotFiles implements SnapshotStore {
     public static Map<Integer, SnapshotHead> checkGroups(Path directory, Consumer<String> report) throws IOException {
         GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
         Map<Integer, SnapshotHead> heads = new HashMap<>();
-        for (int groupId : folders.list()) {
-            SnapshotHead newest = newestIntact(folders.folder(groupId), report);
-            if (newest != null) {
-                heads.put(groupId, newest);
+        for (int id : folders.list()) {
+            SnapshotHead newest = newestIntact(folders.folder(id), report);
+            if (id < 0) {
+                BundleFormat.readNewest(folders.folder(id), _ -> {})
+                        .forEach((groupId, bundled) ->
+                                heads.put(groupId, bundled.getFirst().head()));
+            } else if (newest != null) {
+                heads.merge(id, newest, (bundled, own) -> bundled.index() > own.index() ? bundled : own);
             }
         }
         return heads;
@@ -141,8 +145,11 @@ public final class SnapshotFiles implements SnapshotStore {
 
     /** Opens a snapshot that {@link #checkGroups} returned. Changes nothing in the directory. */
     public static Content openOfGroup(Path directory, int groupId, SnapshotHead head) throws IOException {
-        Folder folder = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE).folder(groupId);
-        for (Path file : folder.files(SnapshotName.WHOLE)) {
+        GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
+        if (GroupSnapshots.find(folders.bundled(groupId), head) instanceof SmallSnapshot bundled) {
+            return bundled.content();
+        }
+        for (Path file : folders.folder(groupId).files(SnapshotName.WHOLE)) {
             SnapshotInUse opened = new SnapshotInUse(file, () -> {});
             try {
                 return new StateStream(opened, head);
@@ -442,6 +449,11 @@ public final class SnapshotFiles implements SnapshotStore {
     @Override
     public @Nullable SnapshotStore ofGroup(int groupId) {
         return groups == null ? null : groups.store(groupId);
+    }
+
+    /** An operator cannot move a group's snapshots out of a bundle, and marks its folder instead. */
+    boolean isDiscarded(int groupId) {
+        return groups != null && groups.folder(groupId).file("discard").toFile().exists();
     }
 
     @Override

@@ -142,6 +142,16 @@ final class SnapshotFormat {
         return length;
     }
 
+    /** Puts the end where the content of a block belongs, after so many blocks in so many bytes. @return its length */
+    static int putEnd(ByteBuffer block, long blocks, long bytes, int previous) {
+        block.clear()
+                .position(BLOCK_HEADER)
+                .putLong(blocks)
+                .putLong(bytes + END_LENGTH)
+                .putInt(previous);
+        return END_LENGTH - BLOCK_HEADER;
+    }
+
     static boolean holdsHead(ByteBuffer content) {
         return content.remaining() >= HEAD_NUMBERS;
     }

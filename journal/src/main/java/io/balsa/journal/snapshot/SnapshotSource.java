@@ -61,7 +61,25 @@ public final class SnapshotSource implements LogSource {
 
     /** Of one group in the data directory of a host. */
     public static SnapshotSource ofGroup(Path directory, int groupId) throws IOException {
-        return of(directory, new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE).folder(groupId));
+        GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
+        return withBundled(of(directory, folders.folder(groupId)), folders.bundled(groupId), SmallSnapshot::content);
+    }
+
+    /** Opens a snapshot of a bundle. */
+    @FunctionalInterface
+    public interface BundledOpener {
+        SnapshotStore.Content open(SmallSnapshot snapshot) throws IOException;
+    }
+
+    /** The snapshots in a group's own files, and those in its bundle. */
+    public static SnapshotSource withBundled(LogSource own, List<SmallSnapshot> bundled, BundledOpener opener)
+            throws IOException {
+        return new SnapshotSource(
+                own.name(),
+                bundled.isEmpty() ? own.snapshots() : GroupSnapshots.merge(own.snapshots(), bundled),
+                head -> GroupSnapshots.find(bundled, head) instanceof SmallSnapshot small
+                        ? opener.open(small)
+                        : own.open(head));
     }
 
     private static SnapshotSource of(Path directory, Folder folder) throws IOException {

@@ -170,8 +170,7 @@ final class SnapshotWriter implements SnapshotStore.Writing {
             return;
         }
         endBlock();
-        block.putLong(blocks).putLong(file.length() + SnapshotFormat.END_LENGTH).putInt(previous);
-        writeBlock(SnapshotFormat.END, SnapshotFormat.END_LENGTH - SnapshotFormat.BLOCK_HEADER);
+        writeBlock(SnapshotFormat.END, SnapshotFormat.putEnd(block, blocks, file.length(), previous));
         file.sync();
         hasEnd = true;
     }

@@ -12,6 +12,7 @@ import io.balsa.internal.runtime.StandbyLag;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.simulator.machine.DiskPace;
+import io.balsa.simulator.machine.GroupDisk;
 import io.balsa.simulator.machine.Hardware;
 import io.balsa.simulator.machine.Incarnation;
 import io.balsa.simulator.machine.OfflineRestore;
@@ -41,6 +42,8 @@ abstract class Host implements Caller {
     final SimStore store;
     /** Of this replica alone. */
     final SimSnapshots snapshots;
+    /** With those in the bundles of a host; null for a node. */
+    final @Nullable GroupDisk groupDisk;
 
     final DiskPace pace;
     final VirtualClock clock;
@@ -81,6 +84,7 @@ abstract class Host implements Caller {
         faults = hardware.faults;
         store = hardware.store;
         snapshots = simulation.isHosted() ? hardware.snapshots.ofGroup(simulation.groupId()) : hardware.snapshots;
+        groupDisk = simulation.isHosted() ? new GroupDisk(hardware.snapshots, simulation.groupId()) : null;
         pace = hardware.pace;
         clock = hardware.clock;
     }

@@ -322,7 +322,7 @@ public final class Node {
 
     /** The metadata of its complete snapshots, newest first; the same list until they change. */
     public List<SnapshotHead> snapshots() {
-        return host.snapshots.list();
+        return host.groupDisk == null ? host.snapshots.list() : host.groupDisk.list();
     }
 
     /**

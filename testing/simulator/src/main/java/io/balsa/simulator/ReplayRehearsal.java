@@ -76,7 +76,10 @@ public final class ReplayRehearsal {
 
     private LogSource open(SimStore copy) throws IOException {
         String name = "the disk of " + node;
-        LogSource snapshots = node.host().snapshots.asSource(name, Replica.EXPECTED_LENGTH);
+        Host host = node.host();
+        LogSource snapshots = host.groupDisk == null
+                ? host.snapshots.asSource(name, Replica.EXPECTED_LENGTH)
+                : host.groupDisk.asSource(name, Replica.EXPECTED_LENGTH);
         LogSource none = new SnapshotSource(name, List.of(), snapshots::open);
         return JournalSource.of(copy, node.isHosted() ? none : snapshots, _ -> snapshots);
     }

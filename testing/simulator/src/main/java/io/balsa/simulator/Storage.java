@@ -309,6 +309,15 @@ public final class Storage {
         return snapshots.wasHarmed();
     }
 
+    /**
+     * Whether its host may have fallen back to the older generation of a bundle.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean wasBundleHarmed() {
+        return host.groupDisk != null && host.groupDisk.wasBundleHarmed();
+    }
+
     /** @hidden Internal, not part of the API. */
     public int harmedSnapshotCount() {
         return snapshots.harmedCount();

@@ -197,6 +197,11 @@ public final class SharedJournal implements AutoCloseable {
         return group;
     }
 
+    /** The store that holds those of all groups; null for none. */
+    public @Nullable SnapshotStore snapshots() {
+        return underlying.snapshots();
+    }
+
     /** The groups that have any record, no tombstone, and are not vacant, ascending. */
     public int[] groups() {
         return ids().filter(groupId -> !isVacant(groupId)).toArray();

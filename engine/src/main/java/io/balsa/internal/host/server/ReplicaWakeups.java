@@ -7,7 +7,7 @@ import io.balsa.internal.runtime.LoopView;
 import java.util.List;
 
 /** Gives a turn to the replicas that an event of the journal or of another host concerns. Shard thread. */
-final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
+final class ReplicaWakeups implements SharedJournal.Events, SnapshotScheduler.Groups, HostLinks.Listener {
     private final Shard shard;
 
     ReplicaWakeups(Shard shard) {
@@ -26,10 +26,16 @@ final class ReplicaWakeups implements SharedJournal.Events, HostLinks.Listener {
 
     @Override
     public void onSnapshotWanted(int groupId) {
+        shard.snapshotScheduler.want(groupId);
+    }
+
+    /** The catalogue's snapshots keep files of their own, because a backup begins with them. */
+    @Override
+    public void askForSnapshot(int groupId, boolean mayShare) {
         Replica replica = shard.find(groupId);
         LoopView loop = replica == null ? null : replica.loop();
         if (replica != null && loop != null) {
-            loop.compactLog();
+            loop.compactLog(mayShare && !replica.isCatalogue());
             shard.queue.addPaced(replica);
         }
     }

@@ -26,6 +26,7 @@ import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeHandle;
 import io.balsa.internal.runtime.ShardWatchdog;
 import io.balsa.internal.statemachine.ResultMemory;
+import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.spi.Arrivals;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
@@ -76,6 +77,7 @@ public final class Shard implements Loop {
     final EventMemory eventMemory;
     final TransferWindows transferWindows;
     final BackgroundTasks tasks;
+    final SnapshotScheduler snapshotScheduler;
     final RunQueue<Replica> queue;
     final HostLoad load;
     final GroupLoads groupLoads = new GroupLoads();
@@ -150,6 +152,7 @@ public final class Shard implements Loop {
         hashBudget = new HashBudget(setup.config().section(DivergenceConfig.class));
         tasks = new BackgroundTasks(setup.background());
         long nowNs = nowNs();
+        snapshotScheduler = new SnapshotScheduler(journal.snapshots(), tasks, wakeups, nowNs);
         livelyAtNs = nowNs;
         holdsUntilNs = nowNs;
         disk = new DiskWatchdog(journal, groupConfig, nowNs);
@@ -208,7 +211,7 @@ public final class Shard implements Loop {
         latencies.beforeTurn(nowNs, isLively());
         hosts.onTime(nowNs);
         groupLoads.poll(nowNs);
-        int work = receive() + journal.poll(wakeups) + tasks.poll() + runPosted(TASKS_PER_ROUND);
+        int work = receive() + pollJournal(nowNs) + tasks.poll() + runPosted(TASKS_PER_ROUND);
         hosts.poll(!isStopping && readmission.isAdmitted(), disk.poll(nowNs, hosts));
         readmission.poll(nowNs);
         replicas.poll(nowNs);
@@ -284,6 +287,12 @@ public final class Shard implements Loop {
     /** Whether the catalogue, whose members are all hosts, has agreed to batches. */
     boolean allHostsStoreBatches() {
         return catalogueLoop() instanceof LoopView loop && loop.service().hasBatches();
+    }
+
+    private int pollJournal(long nowNs) {
+        int work = journal.poll(wakeups);
+        snapshotScheduler.poll(nowNs, storedVersion >= RuleVersions.BUNDLED_SNAPSHOTS);
+        return work;
     }
 
     private int receive() {

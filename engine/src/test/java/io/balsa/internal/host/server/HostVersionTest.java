@@ -22,7 +22,7 @@ class HostVersionTest {
     private static final int OWN = MessageHeaderEncoder.SCHEMA_VERSION;
     private static final int EARLIER = Envelope.OLDEST_VERSION;
 
-    private final TurnedHosts hosts = new TurnedHosts(3, "balsa.raft.upgrade-wait = 2s");
+    private final TurnedHosts hosts = new TurnedHosts(3, "balsa.raft.upgrade-wait = 2s", true);
 
     @BeforeEach
     void beginWithAnOlderHost() {
@@ -123,6 +123,31 @@ class HostVersionTest {
         assertThat(loop(2, Catalogue.GROUP_ID).service().clusterVersion()).isEqualTo(EARLIER);
         assertThat(HostStatusAnswersTest.statusOf(hosts, 1)).anyMatch(line -> line.matches("holding_version_.:g2"));
         assertThat(HostStatusAnswersTest.statusOf(hosts, 2)).contains("holding_version:0");
+    }
+
+    /** The earlier release reads no bundles. */
+    @Test
+    void snapshotsShareNoWriteUnderAHold() {
+        List.of("g2", "g3", "g4").forEach(name -> create(name, List.of(1, 2, 3)));
+        hold(1, 2, true);
+        restartAll();
+        hosts.pass(4_000);
+
+        compactAll();
+        assertThat(hosts.store(1).ofGroup(1).list()).hasSize(1);
+        assertThat(hosts.store(1).ofGroup(1).wasAskedToShare()).isFalse();
+
+        hold(1, 2, false);
+        hosts.pass(4_000);
+        compactAll();
+        assertThat(hosts.store(1).ofGroup(1).wasAskedToShare()).isTrue();
+        assertThat(hosts.store(1).ofGroup(Catalogue.GROUP_ID).wasAskedToShare()).isFalse();
+    }
+
+    private void compactAll() {
+        hosts.await(hosts.host(1).submit(1, ADD)).asLong();
+        List.of(1, 2, 3, 4, Catalogue.GROUP_ID).forEach(hosts.host(1).shard.wakeups::onSnapshotWanted);
+        hosts.pass(3_000);
     }
 
     @Test

@@ -70,6 +70,10 @@ final class SnapshotTruth extends Checker {
         long forRepair = Math.min(newest, holesPurged.get(node.id()));
         long kept = Math.max(Math.max(oldest, forRepair), beganAfter.get(node.id()));
         kept = Math.max(kept, coveredAtStart.get(node.id()));
+        if (real != null && real.storage().wasBundleHarmed() && node.before().lastIndex() == 0) {
+            // It has just started, and may have lost one of the two. A superseded snapshot then takes that place.
+            kept = Math.max(kept, newest);
+        }
         count.judgeUnless(purged <= kept && purged > Math.max(oldest, beganAfter.get(node.id())));
         require(purged <= kept, node, "purged its log up to %d, its older snapshot is of %d", purged, kept);
         if (purged <= forRepair) {

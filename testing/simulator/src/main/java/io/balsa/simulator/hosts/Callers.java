@@ -24,13 +24,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** The clients and checkers of each group in a {@link HostRun}. Most calls go to a few groups, so that the others sleep. */
 final class Callers {
-    private static final int BUSY_GROUPS = 3;
-
     private final HostCluster cluster;
     private final Chance chance;
+    private final int busyGroups;
     private final Map<Integer, JudgedClients> clients = new TreeMap<>();
 
-    Callers(HostCluster cluster, Chance chance) {
+    Callers(HostCluster cluster, Chance chance, int busyGroups) {
+        this.busyGroups = busyGroups;
         this.cluster = cluster;
         this.chance = chance;
         cluster.onNewGroup = this::watch;
@@ -55,7 +55,7 @@ final class Callers {
 
     /** Schedules calls over the given time from now. */
     void callFor(long ns) {
-        for (int i = 0; i < BUSY_GROUPS; i++) {
+        for (int i = 0; i < busyGroups; i++) {
             Parameters load = Parameters.SIMPLEST
                     .with(Parameter.SESSIONS, 1)
                     .with(Parameter.STREAMS, chance.below(2))

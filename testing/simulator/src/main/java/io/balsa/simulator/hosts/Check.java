@@ -4,6 +4,8 @@ package io.balsa.simulator.hosts;
 public enum Check {
     /** The catalogue keeps what it acknowledged, and a deleted group stays deleted. */
     CATALOGUE,
+    /** Either generation of a bundle reaches the log of each of its groups, and neither keeps an erased replica. */
+    BUNDLES,
     /** A shard fails only by its journal. The checkers of its groups decide whether a fault explains that. */
     NO_CRASH,
     /** A group with a working majority has a leader, also while a fault lasts. */

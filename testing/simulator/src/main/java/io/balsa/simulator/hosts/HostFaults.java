@@ -9,6 +9,7 @@ import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.simulator.machine.Link;
 import io.balsa.simulator.machine.PageCache;
+import io.balsa.simulator.machine.SimSnapshots;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -86,6 +87,37 @@ final class HostFaults {
     void overload() {
         for (int left = 1 + chance.below(cluster.hosts.size()); left > 0; left--) {
             inject(Fault.OVERLOAD);
+        }
+    }
+
+    /** Damages the newest generation of a host's bundle, which a scrub or a start then finds, or lets a write of snapshots fail before a restart. */
+    void harmBundle() {
+        SimHost host = anyHost();
+        SimSnapshots bundle = host.bundle();
+        if (bundle == null || !host.isFit() || bundle.list().size() < 2 || bundle.harmedCount() > 0) {
+            return;
+        }
+        if (chance.happens(0.3)) {
+            cluster.note("failed snapshot: " + host);
+            cluster.count("failed snapshot");
+            host.diskFaults.fail(DiskFaults.Operation.SNAPSHOT, chance.below(8));
+            cluster.after(chance.between(100 * MS, SECOND), () -> restart(host));
+            return;
+        }
+        cluster.note("damaged bundle: " + host);
+        cluster.count("damaged bundle");
+        bundle.damageNewest();
+        if (chance.happens(0.3)) {
+            host.scrub();
+        } else {
+            restart(host);
+        }
+    }
+
+    private void restart(SimHost host) {
+        if (cluster.hosts.contains(host)) {
+            cutPower(host);
+            host.start();
         }
     }
 

@@ -45,6 +45,7 @@ public final class HostRun {
     private final int founders;
     private final boolean replaces;
     private final boolean moves;
+    private final boolean bundles;
     private final HostCluster cluster;
     private final Callers callers;
     private final HostOperator operator;
@@ -72,8 +73,11 @@ public final class HostRun {
         founders = 3 + chance.below(3);
         replaces = founders < 5 && chance.happens(0.4);
         moves = founders < 5 && !replaces && chance.happens(0.6);
+        // Not by chance, so that the other seeds keep their runs.
+        bundles = Math.floorMod(seed, 11) / 2 == 2;
         cluster = newCluster(seed, log);
-        callers = new Callers(cluster, chance.branch(2));
+        // Only many snapshots at a time share a write.
+        callers = new Callers(cluster, chance.branch(2), bundles ? 8 : 3);
         // A group of one or two would not survive the replacement of a dead host.
         List<Integer> sizes = replaces ? List.of(3, 3, 3, 4) : List.of(1, 2, 3, 3, 3, 3, 3, 5);
         int groups = 4 + chance.below(chance.happens(0.25) ? MAX_GROUPS - 3 : 9);
@@ -85,6 +89,7 @@ public final class HostRun {
     private HostCluster newCluster(long seed, @Nullable Consumer<String> log) {
         String settings = HostSettings.ofGroups(chance)
                 + HostSettings.ofHosts(chance)
+                + (bundles ? "balsa.snapshots.min-log-bytes = 8KiB\n" : "")
                 + (moves ? "balsa.host { move-rate = 5, max-moves = 3, move-delay = 500ms }\n" : "");
         BalsaConfig config = BalsaConfig.parse(
                 settings
@@ -106,6 +111,9 @@ public final class HostRun {
             host.hardware().pace.sync(MS / 10, chance.between(MS, 20 * MS));
             host.hardware().pace.snapshot(MS / 10, chance.between(MS, 50 * MS));
             host.hardware().clock.drift(chance.between(-MAX_DRIFT_PPM, MAX_DRIFT_PPM));
+            if (bundles) {
+                host.hardware().snapshots.useBundles();
+            }
         }
         drawHints(new Chance(seed).branch(HINT_STREAM), made);
         return made;
@@ -196,6 +204,9 @@ public final class HostRun {
         }
         for (int left = chance.below(8); left > 0; left--) {
             cluster.after(chance.between(0, lengthNs), operator::changeGroups);
+        }
+        for (int left = bundles ? 3 : 0; left > 0; left--) {
+            cluster.after(chance.between(0, lengthNs - SECOND), faults::harmBundle);
         }
         cluster.pass(lengthNs);
         if (chance.happens(0.3)) {

@@ -12,6 +12,7 @@ import io.balsa.internal.host.server.Replica;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.runtime.NodeLoop;
+import io.balsa.journal.snapshot.BundleFormat;
 import io.balsa.simulator.BrokenNodeException;
 import io.balsa.simulator.HostedReplica;
 import io.balsa.simulator.NodeOptions;
@@ -19,14 +20,17 @@ import io.balsa.simulator.Timing;
 import io.balsa.simulator.machine.Chance;
 import io.balsa.simulator.machine.DiskFaults;
 import io.balsa.simulator.machine.Event;
+import io.balsa.simulator.machine.GroupDisk;
 import io.balsa.simulator.machine.Hardware;
 import io.balsa.simulator.machine.HostProcess;
 import io.balsa.simulator.machine.PageCache;
 import io.balsa.simulator.machine.Process;
+import io.balsa.simulator.machine.SimSnapshots;
 import io.balsa.simulator.trace.Judgements;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
 import io.balsa.spi.Recovered;
+import io.balsa.spi.SnapshotHead;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +55,8 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     private final Set<Integer> blockedGroups = new TreeSet<>();
     /** Groups whose replica has ended in the running process, and still has its log. */
     private final Set<Integer> endedGroups = new TreeSet<>();
+    /** Groups whose replica was erased in the running process, and has not returned. */
+    private final Set<Integer> vacatedGroups = new TreeSet<>();
     /** Calls to the catalogue in the running process that have no outcome yet. */
     int openCalls;
     /** Rounds that leave a write unsynced, after the last of which the power fails; 0 for never. */
@@ -74,6 +80,8 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
 
     /** By group: the nodes that stand for its replicas, past ones included. */
     private final Map<Integer, HostedReplica> nodes = new TreeMap<>();
+
+    private final Map<Integer, GroupDisk> disks = new TreeMap<>();
 
     private NodeOptions options;
     /** Shared by the replicas that end together; empty at other times. */
@@ -197,6 +205,8 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
             Process.Machine machine = hardware.connectedTo(cluster.network, new BufferPool(0));
             process = new HostProcess(machine, inForce, options.journal(), this, new Chance(chance.nextLong()));
             hardware.afterStart(options.durability());
+            // Without threads, a host cannot wait for a tombstone, so it may leave the snapshots to its next start.
+            deleted.forEach(this::requireUnbundled);
         } catch (JournalException e) {
             onEnded(e);
         }
@@ -277,6 +287,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     private void onEnded(@Nullable RuntimeException cause) {
         process = null;
         endedGroups.clear();
+        vacatedGroups.clear();
         blockedGroups.clear();
         closeByNs = Long.MAX_VALUE;
         cluster.time.cancel(round);
@@ -333,6 +344,9 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
         findErasures(running);
         for (Replica replica : running.shard().replicas()) {
             int groupId = replica.spec().id();
+            if (bundle() != null && loop(groupId) instanceof NodeLoop loop) {
+                auditBundle(groupId, loop.raft().firstIndex());
+            }
             if (deleted.contains(groupId)) {
                 cluster.fail(Check.CATALOGUE, this + " runs group " + groupId + ", which it had deleted", null);
             }
@@ -341,6 +355,35 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
             cluster.groups.keySet().stream()
                     .filter(running.journal()::isDeleted)
                     .forEach(deleted::add);
+        }
+    }
+
+    /** The generations of the one bundle that so few groups need; null until it is used. */
+    @Nullable
+    SimSnapshots bundle() {
+        return hardware.snapshots.findGroup(BundleFormat.idOf(1));
+    }
+
+    private GroupDisk disk(int groupId) {
+        return disks.computeIfAbsent(groupId, _ -> new GroupDisk(hardware.snapshots, groupId));
+    }
+
+    private void auditBundle(int groupId, long firstIndex) {
+        for (List<SnapshotHead> kept : disk(groupId).byGeneration()) {
+            cluster.countOf(Check.BUNDLES).judge();
+            if (firstIndex - 1 > (kept.isEmpty() ? 0 : kept.getFirst().index())) {
+                String what = this + " has the log of group " + groupId + " from " + firstIndex;
+                cluster.fail(Check.BUNDLES, what + ", which one generation of its bundle does not reach", null);
+            }
+        }
+    }
+
+    private void requireUnbundled(int groupId) {
+        if (bundle() != null) {
+            cluster.countOf(Check.BUNDLES).judge();
+            if (disk(groupId).isBundled()) {
+                cluster.fail(Check.BUNDLES, this + " keeps a snapshot of its erased replica of group " + groupId, null);
+            }
         }
     }
 
@@ -358,6 +401,9 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
     public Journal observe(GroupSpec group, Journal journal) {
         if (journal.recovered().floor() != null && journal.recovered().lastIndex() == 0) {
             cluster.count("returned replica");
+        }
+        if (vacatedGroups.remove(group.id())) {
+            requireUnbundled(group.id());
         }
         return adopt(cluster.group(group)).onOpened(journal, options);
     }
@@ -408,6 +454,7 @@ final class SimHost implements HostProcess.Embedder, HostedReplica.Machine {
             boolean isErased = isDeleted || running.journal().isVacant(groupId);
             if (isErased) {
                 node(groupId).onErased(isDeleted);
+                vacatedGroups.add(groupId);
             }
             return isErased;
         });

@@ -50,8 +50,8 @@ public final class HostProcess {
         threads = new SimJournalThreads(machine.time(), machine.store(), machine.pace(), embedder::wake);
         tasks = new SimBackgroundTasks(machine.time(), machine.snapshots(), machine.pace(), embedder::wake);
         machine.snapshots().open();
-        underlying =
-                new RecordJournal(machine.store(), Shard.identity(config), records, threads, machine::snapshots, true);
+        underlying = new RecordJournal(
+                machine.store(), Shard.identity(config), records, threads, machine.snapshots()::ofHost, true);
         journal = SharedJournal.open(
                 underlying, Shard.journalSettings(config.section(HostConfig.class)), threads::finishTasks);
         transport = new SimTransport(machine.network(), config.cluster().nodeId(), embedder::wake);

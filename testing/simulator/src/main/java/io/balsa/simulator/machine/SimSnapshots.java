@@ -1,5 +1,6 @@
 package io.balsa.simulator.machine;
 
+import io.balsa.journal.snapshot.BundledSnapshots;
 import io.balsa.journal.snapshot.SnapshotSource;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EventStore;
@@ -51,6 +52,7 @@ public final class SimSnapshots implements SnapshotStore {
     private @Nullable Received received;
     private int stepsLeft = UNLIMITED;
     private boolean storesEvents;
+    private boolean usesBundles;
     private boolean hasFailedNames;
     private boolean isUnreadable;
     private boolean isDamaged;
@@ -93,6 +95,26 @@ public final class SimSnapshots implements SnapshotStore {
     @Override
     public SimSnapshots ofGroup(int groupId) {
         return groups.computeIfAbsent(groupId, id -> new SimSnapshots(chance, faults, freeBytes));
+    }
+
+    /** As {@link #ofGroup}; null if nothing has asked for that store yet. */
+    public @Nullable SimSnapshots findGroup(int groupId) {
+        return groups.get(groupId);
+    }
+
+    /** The processes that start from now on let small snapshots of groups share their writes. */
+    public void useBundles() {
+        usesBundles = true;
+    }
+
+    /** The store that a host opens. */
+    SnapshotStore ofHost() {
+        return usesBundles
+                ? new BundledSnapshots(
+                        this,
+                        small -> StoredSnapshot.seal(small.head(), small.state(), small.sessions(), small.timers()),
+                        _ -> false)
+                : this;
     }
 
     @Override
@@ -303,6 +325,11 @@ public final class SimSnapshots implements SnapshotStore {
         });
     }
 
+    /** Those that are listed, damaged ones too. */
+    List<StoredSnapshot> stored() {
+        return newestFirst;
+    }
+
     // The port.
 
     @Override
@@ -394,7 +421,7 @@ public final class SimSnapshots implements SnapshotStore {
 
     @Override
     public Sending send(SnapshotHead head) throws IOException {
-        return new Sent(opened(head).bytes());
+        return new BundledSnapshots.Sent(opened(head).bytes());
     }
 
     @Override
@@ -448,23 +475,6 @@ public final class SimSnapshots implements SnapshotStore {
         public void close() {
             written = written == this ? null : written;
         }
-    }
-
-    private record Sent(byte[] bytes) implements Sending {
-        @Override
-        public long length() {
-            return bytes.length;
-        }
-
-        @Override
-        public int read(long position, byte[] buffer, int offset, int count) {
-            int read = Math.clamp(bytes.length - position, 0, count);
-            System.arraycopy(bytes, (int) Math.min(position, bytes.length), buffer, offset, read);
-            return read;
-        }
-
-        @Override
-        public void close() {}
     }
 
     private final class Received implements Receiving {

@@ -3,6 +3,7 @@ package io.balsa.simulator.machine;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,11 +23,14 @@ final class StoredSnapshot {
     private final int stateLength;
     private final int timersAt;
     private int damagedAt = WHOLE;
+    /** The bytes before any damage. */
+    private byte[] written;
 
     /** {@code bytes}: as {@link #seal} made them. */
     StoredSnapshot(SnapshotHead head, byte[] bytes) {
         this.head = head;
         this.bytes = bytes;
+        this.written = bytes;
         int end = Math.max(0, bytes.length - TRAILER);
         boolean isIntact = isIntact();
         // What came damaged may say anything here; nobody reads it then.
@@ -76,6 +80,7 @@ final class StoredSnapshot {
 
     /** Changes a bit, wherever chance wants. */
     void damage(Chance chance) {
+        written = damagedAt == WHOLE ? bytes.clone() : written;
         int at = chance.below(bytes.length);
         bytes[at] ^= (byte) (1 << chance.below(Byte.SIZE));
         if (isIntact()) {
@@ -83,6 +88,11 @@ final class StoredSnapshot {
             bytes[at] ^= 1;
         }
         damagedAt = damagedAt == WHOLE ? at : Math.min(at, damagedAt);
+    }
+
+    /** The state as it was written. */
+    InputStream writtenState() {
+        return new ByteArrayInputStream(written, 0, stateLength);
     }
 
     /** The state up to where it is damaged: a reader of blocks with checksums finds out there, and not before. */

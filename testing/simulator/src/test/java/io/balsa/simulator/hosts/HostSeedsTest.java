@@ -59,6 +59,7 @@ class HostSeedsTest {
                         "moves around a paused host",
                         "returned replica",
                         "restored snapshot",
+                        "damaged bundle",
                         "compacted journal");
     }
 }

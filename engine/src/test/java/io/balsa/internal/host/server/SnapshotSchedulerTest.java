@@ -1,0 +1,55 @@
+package io.balsa.internal.host.server;
+
+import static io.balsa.internal.host.server.SnapshotScheduler.BATCH;
+import static io.balsa.internal.host.server.SnapshotScheduler.PERIOD_NS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.internal.eventloop.BackgroundTasks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class SnapshotSchedulerTest {
+    private final List<Integer> shared = new ArrayList<>();
+    private final List<Integer> alone = new ArrayList<>();
+    private final SnapshotScheduler scheduler = new SnapshotScheduler(
+            null, new BackgroundTasks(Runnable::run), (group, mayShare) -> (mayShare ? shared : alone).add(group), 0);
+
+    @Test
+    void groupsThatAreDueTogetherAreAskedInBatchesAndOnce() {
+        want(1000);
+        want(1000);
+
+        scheduler.poll(0, true);
+        scheduler.poll(PERIOD_NS - 1, true);
+        assertThat(shared).hasSize(BATCH);
+
+        IntStream.range(1, 20).forEach(period -> scheduler.poll(period * PERIOD_NS, true));
+        assertThat(shared).isEqualTo(IntStream.rangeClosed(1, 1000).boxed().toList());
+    }
+
+    @Test
+    void veryManyGroupsGetLargerBatches() {
+        want(16_000);
+
+        scheduler.poll(0, true);
+
+        assertThat(shared).hasSize(1000);
+    }
+
+    @Test
+    void aFewGroupsAndThoseOfAHostThatMayBeRolledBackShareNoWrite() {
+        want(3);
+        scheduler.poll(0, true);
+        want(100);
+        scheduler.poll(PERIOD_NS, false);
+
+        assertThat(alone).hasSize(103);
+        assertThat(shared).isEmpty();
+    }
+
+    private void want(int groups) {
+        IntStream.rangeClosed(1, groups).forEach(scheduler::want);
+    }
+}
